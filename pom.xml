@@ -19,6 +19,7 @@
 
   <modules>
     <module>shared</module>
+    <module>rules</module>
     <module>server</module>
     <module>client</module>
     <module>fuse-mount</module>
@@ -108,6 +109,17 @@
       <dependency>
         <groupId>io.distfs</groupId>
         <artifactId>distfs-shared</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.distfs</groupId>
+        <artifactId>distfs-rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distfs</groupId>
+        <artifactId>distfs-rules</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

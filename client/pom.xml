@@ -19,6 +19,10 @@
       <artifactId>distfs-shared</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.distfs</groupId>
+      <artifactId>distfs-rules</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
@@ -56,6 +60,12 @@
         <dependency>
           <groupId>io.distfs</groupId>
           <artifactId>distfs-shared</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.distfs</groupId>
+          <artifactId>distfs-rules</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

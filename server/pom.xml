@@ -23,6 +23,10 @@
       <artifactId>distfs-shared</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.distfs</groupId>
+      <artifactId>distfs-rules</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
     </dependency>
@@ -75,6 +79,12 @@
         <dependency>
           <groupId>io.distfs</groupId>
           <artifactId>distfs-shared</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.distfs</groupId>
+          <artifactId>distfs-rules</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.distfs</groupId>
+      <artifactId>distfs-rules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distfs</groupId>
       <artifactId>distfs-server</artifactId>
     </dependency>
     <dependency>

@@ -6,7 +6,11 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Dependencies point one way: fuse-mount and cli to client, client and server to shared. */
+/**
+ * Dependencies point one way: fuse-mount and cli to client, client and server to shared. By
+ * packages: the module of the rules brings the namespace of the server within reach of the client,
+ * and only these tests keep it from being used there.
+ */
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class ModuleDirectionTest {
   private static final String SERVER = "io.distfs.server..";

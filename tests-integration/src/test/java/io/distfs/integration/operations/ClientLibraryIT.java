@@ -55,7 +55,7 @@ class ClientLibraryIT {
               trap "rm -rf '%1$s/repository'" EXIT
               cp -rs ~/.m2/repository/. repository
               rm -rf repository/io/distfs
-              (cd '%2$s' && cp -a --parents pom.xml */pom.xml {shared,client}/target/classes \
+              (cd '%2$s' && cp -a --parents pom.xml */pom.xml {shared,rules,client}/target/classes \
                 '%1$s/checkout')
               cd checkout
               mvn="mvn -B -q -Dmaven.repo.local=%1$s/repository"
