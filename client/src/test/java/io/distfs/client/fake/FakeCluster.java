@@ -2,6 +2,7 @@ package io.distfs.client.fake;
 
 import io.distfs.client.block.Placement;
 import io.distfs.client.call.ServerCalls;
+import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -37,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -52,8 +52,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some servers in memory: one leads, all hold blocks. Requests are carried out one after the other
- * on a thread of its own. Thread-safe.
+ * Some servers in memory: one leads, by the rules of real ones, and all hold blocks. Requests are
+ * carried out one after the other on a thread of its own. Thread-safe.
  */
 public class FakeCluster implements ServerCalls {
   /** How long a session lives without a sign of life, as clients are told. */
@@ -80,7 +80,7 @@ public class FakeCluster implements ServerCalls {
 
   /**
    * Mutations that arrived, carried out or not; without reports of what is held, which the client
-   * sends by itself when it finds the time.
+   * sends by itself when it finds the time, and those sent away for a lease.
    */
   public final AtomicInteger mutations = new AtomicInteger();
 
@@ -91,7 +91,10 @@ public class FakeCluster implements ServerCalls {
   public final FakeBlocks blocks;
 
   private final Object lock = new Object();
-  private final FakeNamespace namespace = new FakeNamespace();
+  private final MemoryState state;
+  private final Obstacles obstacles;
+  private final LockWaits waits;
+  private final CommandHistory history = new CommandHistory();
   private final ClusterMap map;
   private final Set<ServerId> dead = new HashSet<>();
   private boolean over;
@@ -116,6 +119,9 @@ public class FakeCluster implements ServerCalls {
     map =
         new ClusterMap(
             new ClusterId(new UUID(1, 1)), 1, Timestamp.EPOCH, Math.min(3, servers), infos);
+    state = new MemoryState(map);
+    obstacles = new Obstacles(state);
+    waits = new LockWaits(state);
   }
 
   /** The servers. */
@@ -161,108 +167,100 @@ public class FakeCluster implements ServerCalls {
   /** The server gives up all sessions. */
   public void forgetSessions() {
     synchronized (lock) {
-      namespace.sessions.values().forEach(session -> session.gone = true);
-      namespace.sessions.keySet().forEach(namespace.locks::endSession);
-      namespace.locks.wake();
+      for (SessionIdentity one : state.facts().sessions()) {
+        Outcome _ = apply(Command.system(new Mutation.ExpireSession(one.session())));
+      }
     }
   }
 
   /** Locks granted on an inode. */
   public List<HeldLock> locks(InodeId inode) {
     synchronized (lock) {
-      return namespace.locks.on(inode);
+      return state.locks(inode);
     }
   }
 
   /** How many wait for locks. */
   public int waiting() {
     synchronized (lock) {
-      return namespace.locks.waiting();
+      return waits.size();
     }
   }
 
   /** Ends every wait for a lock with this. */
   public void answerWaits(AwaitLock.Verdict verdict) {
     synchronized (lock) {
-      namespace.locks.answerAll(verdict);
+      waits.answerAll(verdict);
     }
   }
 
-  /** What was carried out, in order. */
+  /** What was carried out, in order; changes that went together one by one. */
   public List<Mutation> applied() {
     synchronized (lock) {
-      return List.copyOf(namespace.applied);
+      return history.applied();
     }
   }
 
   /** Attributes as the servers have them. */
   public Attributes attributes(InodeId inode) {
     synchronized (lock) {
-      return namespace.file(inode).attributes();
+      return state.attributes(inode);
     }
   }
 
   /** Makes a file as another client would. */
-  public InodeId plant(String name, InodeId inode) {
+  public InodeId plant(String name) {
     synchronized (lock) {
-      namespace.files.put(inode, new FakeFile(inode, 0100644));
-      Objects.requireNonNull(namespace.directories.get(InodeId.ROOT)).put(FileName.of(name), inode);
-      namespace.file(InodeId.ROOT).version++;
-      return inode;
+      return state.plant(FileName.of(name));
     }
   }
 
   /** What sessions say they hold. */
   public Set<InodeId> held() {
     synchronized (lock) {
-      Set<InodeId> held = new HashSet<>();
-      namespace.sessions.values().forEach(session -> held.addAll(session.held));
-      return held;
+      return history.held();
     }
   }
 
   /** The greatest orphan number any session has reported. */
   public long reported() {
     synchronized (lock) {
-      return namespace.sessions.values().stream()
-          .mapToLong(session -> session.reported)
-          .max()
-          .orElse(0);
+      return history.reported();
     }
   }
 
   /** Refuses these writes with EINVAL. */
   public void refuse(Predicate<Mutation.WriteData> writes) {
     synchronized (lock) {
-      namespace.contents.refusal = writes;
+      obstacles.refusal = writes;
     }
   }
 
   /** The inline limit of each file. */
   public void inlineBytesMax(int bytes) {
     synchronized (lock) {
-      namespace.contents.inlineBytesMax = bytes;
+      obstacles.inlineBytesMax = bytes;
     }
   }
 
   /** How many segments one command may cut. */
   public void cutsMax(int segments) {
     synchronized (lock) {
-      namespace.contents.cutsMax = segments;
+      obstacles.cutsMax = segments;
     }
   }
 
   /** What clients are told is free from now on. */
   public void spareBytes(long bytes) {
     synchronized (lock) {
-      namespace.contents.spareBytes = bytes;
+      obstacles.spareBytes = bytes;
     }
   }
 
   /** Whether clients are told that what is being overwritten has to be deleted first. */
   public void overwriting(boolean all) {
     synchronized (lock) {
-      namespace.contents.overwriting = all;
+      obstacles.overwriting = all;
     }
   }
 
@@ -273,12 +271,24 @@ public class FakeCluster implements ServerCalls {
         to,
         command,
         () -> {
-          if (!(command.mutation() instanceof Mutation.ReportHeld)) {
+          if (!(command.mutation() instanceof Mutation.ReportHeld
+              || command.mutation() instanceof Mutation.NotYet)) {
             mutations.incrementAndGet();
           }
           requireLeader(to);
-          return namespace.apply(command);
+          return apply(command);
         });
+  }
+
+  private Outcome apply(Command command) {
+    Mutation mutation =
+        history.isNext(command) ? obstacles.inPlaceOf(command.mutation()) : command.mutation();
+    Outcome outcome =
+        state.apply(
+            new Command(command.session(), command.sequence(), command.lowestOpen(), mutation));
+    history.note(command, outcome);
+    waits.applied(command, outcome);
+    return outcome;
   }
 
   @Override
@@ -291,7 +301,7 @@ public class FakeCluster implements ServerCalls {
             queries.incrementAndGet();
           }
           requireLeader(to);
-          return namespace.answer(query);
+          return state.answer(query, obstacles::room);
         });
   }
 
@@ -303,12 +313,11 @@ public class FakeCluster implements ServerCalls {
         message,
         () -> {
           requireLeader(to);
-          FakeNamespace.FakeSession session = namespace.sessions.get(message.session());
-          if (session == null || session.gone) {
+          if (!state.facts().hasSession(message.session())) {
             throw new FsException(Errno.ESTALE, "session gone");
           }
           return new KeepAlive.Reply(
-              namespace.orphans.size(), map.epoch(), (int) SESSION.toMillis());
+              state.facts().orphanSequence(), map.epoch(), (int) SESSION.toMillis());
         });
   }
 
@@ -322,7 +331,7 @@ public class FakeCluster implements ServerCalls {
                 message,
                 () -> {
                   requireLeader(to);
-                  namespace.locks.await(message, answer);
+                  waits.await(message, answer);
                   return message;
                 })
             .exceptionally(
@@ -340,7 +349,7 @@ public class FakeCluster implements ServerCalls {
         to,
         message,
         () -> {
-          namespace.locks.withdraw(message.session(), message.number());
+          waits.withdraw(message);
           return null;
         });
   }
@@ -395,7 +404,7 @@ public class FakeCluster implements ServerCalls {
         to,
         message,
         () -> {
-          if (namespace.contents.named.contains(message.block())) {
+          if (state.facts().block(message.block()) != null) {
             throw new FsException(Errno.EBUSY, "block " + message.block() + " is named");
           }
           blocks.remove(at(to), message.block());
@@ -410,7 +419,7 @@ public class FakeCluster implements ServerCalls {
   /** The newest session. */
   public SessionId session() {
     synchronized (lock) {
-      return namespace.sessions.keySet().stream().max(SessionId::compareTo).orElseThrow();
+      return history.newestSession();
     }
   }
 

@@ -122,7 +122,7 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
                       command.session(),
                       command.sequence(),
                       command.lowestOpen(),
-                      new Mutation.ReportHeld(0, List.of())); // it uses the number up
+                      new Mutation.NotYet()); // it uses the number up
           return mutate(to, carriedOut, deadline)
               .thenApply(outcome -> ended(command, outcome, inTheWay));
         });
@@ -145,6 +145,12 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
       case Mutation.SetAttributes set -> Set.of(set.inode());
       case Mutation.SetXattr set -> Set.of(set.inode());
       case Mutation.WriteData write -> Set.of(write.inode());
+      case Mutation.AppendData append -> Set.of(append.inode());
+      case Mutation.RemoveDirectory remove -> Set.of(remove.parent());
+      case Mutation.Rename rename -> Set.copyOf(List.of(rename.parent(), rename.newParent()));
+      // A flush is never sent away: its callers were told that it is done.
+      case Mutation.Together together when !together.flush() ->
+          touched(together.parts().getFirst().mutation());
       default -> Set.of();
     };
   }

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Test;
 /** The session of a client: how it is kept, and what becomes of the client when it is lost. */
 class SessionKeeperTest {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
-  private static final InodeId HELD = new InodeId(5000);
   private static final FileName NAME = FileName.of("file");
 
   private final FakeCluster cluster = new FakeCluster(3);
+  private final InodeId held = cluster.plant("file");
   private final HurriedClock clock = new HurriedClock();
   private final AtomicInteger lost = new AtomicInteger();
   private final MetadataClient client =
@@ -47,7 +47,7 @@ class SessionKeeperTest {
 
             @Override
             public boolean holds(InodeId inode) {
-              return inode.equals(HELD);
+              return inode.equals(held);
             }
           });
 
@@ -120,12 +120,11 @@ class SessionKeeperTest {
     SessionId before = cluster.session();
     IntStream.rangeClosed(1, 3).forEach(cluster::revive);
     await().until(() -> !cluster.session().equals(before));
-    InodeId _ = cluster.plant("file", HELD);
     try (MetadataClient other = client(clock, new HoldsNothing())) {
       other.connect();
       Result _ = other.mutate(new Mutation.Unlink(InodeId.ROOT, NAME, Credentials.ROOT));
       clock.run(100); // to the next keep-alive
-      await().untilAsserted(() -> assertThat(cluster.held()).containsExactly(HELD));
+      await().untilAsserted(() -> assertThat(cluster.held()).containsExactly(held));
     }
   }
 

@@ -31,9 +31,9 @@ class AccessLoggedVfsTest {
     }
     assertThat(lines)
         .containsExactly(
-            "create(1, a\\x0ab, 0644, 0x41) = 100 <0>",
-            "write(100, 5, 6 bytes) = 6 <0>",
-            "release(100) = ok <0>",
+            "create(1, a\\x0ab, 0644, 0x41) = 2 <0>",
+            "write(2, 5, 6 bytes) = 6 <0>",
+            "release(2) = ok <0>",
             "lookup(1, none) = ENOENT <0>",
             "opendir(1) = ok <0>",
             "readdir(1, 0) = 3 entries <0>");

@@ -182,7 +182,7 @@ class LockTest {
     one.vfs.lock(mine, flock(Mode.SHARED, 3), false);
     one.vfs.unlockAll(mine, 1);
     assertThat(cluster.locks(mine.inode()).stream().map(held -> held.lock().owner()))
-        .containsExactly(2L, 3L);
+        .containsExactlyInAnyOrder(2L, 3L);
   }
 
   @Test
@@ -319,9 +319,9 @@ class LockTest {
   @Test
   void namesAreAskedForAnewUnderALock() {
     fails(Errno.ENOENT, () -> two.lookup("journal"));
-    cluster.plant("journal", new InodeId(5000));
+    InodeId journal = cluster.plant("journal");
     two.vfs.lock(theirs, record(Mode.SHARED, 1), false);
-    assertThat(two.lookup("journal").inode()).isEqualTo(new InodeId(5000));
+    assertThat(two.lookup("journal").inode()).isEqualTo(journal);
   }
 
   @Test

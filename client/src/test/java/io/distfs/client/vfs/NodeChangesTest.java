@@ -16,6 +16,7 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import java.util.HexFormat;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -150,7 +151,9 @@ class NodeChangesTest {
 
   @Test
   void inheritedAccessListIsAskedFor() {
-    ByteString list = ByteString.of("a list");
+    // Version 2; user::rw-, group::r--, mask::r--, other::r--, which mode 0644 leaves as they are.
+    String hex = "02000000" + "01000600ffffffff04000400ffffffff10000400ffffffff20000400ffffffff";
+    ByteString list = ByteString.wrap(HexFormat.of().parseHex(hex));
     client.vfs.setXattr(
         InodeId.ROOT, ByteString.of("system.posix_acl_default"), list, 0, Credentials.ROOT);
     InodeId file = made("f");

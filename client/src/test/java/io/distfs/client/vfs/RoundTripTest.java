@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,25 +163,21 @@ class RoundTripTest {
 
   @Test
   void neighboursComeAlongWhenNamesAreLookedUpOneByOne() {
-    for (int i = 0; i < 200; i++) {
-      InodeId _ = cluster.plant(String.format("n%03d", i), new InodeId(1000 + i));
-    }
+    List<InodeId> planted = plant(200);
     int questions = cluster.queries.get();
     for (int i = 0; i < 200; i++) {
-      assertThat(client.lookup(String.format("n%03d", i)).inode()).isEqualTo(new InodeId(1000 + i));
+      assertThat(client.lookup(plantedName(i)).inode()).isEqualTo(planted.get(i));
     }
     assertThat(cluster.queries.get() - questions).isEqualTo(4);
   }
 
   @Test
   void onePageCoversADirectoryInWhateverOrderItsNamesAreLookedUp() {
-    for (int i = 0; i < 100; i++) {
-      InodeId _ = cluster.plant("n" + i, new InodeId(1000 + i));
-    }
+    List<InodeId> planted = plant(100);
     int questions = cluster.queries.get();
     for (int i = 0; i < 100; i++) {
-      assertThat(client.lookup("n" + (i * 37 % 100)).inode().value())
-          .isEqualTo(1000 + i * 37 % 100);
+      assertThat(client.lookup(plantedName(i * 37 % 100)).inode())
+          .isEqualTo(planted.get(i * 37 % 100));
     }
     assertThat(cluster.queries.get() - questions).isEqualTo(3);
   }
@@ -231,9 +228,7 @@ class RoundTripTest {
   @Test
   void aLargeDirectoryIsListedInFewQuestions() {
     int names = 3000;
-    for (int i = 0; i < names; i++) {
-      InodeId _ = cluster.plant("n" + i, new InodeId(1_000_000 + i));
-    }
+    List<InodeId> _ = plant(names);
     Vfs.OpenDirectory directory = client.vfs.openDirectory(InodeId.ROOT);
     int questions = cluster.queries.get();
     Set<Long> cookies = new HashSet<>();
@@ -254,19 +249,25 @@ class RoundTripTest {
 
   @Test
   void extendedAttributesOfAListedDirectoryAreAskedForOnlyWhereThereAreAny() {
-    for (int i = 0; i < 10; i++) {
-      InodeId _ = cluster.plant("n" + i, new InodeId(1000 + i));
-    }
+    List<InodeId> planted = plant(10);
     ByteString name = ByteString.of("user.a");
-    client.vfs.setXattr(new InodeId(1003), name, ByteString.of("1"), 0, Credentials.ROOT);
+    client.vfs.setXattr(planted.get(3), name, ByteString.of("1"), 0, Credentials.ROOT);
     client.vfs.readDirectory(client.vfs.openDirectory(InodeId.ROOT), 0, (_, _, _) -> true);
     int questions = cluster.queries.get();
     for (int i = 0; i < 10; i++) {
       boolean has = i == 3;
-      assertThat(client.vfs.listXattrs(new InodeId(1000 + i)).isEmpty()).isEqualTo(!has);
+      assertThat(client.vfs.listXattrs(planted.get(i)).isEmpty()).isEqualTo(!has);
     }
-    assertThat(client.vfs.getXattr(new InodeId(1003), name)).isEqualTo(ByteString.of("1"));
+    assertThat(client.vfs.getXattr(planted.get(3), name)).isEqualTo(ByteString.of("1"));
     assertThat(cluster.queries.get()).isEqualTo(questions + 2);
+  }
+
+  private List<InodeId> plant(int files) {
+    return IntStream.range(0, files).mapToObj(i -> cluster.plant(plantedName(i))).toList();
+  }
+
+  private static String plantedName(int index) {
+    return "n%03d".formatted(index);
   }
 
   private void lookUpAndMakeFiles(InodeId directory) {

@@ -37,11 +37,11 @@ class ScarceSpaceTest {
     Vfs.OpenFile file = client.create("f");
     client.write(file, 0, TestClient.random(1, 300_000));
     client.vfs.sync(file, false);
-    client.write(file, 0, TestClient.random(1, 300_001));
+    client.write(file, 300_000, TestClient.random(1, 300_001));
     TestClient.assertErrno(Errno.ENOSPC, () -> client.vfs.sync(file, false));
     assertThat(cluster.blocks.count(1)).isEqualTo(1);
     cluster.spareBytes(10);
-    TestClient.assertErrno(Errno.ENOSPC, () -> client.vfs.allocate(file, 0, 0, 11));
+    TestClient.assertErrno(Errno.ENOSPC, () -> client.vfs.allocate(file, 0, 300_000, 11));
     TestClient.assertErrno(Errno.EINVAL, () -> client.vfs.allocate(file, 0, 0, 0));
     TestClient.assertErrno(Errno.EFBIG, () -> client.vfs.allocate(file, 0, 1, Long.MAX_VALUE));
     TestClient.assertErrno(Errno.EOPNOTSUPP, () -> client.vfs.allocate(file, 2, 0, 10));
