@@ -16,13 +16,13 @@
 # How many system calls are worked on at once; more only help when many wait for servers.
 #threads: 16
 
-# How long the kernel answers stat(2) by itself; another mount's change shows after it.
+# How long the kernel answers stat(2) by itself, unless another mount changes the file.
 #attribute-timeout: 500ms
 
-# How long the kernel believes a name; another mount's rename or unlink shows after it.
+# How long the kernel believes a name; another mount's rename or unlink may wait for it.
 #entry-timeout: 500ms
 
-# How long the mount's own cache is believed; its age and the kernel's add up, to 1s.
+# How long the mount's own cache is believed where the servers are too old to give leases.
 #cache-timeout: 500ms
 
 # Whether no other mount uses these files: what is known is then believed for an hour, and locks are this machine's.
@@ -46,11 +46,11 @@
 # Whether data of a server on this machine is read out of its block files, not over TCP.
 #local-reads: true
 
-# When written data is flushed at the latest, without fsync or close.
-#writeback-age: 5s
+# When written data is flushed at the latest, without fsync or close; more counts as 1s.
+#writeback-age: 1s
 
 # Whether close, mkdir and other small changes return before the servers have them; fsync waits for all of them.
-#write-behind: false
+#write-behind: true
 
 # When reading moves a time of access: relatime, noatime, strictatime, as in mount(8).
 #access-time: relatime

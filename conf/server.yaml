@@ -26,7 +26,7 @@
 #metadata-buffer: 32MiB
 
 # How long a mount that is not heard of keeps its locks and unlinked open files; a new time counts when all servers' files have it.
-#session-timeout: 30s
+#session-timeout: 20s
 
 # Where the log goes: a file, rotated by size, or stderr for whoever started the server.
 #log-file: stderr

@@ -39,7 +39,7 @@ public record ServerSettings(
   private static final String LOOPBACK = "127.0.0.1";
 
   /** How long a silent session is kept unless told otherwise. */
-  public static final Duration SESSION_DEFAULT = Duration.ofSeconds(30);
+  public static final Duration SESSION_DEFAULT = Duration.ofSeconds(20);
 
   /** Reached where it listens. */
   public ServerSettings(

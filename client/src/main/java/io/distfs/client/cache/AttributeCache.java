@@ -111,6 +111,17 @@ public final class AttributeCache {
     }
   }
 
+  /** What is known of an inode never was so: an older version is the true one. */
+  public void forget(InodeId inode) {
+    lock.lock();
+    try {
+      invalidate(inode);
+      entries.remove(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   @GuardedBy("lock")
   private @Nullable Entry believed(InodeId inode) {
     Entry entry = entries.get(inode);

@@ -2,18 +2,21 @@ package io.distfs.client.cache;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import java.util.Collection;
-import java.util.HashSet;
+import io.distfs.shared.message.Answer;
 import java.util.LinkedHashMap;
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Directories of which every name is known, so that a name not among them does not exist: ones this
- * client just made. Bounded. Thread-safe.
+ * client just made, or has listed under a lease. Bounded. Thread-safe.
  *
  * <p>Unpacking an archive asks for each new name before it makes it; here those questions are
  * answered without a server. Knowledge lasts as long as {@link Validity} says from the last proof
@@ -29,7 +32,7 @@ public final class CompleteDirectories {
   /** Greatest number of names of one directory. */
   public static final int NAMES_MAX = 1 << 16;
 
-  /** Greatest number of names of all directories together; some 90 bytes each. */
+  /** Greatest number of names of all directories together; some 130 bytes each. */
   public static final int NAMES_TOTAL_MAX = 1 << 18;
 
   private static final int AHEAD_MAX = 64;
@@ -46,8 +49,17 @@ public final class CompleteDirectories {
   @GuardedBy("lock")
   private int names;
 
+  /** A name, with its cookie if it came with a listing. */
+  public record Entry(FileName name, InodeId inode, long cookie) {}
+
+  /** The names of a directory in their order, and the one above if it can be listed by them. */
+  public record Names(List<Entry> entries, @Nullable InodeId parent) {}
+
   private static final class Directory {
-    final Set<FileName> names = new HashSet<>();
+    final Map<FileName, Entry> names = new LinkedHashMap<>();
+
+    /** The one above, while all names have their cookies; else null. */
+    @Nullable InodeId parent;
 
     /** Versions seen beyond the next one: outcomes of own commands can overtake each other. */
     final TreeSet<Long> ahead = new TreeSet<>();
@@ -69,18 +81,60 @@ public final class CompleteDirectories {
       directory.askedNanos = askedNanos;
       drop(attributes.inode());
       directories.put(attributes.inode(), directory);
-      if (directories.size() > DIRECTORIES_MAX) {
-        drop(directories.firstEntry().getKey());
-      }
+      makeRoom();
     } finally {
       lock.unlock();
     }
   }
 
-  /** All entries of a directory were asked for at that time. */
-  public void listed(Attributes attributes, Collection<FileName> all, long askedNanos) {
-    made(attributes, askedNanos);
-    all.forEach(name -> change(attributes.inode(), name, true));
+  /**
+   * All entries of a directory were asked for at that time.
+   *
+   * @param isUnchanged whether no own change has come since; asked while none can come here
+   */
+  public void listed(Answer.Listing listing, long askedNanos, BooleanSupplier isUnchanged) {
+    lock.lock();
+    try {
+      if (!isUnchanged.getAsBoolean()) {
+        return;
+      }
+      made(listing.directory(), askedNanos);
+      Directory directory = directories.lastEntry().getValue();
+      directory.parent = listing.parent();
+      for (DirectoryEntry one : listing.entries()) {
+        directory.names.put(one.name(), new Entry(one.name(), one.inode(), one.cookie()));
+      }
+      names += directory.names.size();
+      makeRoom();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The first names of a directory, so many at most; null if they may not be believed. */
+  public @Nullable Names names(InodeId inode, int countMax) {
+    lock.lock();
+    try {
+      Directory directory = directories.get(inode);
+      return directory == null || !validity.holds(inode, directory.askedNanos)
+          ? null
+          : new Names(directory.names.values().stream().limit(countMax).toList(), directory.parent);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A directory may lie in another one now. */
+  public void moved(InodeId inode) {
+    lock.lock();
+    try {
+      Directory directory = directories.get(inode);
+      if (directory != null) {
+        directory.parent = null;
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Whether it is certain that the directory has no entries. */
@@ -111,7 +165,7 @@ public final class CompleteDirectories {
     lock.lock();
     try {
       Directory directory = directories.get(parent);
-      if (directory == null || directory.names.contains(name)) {
+      if (directory == null || directory.names.containsKey(name)) {
         return Absence.UNKNOWN;
       }
       return validity.holds(parent, directory.askedNanos) ? Absence.CERTAIN : Absence.OUTDATED;
@@ -136,31 +190,30 @@ public final class CompleteDirectories {
         return false;
       }
       directory.askedNanos = askedNanos;
-      return !directory.names.contains(name);
+      return !directory.names.containsKey(name);
     } finally {
       lock.unlock();
     }
   }
 
-  /** An own change made the name, or removed it. */
-  public void change(InodeId parent, FileName name, boolean exists) {
+  /** An own change made the name lead there, or with null removed it. */
+  public void change(InodeId parent, FileName name, @Nullable InodeId inode) {
     lock.lock();
     try {
       Directory directory = directories.get(parent);
       if (directory == null) {
         return;
       }
-      if (exists) {
-        names += directory.names.add(name) ? 1 : 0;
+      if (inode != null) {
+        directory.parent = null; // the servers give the cookie
+        names += directory.names.put(name, new Entry(name, inode, 0)) == null ? 1 : 0;
       } else {
-        names -= directory.names.remove(name) ? 1 : 0;
+        names -= directory.names.remove(name) != null ? 1 : 0;
       }
       if (directory.names.size() > NAMES_MAX) {
         drop(parent);
       }
-      while (names > NAMES_TOTAL_MAX) {
-        drop(directories.firstEntry().getKey());
-      }
+      makeRoom();
     } finally {
       lock.unlock();
     }
@@ -187,7 +240,7 @@ public final class CompleteDirectories {
         directory.askedNanos = askedNanos;
       }
       if (directory.ahead.size() > AHEAD_MAX) {
-        drop(attributes.inode());
+        directory.ahead.pollLast(); // the gap stays, and a lease needs no proof
       }
     } finally {
       lock.unlock();
@@ -220,6 +273,13 @@ public final class CompleteDirectories {
     Directory dropped = directories.remove(inode);
     if (dropped != null) {
       names -= dropped.names.size();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void makeRoom() {
+    while (names > NAMES_TOTAL_MAX || directories.size() > DIRECTORIES_MAX) {
+      drop(directories.firstEntry().getKey());
     }
   }
 }

@@ -3,9 +3,14 @@ package io.distfs.client.cache;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +106,32 @@ public final class NameCache {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Paths of inodes for people, as far as the names are remembered now. Looks at all of them. */
+  public Function<InodeId, String> paths() {
+    Map<InodeId, Key> names = new HashMap<>();
+    lock.lock();
+    try {
+      entries.forEach(
+          (key, entry) -> {
+            if (entry.inode != null) {
+              names.put(entry.inode, key);
+            }
+          });
+    } finally {
+      lock.unlock();
+    }
+    return inode -> {
+      StringBuilder path = new StringBuilder();
+      Set<InodeId> seen = new HashSet<>(); // old names may go round in a circle
+      InodeId at = inode;
+      for (Key key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
+        path.insert(0, "/" + key.name);
+        at = key.parent;
+      }
+      return (at.equals(InodeId.ROOT) ? "." : "(inode " + at + ")") + path;
+    };
   }
 
   /** Grows with every own change in the directory; to be read before asking. */

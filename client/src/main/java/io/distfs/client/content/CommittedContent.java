@@ -10,12 +10,14 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client knows of a file as the servers have it: attributes, and where its bytes lie.
- * Confined to the lock of {@link FileContent}. Attributes only ever get newer; a map of older
- * content is dropped, but for the client's own commits, which bring it up to date.
+ * What a client knows of a file as the servers have it, or will after its dirty changes:
+ * attributes, and where its bytes lie. Confined to the lock of {@link FileContent}. Attributes only
+ * ever get newer; a map of older content is dropped, but for the client's own commits, which bring
+ * it up to date.
  */
 public final class CommittedContent {
   private @Nullable Attributes attributes;
@@ -40,12 +42,18 @@ public final class CommittedContent {
 
   /** Takes attributes unless newer ones are known. */
   public void learned(Attributes newer) {
-    if (attributes == null || newer.version() >= attributes.version()) {
+    if (attributes == null || !isNewer(attributes, newer)) {
       attributes = newer;
       if (map != null && map.version() < newer.content().version()) {
         map = null;
       }
     }
+  }
+
+  /** Content counts first: what is foreseen of it is certain, also where the rest is not. */
+  static boolean isNewer(Attributes one, Attributes other) {
+    long content = one.content().version() - other.content().version();
+    return content > 0 || (content == 0 && one.version() > other.version());
   }
 
   /** A read moved the time of access. */
@@ -88,6 +96,12 @@ public final class CommittedContent {
 
   /** Where bytes lie has to be asked for again. */
   public void forgetMap() {
+    map = null;
+  }
+
+  /** What was foreseen has not happened: older attributes are the true ones. */
+  public void forget() {
+    attributes = null;
     map = null;
   }
 
@@ -167,6 +181,17 @@ public final class CommittedContent {
       }
     }
     return new Placed(segments, blocks);
+  }
+
+  /** The segments in a range, if it is known which these are. */
+  public Optional<List<Segment>> segments(long from, long to) {
+    long end = Math.min(to, size());
+    if (from >= end) {
+      return Optional.of(List.of());
+    }
+    return map == null || map.unknownFrom(from, end) < end
+        ? Optional.empty()
+        : Optional.of(map.segments(from, end));
   }
 
   /** Inline bytes the file will have beside these ranges. */

@@ -2,9 +2,7 @@ package io.distfs.client.content;
 
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
-import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
@@ -40,9 +38,6 @@ final class DirtyContent {
   /** A buffer beyond this begins to flush, wherever its bytes lie. */
   private static final long BUFFER_BYTES_MAX = 16 << 20;
 
-  /** Short beside the second for which other mounts may believe old attributes. */
-  private static final long LATE_NANOS_MAX = 100_000_000L;
-
   private static final int BLOCK = Extent.BLOCK_BYTES_MAX;
 
   private final InodeId inode;
@@ -53,9 +48,7 @@ final class DirtyContent {
   private Timestamp mtime = Timestamp.EPOCH;
   private Timestamp ctime = Timestamp.EPOCH;
   private long sinceNanos;
-  private @Nullable LateChange late;
-  private boolean changed;
-  private long changedNanos;
+
   private boolean appending;
   private long shift;
 
@@ -79,6 +72,11 @@ final class DirtyContent {
     return ctime;
   }
 
+  /** The time of modification that the file is to have with these bytes. */
+  Timestamp mtime() {
+    return mtime;
+  }
+
   /** Takes all of the source, then takes out what makes whole blocks. */
   List<FlushBatch> write(
       long offset, ByteBuffer source, Deque<ByteBuffer> spare, FileContent.Writing writing) {
@@ -89,7 +87,12 @@ final class DirtyContent {
     buffer.write(offset, source, spare);
     for (long from = offset / BLOCK * BLOCK; from < offset + length; from += BLOCK) {
       if (buffer.covers(from, from + BLOCK)) {
+        // What lies before it goes first: a crash leaves the beginning of a stream, without holes.
+        while (buffer.hasBelow(from)) {
+          batches.add(take(0, from));
+        }
         batches.add(take(from, from + BLOCK));
+        sinceNanos = buffer.end() <= offset + length ? writing.nanos() : sinceNanos;
       }
     }
     while (buffer.bytes() >= BUFFER_BYTES_MAX) {
@@ -109,6 +112,7 @@ final class DirtyContent {
     List<FlushBatch> batches = begin(true, false, writing);
     if (buffer.bytes() + source.remaining() > BLOCK) {
       batches.addAll(takeAll());
+      sinceNanos = writing.nanos();
     }
     buffer.write(buffer.bytes(), source, spare);
     place(size);
@@ -146,44 +150,17 @@ final class DirtyContent {
       throw new IllegalStateException("inode " + inode + " has written bytes without a session");
     }
     List<DirtyChunk> chunks = buffer.take(from, to, Mutation.SEGMENTS_MAX);
-    var written = new FlushBatch.Written(mtime, ctime, writer, appending, shift, late);
+    var written = new FlushBatch.Written(mtime, sinceNanos, writer, appending, shift);
     FlushBatch batch = new FlushBatch(chunks, written, queue.tail(), pool);
-    late = null;
-    changed = false;
+
     queue.add(batch);
     return batch;
   }
 
-  /**
-   * Changes attributes together with what is in the buffer, which goes to the servers soon then.
-   * False if the buffer is empty, or a change of another user or one on its way comes before: then
-   * this one goes alone.
-   */
-  boolean change(AttributeChange change, Credentials who, Timestamp now, long nanos) {
-    LateChange next = LateChange.of(change, who);
-    LateChange before = late;
-    if (buffer.isEmpty()
-        || queue.changesAttributes()
-        || (before != null && before.who().uid() != who.uid())) {
-      return false;
-    }
-    if (!next.isEmpty()) {
-      late = before == null ? next : before.then(next);
-    }
-    if (change.mtime() instanceof AttributeChange.TimeChange.At at) {
-      mtime = at.time();
-    }
-    ctime = now;
-    if (!changed) {
-      changed = true;
-      changedNanos = nanos;
-    }
-    return true;
-  }
-
-  /** Whether attributes have changed with what is in the buffer. */
-  boolean isChanged() {
-    return changed;
+  /** Attributes were changed after the bytes here were written, and come to the servers first. */
+  void changed(Attributes.Times after, boolean setsMtime) {
+    mtime = setsMtime ? after.mtime() : mtime;
+    ctime = after.ctime();
   }
 
   /**
@@ -191,9 +168,8 @@ final class DirtyContent {
    *
    * @param bytesAdded how many of the bytes here lie where none are committed
    */
-  Attributes merged(Attributes committed, long bytesAdded) {
-    Attributes sent = queue.after(committed);
-    Attributes base = late == null ? sent : late.after(sent);
+  Attributes merged(Attributes base, long bytesAdded) {
+
     Attributes.Content content = base.content();
     Attributes.Times times = base.times();
     return base.withContent(
@@ -245,14 +221,11 @@ final class DirtyContent {
     return ranges;
   }
 
-  /** Drops bytes of the buffer from an offset on, with all of them what was to change with them. */
+  /** Drops bytes of the buffer from an offset on; how many. */
   long discardFrom(long offset) {
     long before = buffer.bytes();
     pool.release(buffer.discardFrom(Math.max(0, offset - shift)));
-    if (buffer.isEmpty()) {
-      late = null;
-      changed = false;
-    }
+
     return before - buffer.bytes();
   }
 
@@ -262,14 +235,12 @@ final class DirtyContent {
    */
   long loseFrom(long offset, FsException reason) {
     queue.loseFrom(offset, reason);
-    return appending || changed ? 0 : discardFrom(offset);
+    return appending ? 0 : discardFrom(offset);
   }
 
-  /** Whether the oldest bytes in the buffer are at least so old, or a change waits for long. */
+  /** Whether the oldest bytes in the buffer are at least so old. */
   boolean olderThan(long ageNanos, long nowNanos) {
-    return !buffer.isEmpty()
-        && (nowNanos - sinceNanos >= ageNanos
-            || (changed && nowNanos - changedNanos >= LATE_NANOS_MAX));
+    return !buffer.isEmpty() && nowNanos - sinceNanos >= ageNanos;
   }
 
   /** First byte after all that is here and may reach the servers; 0 if nothing does. */

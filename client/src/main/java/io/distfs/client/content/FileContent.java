@@ -5,9 +5,7 @@ import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
-import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
@@ -141,7 +139,7 @@ public final class FileContent {
     lock.lock();
     try {
       Attributes known = committed.attributes();
-      return withDirty(known != null && known.version() > given.version() ? known : given);
+      return withDirty(known != null && CommittedContent.isNewer(known, given) ? known : given);
     } finally {
       lock.unlock();
     }
@@ -149,6 +147,9 @@ public final class FileContent {
 
   @GuardedBy("lock")
   private Attributes withDirty(Attributes told) {
+    if (dirty.end() == 0 && !reservations.isPending()) {
+      return told;
+    }
     Ranges here = dirty.ranges();
     Attributes written =
         dirty.end() == 0 ? told : dirty.merged(told, committed.bytesWithoutData(here));
@@ -157,34 +158,11 @@ public final class FileContent {
         : written;
   }
 
-  /**
-   * Changes attributes together with written bytes that are not on their way yet, see {@link
-   * LateChange}.
-   *
-   * @return the attributes as the servers know them, or null if it has to go alone
-   */
-  public @Nullable Attributes changeLater(
-      AttributeChange change, Credentials who, Timestamp now, long nanos) {
+  /** See {@link DirtyContent#changed}. */
+  public void changed(Attributes.Times after, boolean setsMtime) {
     lock.lock();
     try {
-      dropIfOver();
-      Attributes known = committed.attributes();
-      return known != null
-              && !reservations.isPending() // which would come after it, and move the times
-              && LateChange.isPossible(withDirty(known), change, who)
-              && dirty.change(change, who, now, nanos)
-          ? known
-          : null;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Whether attributes have changed that no server knows of. */
-  public boolean isChanged() {
-    lock.lock();
-    try {
-      return dirty.isChanged() || dirty.queue().changesAttributes();
+      dirty.changed(after, setsMtime);
     } finally {
       lock.unlock();
     }
@@ -293,7 +271,7 @@ public final class FileContent {
     }
   }
 
-  /** Whether the oldest bytes in the buffer are at least so old, or a change waits for long. */
+  /** Whether the oldest bytes in the buffer are at least so old. */
   public boolean isOlderThan(long ageNanos, long nowNanos) {
     lock.lock();
     try {
@@ -313,21 +291,11 @@ public final class FileContent {
     }
   }
 
-  /** Ends when all that has left the buffer has its place before what is changed next. */
-  public CompletableFuture<Void> placed() {
+  /** The batch whose turn it is, or null. */
+  public @Nullable FlushBatch firstBatch() {
     lock.lock();
     try {
-      return dirty.queue().placed();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Whether something is on its way that nobody waits for, and that has no deadline. */
-  public boolean isGoingAhead() {
-    lock.lock();
-    try {
-      return dirty.queue().isGoingAhead();
+      return dirty.queue().first();
     } finally {
       lock.unlock();
     }
@@ -353,29 +321,34 @@ public final class FileContent {
     }
   }
 
-  /**
-   * Whether a reservation may go to the servers later: not where the end of the file decides about
-   * the place of appended bytes, nor beside a change of attributes, whose times come before.
-   */
-  public boolean takesReservations() {
+  /** The time of modification that goes with what is written here. */
+  public Timestamp modifiedAt() {
     lock.lock();
     try {
-      return !isChanged()
-          && dirty.floatingFrom(0, Long.MAX_VALUE) == Long.MAX_VALUE
-          && reservations.hasRoom();
+      return dirty.mtime();
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Drops written bytes from an offset on that are not on their way yet; how many. None where a
-   * change of attributes is to go with them, which stays.
+   * Whether a reservation may go to the servers later: not where the end of the file decides about
+   * the place of appended bytes.
    */
+  public boolean takesReservations() {
+    lock.lock();
+    try {
+      return dirty.floatingFrom(0, Long.MAX_VALUE) == Long.MAX_VALUE && reservations.hasRoom();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops written bytes from an offset on that are not on their way yet; how many. */
   public long discardFrom(long size) {
     lock.lock();
     try {
-      return dirty.isChanged() ? 0 : dirty.discardFrom(size);
+      return dirty.discardFrom(size);
     } finally {
       lock.unlock();
     }

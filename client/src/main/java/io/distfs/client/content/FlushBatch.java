@@ -48,8 +48,7 @@ public final class FlushBatch {
   /** Where its bytes are, in order, once all are on the servers. */
   volatile List<Stored> stored = List.of();
 
-  private volatile boolean ahead;
-  private final CompletableFuture<Void> placed = new CompletableFuture<>();
+  private volatile boolean patient;
 
   /** How its command ended. Its own thread looks at its turn, when another may have set it. */
   volatile @Nullable Outcome outcome;
@@ -88,36 +87,22 @@ public final class FlushBatch {
   }
 
   /**
-   * How and when the bytes were written, and what changes with them.
+   * How and when the bytes were written.
    *
-   * @param changed when the attributes changed last, which may be after the bytes were written
+   * @param sinceNanos when the first of them were
    * @param append whether they lie behind the end of the file, wherever that is
-   * @param late what changes with them, null if nothing does
    */
   public record Written(
-      Timestamp time,
-      Timestamp changed,
-      MetaSession session,
-      boolean append,
-      long shift,
-      @Nullable LateChange late) {}
+      Timestamp time, long sinceNanos, MetaSession session, boolean append, long shift) {}
 
-  /** Nobody waits for this one: it is committed whenever that is possible. */
-  public void goAhead() {
-    ahead = true;
+  /** It goes on until it is committed or its session is over, however long the servers are away. */
+  public void bePatient() {
+    patient = true;
   }
 
-  /**
-   * Ends, never exceptionally, when the command of one that goes ahead has its place among those of
-   * its session, or the batch is over.
-   */
-  public CompletableFuture<Void> placed() {
-    return placed;
-  }
-
-  /** Whether nobody waits for it. */
-  public boolean isAhead() {
-    return ahead;
+  /** Whether it has no deadline. */
+  public boolean isPatient() {
+    return patient;
   }
 
   /** How and when its bytes were written. */
@@ -150,7 +135,7 @@ public final class FlushBatch {
     return turn;
   }
 
-  /** Ends, never exceptionally, when this one is committed or has failed. */
+  /** Ends, never exceptionally, when this one is committed, is a dirty change, or has failed. */
   public CompletableFuture<Void> over() {
     return over;
   }

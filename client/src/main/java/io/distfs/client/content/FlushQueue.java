@@ -3,7 +3,6 @@ package io.distfs.client.content;
 import io.distfs.client.content.FlushBatch.Stage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -82,15 +81,9 @@ public final class FlushQueue {
     batches.remove(batch);
   }
 
-  /** Ends when each batch here has its place among the commands of its session, or is over. */
-  CompletableFuture<Void> placed() {
-    return CompletableFuture.allOf(
-        batches.stream().map(FlushBatch::placed).toArray(CompletableFuture[]::new));
-  }
-
-  /** Whether nobody waits for some of it. */
-  boolean isGoingAhead() {
-    return batches.stream().anyMatch(FlushBatch::isAhead);
+  /** The one whose turn it is, or null. */
+  @Nullable FlushBatch first() {
+    return batches.peek();
   }
 
   /** Ends when every batch put in so far is over. */
@@ -151,26 +144,6 @@ public final class FlushQueue {
       end = batch.stage == Stage.LOST ? end : Math.max(end, batch.end());
     }
     return end;
-  }
-
-  /** Whether a change of attributes is on its way. */
-  boolean changesAttributes() {
-    for (FlushBatch batch : batches) {
-      if (batch.written().late() != null) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The attributes after the changes on their way. */
-  Attributes after(Attributes before) {
-    Attributes after = before;
-    for (FlushBatch batch : batches) {
-      LateChange late = batch.written().late();
-      after = late == null ? after : late.after(after);
-    }
-    return after;
   }
 
   /** Copies what is here of a range into the target, whose index 0 is the range's begin. */

@@ -2,7 +2,6 @@ package io.distfs.client.content;
 
 import io.distfs.shared.fs.Extent;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
@@ -110,6 +109,11 @@ final class WriteBuffer {
     return true;
   }
 
+  /** Whether bytes lie before the chunk that begins there. */
+  boolean hasBelow(long offset) {
+    return !chunks.isEmpty() && chunks.firstKey() < offset;
+  }
+
   /** Takes out the first chunks from an offset on, up to that many bytes and ranges. */
   List<DirtyChunk> take(long from, long to, int rangesMax) {
     List<DirtyChunk> taken = new ArrayList<>();
@@ -158,10 +162,5 @@ final class WriteBuffer {
   /** Whether nothing is here. */
   boolean isEmpty() {
     return chunks.isEmpty();
-  }
-
-  /** A deque of spare chunks for {@link #write}. */
-  static Deque<ByteBuffer> spare(List<ByteBuffer> chunks) {
-    return new ArrayDeque<>(chunks);
   }
 }

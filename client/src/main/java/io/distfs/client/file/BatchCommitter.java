@@ -3,29 +3,24 @@ package io.distfs.client.file;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
-import io.distfs.client.content.LateChange;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes one batch of written bytes durable: inside the metadata if it is small and fits, else in a
  * block. Thread-safe; blocks its caller.
  */
 final class BatchCommitter {
-  private static final Logger LOG = LoggerFactory.getLogger(BatchCommitter.class);
 
   private final FileParts parts;
   private final WriteCommands commands;
@@ -41,59 +36,20 @@ final class BatchCommitter {
     this.inlineRoom = new InlineRoom(parts.clock());
   }
 
-  /** Returns when the batch is committed, and the change of attributes that goes with it. */
-  void commit(FileContent file, FlushBatch batch) {
-    LateChange late = batch.written().late();
-    if (late == null) {
-      commitBytes(file, batch);
-      return;
-    }
-    CompletableFuture<Outcome> changed = submit(file, batch, late);
-    try {
-      commitBytes(file, batch);
-    } finally {
-      batch.session().sendAll(); // if the bytes never came to be sent
-    }
-    try {
-      String what = "change of inode " + file.inode();
-      Result _ =
-          batch.isAhead()
-              ? parts.metadata().awaitAhead(changed, what)
-              : parts.metadata().await(changed, what);
-    } catch (FsException e) {
-      if (e.errno() != Errno.EPERM) {
-        throw e;
-      }
-      // Another client has made the file immutable since: no bytes are lost, and none may seem so.
-      LOG.warn("mode, owner or time of access stay as they were: {}", e.getMessage());
-    }
+  /** Makes a dirty change of a batch if that takes no wait; else nothing happens. */
+  boolean commitAtOnce(FileContent file, FlushBatch batch) {
+    return batch.turn().isDone() && isSmall(batch) && commands.writeAtOnce(file, batch);
   }
 
-  /**
-   * In one entry with the bytes where these can be sent at once; else it does not wait for them.
-   */
-  private CompletableFuture<Outcome> submit(FileContent file, FlushBatch batch, LateChange late) {
-    Mutation change = new Mutation.SetAttributes(file.inode(), late.change(), late.who());
-    boolean atOnce = batch.bytes() <= parts.settings().inlineBytesMax() && batch.turn().isDone();
-    long asked = parts.clock().nanos();
-    CompletableFuture<Outcome> changed = commands.sendAhead(file, batch, change);
-    if (changed == null) {
-      changed = atOnce ? batch.session().submitWithNext(change) : batch.session().submit(change);
-    }
-    return changed.thenApply(
-        outcome -> {
-          // Also where the bytes fail, whose answer would tell the same.
-          if (outcome.result() instanceof Result.Changed told) {
-            parts.attributes().learned(told.attributes(), asked);
-          }
-          return outcome;
-        });
-  }
-
-  private void commitBytes(FileContent file, FlushBatch batch) {
-    if (batch.bytes() <= parts.settings().inlineBytesMax()
+  private boolean isSmall(FlushBatch batch) {
+    return batch.bytes() <= parts.settings().inlineBytesMax()
         && batch.ranges().size() <= Mutation.SEGMENTS_MAX
-        && inlineRoom.isThere()) {
+        && inlineRoom.isThere();
+  }
+
+  /** Returns when the batch is committed, or is a dirty change. */
+  void commit(FileContent file, FlushBatch batch) {
+    if (isSmall(batch)) {
       Waiting.until(batch.turn());
       if (budget.makeRoom(file, batch) && commitInline(file, batch)) {
         return;
@@ -139,7 +95,7 @@ final class BatchCommitter {
     try {
       writeStored(file, batches);
     } catch (FsException e) {
-      if (batches.size() > 1 && WriteCommands.isRefusal(e)) {
+      if (batches.size() > 1 && MetadataClient.isRefusal(e)) {
         // Maybe for one of the blocks only: each has to be judged alone, the others at their turn.
         commitTogether(file, batches.subList(0, 1));
         return;
@@ -162,7 +118,7 @@ final class BatchCommitter {
     // Of several commands the first ones may have been carried out.
     boolean unnamed =
         failure != null
-            && WriteCommands.isRefusal(failure)
+            && MetadataClient.isRefusal(failure)
             && batch.segments() <= Mutation.SEGMENTS_MAX;
     for (FlushBatch.Stored each : batch.stored()) {
       if (unnamed) {
@@ -193,13 +149,18 @@ final class BatchCommitter {
 
   /** Where what a batch replaces lies in more pieces than one command cuts. Null if it succeeds. */
   private @Nullable FsException writeOverPieces(FileContent file, FlushBatch batch) {
-    Function<Mutation, Result> send =
-        step -> parts.metadata().await(batch.session().submit(step), "write to " + file.inode());
+    Function<Mutation, Result> send = step -> commands.await(file, batch, step);
     try {
-      for (FlushBatch.Stored each : batch.stored()) {
-        PiecewiseCut.clear(file.inode(), each.extents(), batch.written().time(), send);
-      }
-      writeStored(file, List.of(batch));
+      parts
+          .behind()
+          .waitFor(
+              List.of(file.inode()),
+              () -> {
+                for (FlushBatch.Stored each : batch.stored()) {
+                  PiecewiseCut.clear(file.inode(), each.extents(), batch.written().time(), send);
+                }
+                writeStored(file, List.of(batch));
+              });
       return null;
     } catch (FsException e) {
       return e;

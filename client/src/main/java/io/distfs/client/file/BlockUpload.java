@@ -11,12 +11,16 @@ import io.distfs.shared.transport.Payload;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings the bytes of a batch to the servers, where there is room for them. Thread-safe; blocks its
  * caller.
  */
 final class BlockUpload {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockUpload.class);
+
   private final FileParts parts;
   private final RoomGate room;
   private final SpaceWait space;
@@ -34,6 +38,23 @@ final class BlockUpload {
    * other.
    */
   void upload(FileContent file, FlushBatch batch) {
+    int despiteLeader = 0;
+    while (true) {
+      try {
+        uploadInTime(file, batch);
+        return;
+      } catch (FsException e) {
+        // An outage loses nothing. But what only blocks cannot pass would hold up all for ever.
+        despiteLeader = parts.behind().leases().areSuspended() ? 0 : despiteLeader + 1;
+        if (!batch.isPatient() || e.errno() != Errno.ETIMEDOUT || despiteLeader > 1) {
+          throw e;
+        }
+        LOG.debug("bytes of inode {} go on waiting: {}", file.inode(), e.getMessage());
+      }
+    }
+  }
+
+  private void uploadInTime(FileContent file, FlushBatch batch) {
     Deadline deadline = null;
     while (true) {
       RoomGate.Shortage shortage = enter(file, batch);

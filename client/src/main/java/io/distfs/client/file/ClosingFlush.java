@@ -31,7 +31,7 @@ final class ClosingFlush {
     CompletableFuture<Void> flushes =
         CompletableFuture.allOf(
             open.all().stream()
-                .map(file -> CompletableFuture.runAsync(file::flush, parts.background()))
+                .map(file -> CompletableFuture.runAsync(file::emptyBuffer, parts.background()))
                 .toArray(CompletableFuture[]::new));
     long before = uncommitted();
     boolean moves = true;

@@ -14,54 +14,44 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of files that must keep their place among the writes: truncate, utimens, fallocate. Each
- * holds writers off, lets everything written before be committed, and only then goes to the server;
- * so no late flush undoes it. Thread-safe; blocks its caller.
+ * holds writers off, lets everything written before go first, and only then goes to the server; so
+ * no late flush undoes it. Thread-safe; blocks its caller.
  */
 final class FileChanges {
   private final FileParts parts;
   private final SpaceWait space;
   private final RoomGate room;
+  private final ContentAhead ahead;
 
   FileChanges(FileParts parts, SpaceWait space, RoomGate room) {
     this.parts = parts;
     this.space = space;
     this.room = room;
+    this.ahead = new ContentAhead(parts);
   }
 
   /**
    * chmod, chown, truncate, utimens of an inode that may be in use.
    *
-   * @param bare whether it is known to have no extended attributes
    * @return the attributes after it, but for what is not committed
    */
   Attributes setAttributes(
-      InodeId inode,
-      @Nullable OpenInode file,
-      AttributeChange change,
-      Credentials credentials,
-      boolean bare) {
+      InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
     if (file == null) {
       return send(inode, null, change, credentials, FileChanges::always);
     }
-    Attributes committed = bare ? changeLater(file, change, credentials) : null;
-    if (committed != null) {
-      return committed;
-    }
+
     if (change.size() == null && change.mtime() == null && change.atime() == null) {
-      file.settle(); // what was left for later comes before this
+      file.content().reservations().finish(); // what was left for later comes before this
       return send(inode, file, change, credentials, FileChanges::always);
     }
     return inOrder(file, change, credentials, FileChanges::always);
-  }
-
-  private @Nullable Attributes changeLater(
-      OpenInode file, AttributeChange change, Credentials who) {
-    return file.content().changeLater(change, who, parts.clock().now(), parts.clock().nanos());
   }
 
   /**
@@ -76,9 +66,10 @@ final class FileChanges {
       // What is cut need not be written, if it is certain to be cut.
       Long size = change.ifNamed() ? null : change.size();
       long discarded = size == null ? 0 : file.content().discardFrom(size);
-      file.flush();
+      file.emptyBuffer();
       try {
-        return send(file.inode(), file, change, credentials, check);
+        Attributes told = cutAhead(file, change, credentials, check);
+        return told != null ? told : send(file.inode(), file, change, credentials, check);
       } catch (FsException e) {
         if (discarded > 0) {
           file.errors().add(e, discarded);
@@ -88,6 +79,22 @@ final class FileChanges {
     } finally {
       alone.unlock();
     }
+  }
+
+  private @Nullable Attributes cutAhead(
+      OpenInode file, AttributeChange change, Credentials who, Runnable check) {
+    Long size = change.size();
+    if (size == null) {
+      return null;
+    }
+    check.run();
+    var wish = new Mutation.SetAttributes(file.inode(), change, who);
+    Attributes told =
+        parts.behind().<Attributes>ahead(() -> ahead.resize(file.content(), wish, size));
+    if (told != null && size == 0) {
+      file.empty(told);
+    }
+    return told;
   }
 
   /**
@@ -105,12 +112,15 @@ final class FileChanges {
           && file.content().takesReservations()
           && room.promises(file.inode(), new ByteRange(offset, length))) {
         check.run();
+        long errorsBefore = file.errors().now();
         if (file.content().reservations().add(wish)) {
           parts.background().execute(() -> sendReservations(file, check));
         }
+        file.written();
+        file.publish(errorsBefore);
         return;
       }
-      file.flush();
+      file.emptyBuffer();
       allocate(file, wish, check);
     } finally {
       alone.unlock();
@@ -133,8 +143,11 @@ final class FileChanges {
     }
   }
 
-  /** In as many commands as it takes. */
   private void allocate(OpenInode file, LateReservations.Wish wish, Runnable check) {
+    parts.behind().waitFor(List.of(file.inode()), () -> allocateInSteps(file, wish, check));
+  }
+
+  private void allocateInSteps(OpenInode file, LateReservations.Wish wish, Runnable check) {
     boolean clears =
         (wish.mode() & (Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.ZERO_RANGE)) != 0;
     long at = wish.range().from();
@@ -196,6 +209,17 @@ final class FileChanges {
   }
 
   private Attributes send(
+      InodeId inode,
+      @Nullable OpenInode file,
+      AttributeChange change,
+      Credentials credentials,
+      Runnable check) {
+    return parts
+        .behind()
+        .waited(List.of(inode), () -> carryOut(inode, file, change, credentials, check));
+  }
+
+  private Attributes carryOut(
       InodeId inode,
       @Nullable OpenInode file,
       AttributeChange change,

@@ -1,9 +1,9 @@
 package io.distfs.client.file;
 
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.block.BlockClient;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
-import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
@@ -11,11 +11,12 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What open files work with. Immutable.
  *
- * @param writes which files' changes need not be waited for
+ * @param behind the order of all changes
  * @param contents whether what is known of an open file's content may be used without asking
  */
 public record FileParts(
@@ -26,7 +27,7 @@ public record FileParts(
     Executor background,
     AttributeSink attributes,
     Validity contents,
-    WriteLeases writes,
+    WriteBehind behind,
     Settings settings) {
 
   /** For whom a block is written now. */
@@ -35,11 +36,16 @@ public record FileParts(
     return new BlockPiece.Hint(inode, offset, now.seconds() * 1000 + now.nanos() / 1_000_000);
   }
 
-  /** Takes attributes that an answer or outcome brought. Thread-safe. */
-  @FunctionalInterface
+  /** What the client remembers of attributes. Thread-safe. */
   public interface AttributeSink {
     /** Attributes as of a question sent at that time. */
     void learned(Attributes attributes, long askedNanos);
+
+    /** Attributes that may still be believed, or null. */
+    @Nullable Attributes known(InodeId inode);
+
+    /** The inode changed in a way not known here. */
+    void invalidate(InodeId inode);
   }
 
   /**

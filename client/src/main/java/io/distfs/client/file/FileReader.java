@@ -110,7 +110,7 @@ final class FileReader {
           Errno.ETIMEDOUT, "appends to inode " + file.inode() + " are not committed in time");
     }
     try {
-      file.flush();
+      file.emptyBuffer();
       return file.content().plan(offset, destination);
     } finally {
       alone.unlock();

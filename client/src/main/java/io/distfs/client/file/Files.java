@@ -1,11 +1,11 @@
 package io.distfs.client.file;
 
-import io.distfs.client.call.Waiting;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.CommittedContent;
+import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.Unsaved;
-import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -19,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -54,15 +53,20 @@ public final class Files {
   private final RangeCopy copies;
   private final Unsaved unsaved = new Unsaved();
   private final SpaceWait space;
+  private final RoomGate room;
+  private final BufferedFiles buffered;
+  private final WriteBehind behind;
 
   public Files(FileParts parts) {
     this.parts = parts;
     this.pool = new ChunkPool(parts.settings().writeBufferBytes());
     this.space = new SpaceWait(parts.clock());
-    RoomGate room = new RoomGate(parts.metadata(), parts.clock());
-    BatchCommitter committer = new BatchCommitter(parts, space, room);
-    this.open =
-        new OpenInodes((inode, errors) -> new OpenInode(inode, parts, pool, committer, errors));
+    this.behind = parts.behind();
+    this.buffered = new BufferedFiles(parts);
+    this.room = new RoomGate(parts.metadata(), parts.clock());
+    var shared =
+        new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room), buffered);
+    this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
     this.opens = new OpenFiles(parts, open, changes, unsaved);
@@ -106,24 +110,35 @@ public final class Files {
         file, offset, destination, descriptor.onRead(offset, destination.remaining()));
   }
 
-  /** pwrite(2): takes all remaining bytes; a negative offset means the end of the file. */
-  public int write(OpenDescriptor descriptor, long offset, ByteBuffer source) {
+  /**
+   * pwrite(2): takes all remaining bytes; a negative offset means the end of the file.
+   *
+   * @param taken called when readers here find them, before anybody else is waited for
+   */
+  public int write(OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken) {
     int length = source.remaining();
     if (offset > DATA_END_MAX - length) {
       throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
     }
     OpenInode file = descriptor.file();
     Deadline deadline = Deadline.in(parts.clock(), parts.metadata().patience());
+    if (behind.leases().areRequired()) {
+      parts.metadata().requireServers();
+      behind.awaitRoom();
+    }
+    long errorsBefore = file.errors().now();
     Lock shared = changes.acquire(file.order().readLock());
     try {
       long at = offset;
       while (source.hasRemaining()) {
         int take = Math.min(WRITE_BYTES_MAX, source.remaining());
         ByteBuffer part = source.slice(source.position(), take);
-        file.write(at, part, descriptor::tellLoss, deadline, this::flushEverythingSoon);
+        file.write(at, part, descriptor::tellLoss, deadline);
         source.position(source.position() + take);
         at = at < 0 ? at : at + take;
       }
+      taken.run();
+      file.publish(errorsBefore);
       return length;
     } finally {
       shared.unlock();
@@ -155,45 +170,40 @@ public final class Files {
     // Nobody holds so much; but the sum of offset and length must be a number.
     long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
     RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
-    return copies.copy(range, target.file(), targetOffset, check, this::flushEverythingSoon);
+    return copies.copy(range, target.file(), targetOffset, check);
   }
 
   /** syncfs(2): everything written before is durable; throws the first failure there is. */
   public void syncAll() {
-    Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
-    List<CompletableFuture<WriteErrors.News>> flushes = new ArrayList<>();
-    for (OpenInode file : open.all()) {
-      long before = file.errors().now();
-      flushes.add(
-          CompletableFuture.supplyAsync(
-              () -> {
-                file.flush();
-                return file.errors().newsSince(before);
-              },
-              parts.background()));
-    }
-    FsException first = null;
-    for (CompletableFuture<WriteErrors.News> flush : flushes) {
-      Duration left = deadline.leftAtMost(parts.settings().deadline());
-      FsException error = Waiting.on(flush, left, "flush of all files").error();
-      first = first == null ? error : first;
-    }
-    if (first != null) {
-      throw new FsException(first.errno(), "not everything written is durable", first);
+    MountLosses.Watch watch = behind.losses().watch();
+    FsException lost = buffered.empty(null);
+    behind.commit();
+    watch.report();
+    if (lost != null) {
+      throw new FsException(lost.errno(), "not everything written is durable", lost);
     }
   }
 
-  /** fsync(2): returns when everything written before is durable; throws what failed, once. */
+  /**
+   * fsync(2): returns when everything written before is durable, and with write-behind all else
+   * that was changed here; throws what failed, once.
+   */
   public void sync(OpenDescriptor descriptor) {
-    descriptor.file().flush();
-    commitAhead(); // its name, too
+    if (behind.isUsed()) {
+      var _ = buffered.empty(descriptor.file()); // who has another file open hears of its loss
+      behind.commit();
+    } else {
+      descriptor.file().flush();
+    }
     descriptor.reportErrors();
   }
 
-  /** Returns when all that was changed or closed here before is durable; throws if it is lost. */
-  public void commitAhead() {
-    Void _ = Waiting.on(opens.endClosed(), parts.settings().deadline(), "flush of closed files");
-    parts.metadata().ahead().commit();
+  /** fsync(2) of a directory: returns when all is durable whose callers did not wait for that. */
+  public void syncNames() {
+    if (behind.isUsed()) {
+      emptyBuffers();
+      behind.commit();
+    }
   }
 
   /** Whether anything written here may not be durable: not yet, or lost. */
@@ -202,54 +212,53 @@ public final class Files {
   }
 
   /**
-   * Returns when what is written to the inode here, if anything, is durable; throws if it is not,
-   * or was lost and no fsync(2) was told.
+   * Returns when what is written to the inode here, if anything, comes before the next change;
+   * throws if it cannot, or was lost and no fsync(2) was told.
    */
-  public void makeDurable(InodeId inode) {
+  public void requireWhole(InodeId inode) {
     OpenInode file = open.find(inode);
     FsException lost = file == null ? open.untoldError(inode) : null;
     if (file == null && lost == null) {
       file = open.find(inode); // somebody may have opened it, and taken what was kept, meanwhile
     }
     if (file != null) {
-      file.flushWhole(file.errors().begin());
+      long before = file.errors().begin();
+      file.emptyBuffer();
+      file.requireNoLoss(before);
     } else if (lost != null) {
       throw new FsException(lost.errno(), "written bytes of inode " + inode + " are lost", lost);
     }
   }
 
-  /** close(2): as {@link #sync}, but what failed is still told to the next fsync(2). */
+  /**
+   * close(2): what failed is told, and to the next fsync(2) as well. With write-behind it waits
+   * only where that is the last chance to tell of a full disk, or to keep a small file in order.
+   */
   public void flush(OpenDescriptor descriptor) {
-    if (descriptor.file().mayStay()) {
-      opens.flushSoon(descriptor.file());
+    OpenInode file = descriptor.file();
+    if (behind.isOn() && !file.isSmall() && room.isPlenty() && opens.mayCloseAhead()) {
+      file.closeAhead();
     } else {
-      descriptor.file().flush();
+      file.emptyBuffer();
     }
     descriptor.tellErrors();
-  }
-
-  /** Returns when all written before is committed or has failed, which others are told. */
-  public void flushUnreported(OpenDescriptor descriptor) {
-    descriptor.file().flush();
   }
 
   /** Asks for the file anew: what others committed before this call is seen after it. */
   public void revalidate(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
+    if (behind.leases().areRequired()) {
+      return; // as after any call
+    }
     long asked = parts.clock().nanos();
     parts.attributes().learned(file.askMap(0, Long.MAX_VALUE).attributes(), asked);
   }
 
-  /**
-   * chmod, chown, truncate, utimens of any inode, which a name led to.
-   *
-   * @param bare whether it is known to have no extended attributes
-   */
-  public Attributes setAttributes(
-      InodeId inode, AttributeChange change, Credentials credentials, boolean bare) {
+  /** chmod, chown, truncate, utimens of any inode, which a name led to. */
+  public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     OpenInode file = open.find(inode);
     Attributes after =
-        changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials, bare);
+        changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);
     Long size = change.size();
     if (file == null && size != null && size == 0) {
       open.forgive(inode); // one in use has done so itself
@@ -267,46 +276,46 @@ public final class Files {
     return merged(changes.inOrder(through.file(), change, credentials, check));
   }
 
-  /** Whether something written to an inode here has not left yet. */
-  public boolean isDirty(InodeId inode) {
+  /** Whether something written to an inode here has no place among the changes yet. */
+  public boolean isBuffered(InodeId inode) {
     OpenInode file = open.find(inode);
-    return file != null && file.content().dirtyBytes() > 0;
+    return file != null && file.isBuffered();
   }
 
-  /**
-   * Has what is written to an inode here leave before whatever is changed next; false if that has
-   * to be waited for.
-   */
-  public boolean leaveAhead(InodeId inode) {
-    OpenInode file = open.find(inode);
-    if (file == null || file.content().dirtyBytes() == 0) {
-      return true;
+  /** Returns when all written to these inodes before has its place, or has failed. ETIMEDOUT. */
+  public void emptyBuffers(List<InodeId> inodes) {
+    List<OpenInode> files = new ArrayList<>();
+    for (InodeId inode : inodes) {
+      OpenInode file = open.find(inode);
+      if (file != null) {
+        files.add(file);
+      }
     }
-    if (!file.mayStay()) {
-      return false;
-    }
-    Void _ = Waiting.on(file.flushAhead(), parts.settings().deadline(), "write to " + inode);
-    return true;
+    files.stream().skip(1).forEach(OpenInode::flushSoon); // side by side
+    files.forEach(OpenInode::emptyBuffer);
   }
 
-  /** Returns when all written to an inode here before is committed or has failed. */
-  public void commit(InodeId inode) {
+  /** As {@link #emptyBuffers(List)} of all files. */
+  public void emptyBuffers() {
+    var _ = buffered.empty(null); // losses are told to those whom they concern
+  }
+
+  /** Returns when nothing lies in a buffer for too long. ETIMEDOUT. */
+  public void awaitOverdue() {
+    buffered.awaitOverdue();
+  }
+
+  /** Whether space is being reserved for an inode, which moves its times when that is committed. */
+  public boolean isReserving(InodeId inode) {
     OpenInode file = open.find(inode);
+    return file != null && file.content().reservations().isPending();
+  }
+
+  /** A change of attributes has gone ahead of what lies in the buffer, which must not undo it. */
+  public void changedAhead(Attributes after, AttributeChange change) {
+    OpenInode file = open.find(after.inode());
     if (file != null) {
-      file.flush();
-    }
-  }
-
-  /** Changes of attributes that were to go to the servers with written bytes go now. */
-  public void settle() {
-    open.all().forEach(OpenInode::settle);
-  }
-
-  /** As {@link #settle()} for one inode. */
-  public void settle(InodeId inode) {
-    OpenInode file = open.find(inode);
-    if (file != null) {
-      file.settle();
+      file.content().changed(after.times(), change.mtime() != null);
     }
   }
 
@@ -360,21 +369,31 @@ public final class Files {
     open.all().forEach(file -> file.content().sessionLost());
   }
 
-  /**
-   * Names or attributes are lost that were changed here: who has a file open is told by fsync(2).
-   */
-  public void lostAhead() {
-    FsException lost = new FsException(Errno.EIO, "changes made here are lost with their session");
-    open.all().forEach(file -> file.errors().add(lost, 0));
+  /** A dirty change is lost that touched these: whoever has one open, or opens it next, is told. */
+  public void lost(List<Attributes> touched, FsException why) {
+    behind.losses().add(why);
+    for (Attributes one : touched) {
+      if (one.type() == FileType.REGULAR) {
+        OpenInode file = open.acquire(one.inode());
+        file.content().told(CommittedContent::forget);
+        file.errors().add(why, 0);
+        parts.metadata().ownContents().forget(one.inode());
+        opens.letGo(one.inode());
+      }
+    }
+  }
+
+  /** Dirty changes are lost, a line each. */
+  public void nameLost(List<String> lines) {
+    lines.forEach(unsaved::add);
   }
 
   /** Begins to flush what lies in buffers for long, and bounds memory. Does not block. */
   public void tick() {
-    var _ = opens.endClosed();
-    long age = parts.settings().writebackAge().toNanos();
+    buffered.tick();
     long mapBytes = 0;
     for (OpenInode file : open.all()) {
-      file.flushOlderThan(age);
+
       long bytes = file.content().ask(CommittedContent::heapBytes);
       if (mapBytes + bytes > MAP_BYTES_MAX) {
         file.content().told(CommittedContent::forgetMap);
@@ -402,9 +421,5 @@ public final class Files {
   /** Memory of all write buffers. */
   public long writeBufferBytes() {
     return pool.allocatedBytes();
-  }
-
-  private void flushEverythingSoon() {
-    open.all().forEach(OpenInode::flushSoon);
   }
 }

@@ -43,10 +43,11 @@ final class InlineBudget {
     CommittedContent.Inline inline = file.ask(CommittedContent::knownInline);
     return batch.bytes() <= RELOCATE_FOR_BYTES_MAX
         && !inline.segments().isEmpty()
-        && relocate(file, batch.session(), inline);
+        && relocate(file, batch, inline);
   }
 
-  private boolean relocate(FileContent file, MetaSession session, CommittedContent.Inline known) {
+  private boolean relocate(FileContent file, FlushBatch batch, CommittedContent.Inline known) {
+    MetaSession session = batch.session();
     int count = Math.min(known.segments().size(), Mutation.SEGMENTS_MAX);
     List<ByteBuffer> views = new ArrayList<>();
     Ranges ranges = new Ranges();
@@ -60,7 +61,7 @@ final class InlineBudget {
       block = parts.blocks().write(session, payload, hint);
     } catch (FsException e) {
       // No room to move old data to: what is to be written now may still have its own.
-      if (e.errno() == Errno.ENOSPC) {
+      if (e.errno() == Errno.ENOSPC || (batch.isPatient() && e.errno() == Errno.ETIMEDOUT)) {
         return false;
       }
       throw e;
@@ -69,7 +70,7 @@ final class InlineBudget {
     try {
       commands.move(
           file,
-          session,
+          batch,
           new Mutation.RelocateData(file.inode(), known.version(), extents, List.of(block)));
       return true;
     } catch (FsException e) {

@@ -3,6 +3,7 @@ package io.distfs.client.file;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.cache.Readahead;
+import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -17,6 +18,7 @@ public final class OpenDescriptor {
   static final Readahead.Range NOTHING = new Readahead.Range(0, 0);
 
   private final OpenInode file;
+  private final MountLosses.Watch others;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -38,7 +40,8 @@ public final class OpenDescriptor {
   @GuardedBy("lock")
   private long errorsWriteTold;
 
-  OpenDescriptor(OpenInode file, int readaheadBytesMax) {
+  OpenDescriptor(OpenInode file, int readaheadBytesMax, MountLosses.Watch others) {
+    this.others = others;
     this.file = file;
     this.readahead = new Readahead(readaheadBytesMax);
     this.errorsSeen = file.errors().begin();
@@ -121,7 +124,11 @@ public final class OpenDescriptor {
 
   /** fsync(2): throws what went wrong with earlier writes, once. */
   void reportErrors() {
-    throwNews(true);
+    try {
+      others.report();
+    } finally {
+      throwNews(true); // in place of the other: they are mostly of one loss
+    }
   }
 
   /** Whether the kernel may have pages of the file that hold what was lost; true once. */

@@ -11,14 +11,10 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,20 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class OpenFiles {
   private static final long MOMENT_MILLIS = 1_000;
 
+  /** As many blocks as a full buffer of the usual size has under way. */
+  private static final int CLOSING_MAX = 32;
+
   private final FileParts parts;
   private final OpenInodes inodes;
   private final FileChanges changes;
   private final Unsaved unsaved;
 
-  /** With something left to flush; the kernel tells of the last use of a descriptor only later. */
-  private final Queue<OpenInode> closing = new ConcurrentLinkedQueue<>();
-
-  /** Ends when all that was taken out of these has its place. */
-  private final AtomicReference<CompletableFuture<Void>> leaving =
-      new AtomicReference<>(CompletableFuture.allOf());
-
-  /** Closed with something left to flush. */
-  private final Queue<OpenDescriptor> closed = new ConcurrentLinkedQueue<>();
+  /** Descriptors that are closed, and count as open until their files are flushed. */
+  private final AtomicInteger closing = new AtomicInteger();
 
   OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved) {
     this.parts = parts;
@@ -55,14 +47,16 @@ public final class OpenFiles {
    * for this open; then servers are asked when it is read. ESTALE if it has no name any more;
    * EISDIR.
    *
+   * @param writes who does needs to know where the bytes lie
    * @param believed gives the attributes, or null; asked when the file is registered, so that none
    *     from before its removal count
    */
-  public OpenDescriptor open(InodeId inode, Supplier<@Nullable Attributes> believed) {
+  public OpenDescriptor open(
+      InodeId inode, boolean writes, Supplier<@Nullable Attributes> believed) {
     OpenInode file = inodes.acquire(inode);
     try {
       Attributes known = believed.get();
-      if (known != null) {
+      if (known != null && (!writes || file.isMapped())) {
         file.content().told(content -> content.learned(known));
         return described(file, known);
       }
@@ -88,7 +82,7 @@ public final class OpenFiles {
       boolean _ = inodes.validate(inode, 1); // as one that was open all the time
       if (truncates) {
         AttributeChange empty = AttributeChange.ofSize(0);
-        Attributes _ = changes.setAttributes(inode, file, empty, credentials, false);
+        Attributes _ = changes.setAttributes(inode, file, empty, credentials);
       }
       return asked(file);
     } catch (RuntimeException | Error e) {
@@ -101,10 +95,9 @@ public final class OpenFiles {
   public OpenDescriptor openTruncated(InodeId inode, Credentials credentials) {
     OpenInode file = inodes.acquire(inode);
     try {
-      long asked = parts.clock().nanos();
       AttributeChange change = byName(file, AttributeChange.ofSize(0));
-      Attributes attributes = changes.setAttributes(inode, file, change, credentials, false);
-      return opened(file, attributes, asked);
+      Attributes attributes = changes.setAttributes(inode, file, change, credentials);
+      return described(file, attributes);
     } catch (RuntimeException | Error e) {
       letGo(inode);
       throw e;
@@ -117,12 +110,12 @@ public final class OpenFiles {
   }
 
   /** A reserved file was made: it is open and empty, nothing needs to be asked. */
-  public OpenDescriptor made(Attributes attributes, long askedNanos) {
+  public OpenDescriptor made(Attributes attributes) {
     OpenInode file = Objects.requireNonNull(inodes.find(attributes.inode()), "file not reserved");
     file.empty(attributes);
     // Held since before it was made: it may be opened, and opened again, without ever a name.
     boolean _ = inodes.validate(file.inode(), 1);
-    return opened(file, attributes, askedNanos);
+    return described(file, attributes);
   }
 
   /**
@@ -161,56 +154,44 @@ public final class OpenFiles {
 
   /** The last use of a descriptor: flushes; what fails is named in the log. */
   public void release(OpenDescriptor descriptor) {
-    if (descriptor.file().content().dirtyBytes() > 0 && descriptor.file().mayStay()) {
-      closed.add(descriptor); // whoever closes a file often changes its mode, times or name next
-    } else {
+    OpenInode file = descriptor.file();
+    if (!parts.behind().isUsed()) {
+      file.emptyBuffer();
       end(descriptor);
+      return;
     }
+    file.flushSoon();
+    if (!file.isBuffered()) {
+      end(descriptor);
+      return;
+    }
+    closing.incrementAndGet();
+    parts
+        .background()
+        .execute(
+            () -> {
+              awaitEmpty(file);
+              closing.decrementAndGet();
+              end(descriptor);
+            });
   }
 
-  /** A file is being closed, and what was written to it may stay for a moment. */
-  void flushSoon(OpenInode file) {
-    closing.add(file);
+  /** Whether one more file may be closed before its blocks are on the servers. */
+  boolean mayCloseAhead() {
+    return closing.get() < CLOSING_MAX;
   }
 
-  /**
-   * Flushes what was closed since this was called last, and lets new names go. Does not block.
-   *
-   * @return ends, never exceptionally, when all of it has its place before what is changed next
-   */
-  CompletableFuture<Void> endClosed() {
-    List<CompletableFuture<Void>> placed = new ArrayList<>();
-    for (OpenInode next = closing.poll(); next != null; next = closing.poll()) {
-      placed.add(next.flushAhead());
-    }
-    for (OpenDescriptor next = closed.poll(); next != null; next = closed.poll()) {
-      OpenDescriptor descriptor = next;
-      placed.add(descriptor.file().flushAhead());
-      parts
-          .background()
-          .execute(
-              () -> {
-                Waiting.until(descriptor.file().content().flushed());
-                end(descriptor);
-              });
-    }
-    if (placed.isEmpty()) {
-      parts.metadata().ahead().release();
-      return leaving.get();
-    }
-    CompletableFuture<Void> now =
-        CompletableFuture.allOf(placed.toArray(CompletableFuture[]::new))
-            .thenRunAsync(parts.metadata().ahead()::release, parts.background());
-    // What somebody else has taken out just before may not have its place yet.
-    return leaving.updateAndGet(
-        before -> before.isDone() ? now : CompletableFuture.allOf(before, now));
+  /** For as long as it takes: no caller waits for this. */
+  private static void awaitEmpty(OpenInode file) {
+    Waiting.until(file.content().flushed());
+    file.content().reservations().finish();
   }
 
   private void end(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    file.flush();
     FsException untold = descriptor.untoldError();
     if (untold != null) {
+
       unsaved.add(file.inode(), 0, String.valueOf(untold.getMessage()));
     }
     end(file.inode());
@@ -223,7 +204,8 @@ public final class OpenFiles {
    */
   void flushForgotten(OpenInode file) {
     if (inodes.find(file.inode()) != file && file.content().dirtyBytes() > 0) {
-      file.flush();
+      file.flushSoon();
+      awaitEmpty(file);
       file.errors().nameUnreported(file.inode(), unsaved);
       inodes.keepErrors(file);
     }
@@ -254,6 +236,7 @@ public final class OpenFiles {
     if (!inodes.validate(file.inode(), attributes.nlink())) {
       throw new FsException(Errno.ESTALE, "inode " + file.inode() + " has no name any more");
     }
-    return new OpenDescriptor(file, parts.settings().readaheadBytesMax());
+    return new OpenDescriptor(
+        file, parts.settings().readaheadBytesMax(), parts.behind().losses().watch());
   }
 }

@@ -1,11 +1,13 @@
 package io.distfs.client.file;
 
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
+import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -20,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Batches are committed one after the other; {@link FileChanges} puts truncation and the like at
  * the end of that order.
  */
-final class OpenInode {
+final class OpenInode implements WriteBehind.Gathering {
   private final FileParts parts;
   private final ChunkPool pool;
   private final BatchCommitter committer;
+  private final BufferedFiles buffered;
   private final ReentrantReadWriteLock order = new ReentrantReadWriteLock();
   private final FileContent content;
   private final WriteErrors errors;
@@ -42,16 +46,18 @@ final class OpenInode {
   /** When what is known of the content was last asked for, or was certain. */
   private volatile long askedNanos;
 
+  private volatile boolean closedAhead;
+
+  /** What all files have in common. */
+  record Shared(
+      FileParts parts, ChunkPool pool, BatchCommitter committer, BufferedFiles buffered) {}
+
   /** Errors: those of an earlier use of the file that count, or new ones. */
-  OpenInode(
-      InodeId inode,
-      FileParts parts,
-      ChunkPool pool,
-      BatchCommitter committer,
-      WriteErrors errors) {
-    this.parts = parts;
-    this.pool = pool;
-    this.committer = committer;
+  OpenInode(InodeId inode, Shared shared, WriteErrors errors) {
+    this.parts = shared.parts();
+    this.pool = shared.pool();
+    this.committer = shared.committer();
+    this.buffered = shared.buffered();
     this.errors = errors;
     this.content = new FileContent(inode, pool, errors);
     this.askedNanos = parts.clock().nanos();
@@ -100,17 +106,22 @@ final class OpenInode {
 
   /** Asks anew where the bytes from there on lie, if another client may have changed them. */
   void refresh(long from) {
-    if (!parts.contents().holds(inode(), askedNanos)) {
+    if (!parts.contents().holds(inode(), askedNanos) || known() == null) {
       long asked = parts.clock().nanos();
       parts.attributes().learned(askMap(from, Long.MAX_VALUE - from).attributes(), asked);
     }
   }
 
+  /** Whether it is known, without asking, where all of its bytes lie. */
+  boolean isMapped() {
+    return parts.behind().leases().isKnown(inode(), askedNanos)
+        && content.ask(known -> known.unknownFrom(0, Long.MAX_VALUE) == Long.MAX_VALUE);
+  }
+
   /** Whether all that is known of it stays true while nobody has it open. */
   boolean isWorthKeeping() {
-    return parts.writes().isKnown(inode(), askedNanos)
-        && content.dirtyBytes() == 0
-        && !content.reservations().isPending()
+    return parts.behind().leases().isKnown(inode(), askedNanos)
+        && !isBuffered()
         && !errors.areToBeKept();
   }
 
@@ -141,98 +152,112 @@ final class OpenInode {
    * @param offset where, or negative for the end of the file
    * @param tellLoss as for {@link FileContent#write}
    */
-  void write(
-      long offset,
-      ByteBuffer source,
-      LongConsumer tellLoss,
-      Deadline deadline,
-      Runnable onPressure) {
+  void write(long offset, ByteBuffer source, LongConsumer tellLoss, Deadline deadline) {
     if (offset < 0) {
       content.reservations().finish(); // which may move the end
     }
     int chunks = source.remaining() / ChunkPool.CHUNK_BYTES + 2;
-    Deque<ByteBuffer> spare = new ArrayDeque<>(pool.acquire(chunks, deadline, onPressure));
+    Deque<ByteBuffer> spare = new ArrayDeque<>(pool.acquire(chunks, deadline, buffered::flushSoon));
     try {
       // Not before there is memory: that wait may outlast a session.
       var writing =
           new FileContent.Writing(
               parts.metadata().session(), parts.clock().now(), parts.clock().nanos());
-      content.write(offset, source, spare, writing, tellLoss).forEach(this::start);
+      List<FlushBatch> full = content.write(offset, source, spare, writing, tellLoss);
+      try {
+        written();
+      } finally {
+        full.forEach(this::start);
+      }
     } finally {
       pool.release(List.copyOf(spare));
     }
   }
 
-  /** What was to go to the servers later is committed: what comes next may be judged by it. */
-  void settle() {
-    if (content.isChanged()) {
-      flush();
-    }
-    content.reservations().finish();
+  /** Something was written or reserved. */
+  void written() {
+    buffered.add(this);
+    parts.behind().written(this, isSmall());
   }
 
-  /** Begins to flush everything in the buffer. */
-  void flushSoon() {
-    content.takeAll().forEach(this::start);
+  /** Whether all of its content fits into one change. */
+  boolean isSmall() {
+    return content.size() <= parts.settings().inlineBytesMax();
   }
 
-  /**
-   * Whether what is written may stay here for a moment when the file is closed: it is little, and
-   * nobody else looks before it is flushed. What is lost all the same is told to whoever asks next.
-   */
-  boolean mayStay() {
-    return content.dirtyBytes() <= parts.settings().inlineBytesMax()
-        && !content.reservations().isPending()
-        && parts.writes().isContentHeld(inode());
+  /** Whether something was written or reserved that has no place among the changes yet. */
+  boolean isBuffered() {
+    return content.dirtyBytes() > 0 || content.reservations().isPending();
   }
 
   /**
-   * Begins to flush everything in the buffer, and nobody waits for its end.
+   * Returns when whoever looks, on any client, finds what was written before. Without a write lease
+   * that takes a commit, which brings one. The lease is looked at after the write: a recall that
+   * comes later finds the bytes.
    *
-   * @return ends, never exceptionally, when all of it has its place before what is changed next
+   * @param before as for {@link #flushWhole}
    */
-  CompletableFuture<Void> flushAhead() {
-    for (FlushBatch batch : content.takeAll()) {
-      batch.goAhead();
-      start(batch);
+  void publish(long before) {
+    WriteLeases leases = parts.behind().leases();
+    if (leases.areRequired() && !leases.isHeld(inode())) {
+      flushWhole(before);
     }
-    return content.placed();
   }
 
-  /** Begins to flush if the oldest bytes lie here longer than that. */
-  void flushOlderThan(long ageNanos) {
-    if (content.isOlderThan(ageNanos, parts.clock().nanos())) {
+  @Override
+  public void flushSoon() {
+    Lock lock = parts.behind().leases().lock(); // no other change comes in between
+    lock.lock();
+    try {
+      content.takeAll().forEach(this::start);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
+  void closeAhead() {
+    closedAhead = true;
+    flushSoon();
+  }
+
+  /**
+   * Returns when all written or reserved before has its place among the changes, or has failed.
+   * ETIMEDOUT where it goes on waiting for servers.
+   */
+  void emptyBuffer() {
+    if (parts.behind().isUsed()) {
       flushSoon();
+    } else {
+      List<FlushBatch> batches = content.takeAll();
+      if (!batches.isEmpty()) {
+        // The last one in this very thread, which has nothing else to do: two hand-overs less.
+        batches.subList(0, batches.size() - 1).forEach(this::start);
+        run(batches.getLast());
+      }
     }
+    awaitBatches();
   }
 
-  /** Returns when all written or reserved before is committed or has failed. */
-  void flush() {
-    List<FlushBatch> batches = content.takeAll();
-    for (int i = 0; i < batches.size() - 1; i++) {
-      start(batches.get(i));
+  /** As {@link #emptyBuffer} for what has left it, as long as that moves. */
+  void awaitBatches() {
+    CompletableFuture<Void> all = content.flushed();
+    for (FlushBatch next = content.firstBatch();
+        next != null && !all.isDone();
+        next = content.firstBatch()) {
+      if (parts.behind().isUsed()) {
+        parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
+      } else {
+        Waiting.until(next.over());
+      }
     }
-    if (!batches.isEmpty() && content.isGoingAhead()) {
-      start(batches.getLast()); // whose turn may come long after whoever waits has given up
-    } else if (!batches.isEmpty()) {
-      // The last one in this very thread, which has nothing else to do: two hand-overs less.
-      run(batches.getLast());
-    }
-    awaitFlushed();
     content.reservations().finish();
   }
 
-  /** What goes ahead has no deadline of its own: in an outage it goes on, but nobody waits. */
-  private void awaitFlushed() {
-    CompletableFuture<Void> flushed = content.flushed();
-    if (!flushed.isDone()) {
-      var _ = parts.metadata().ahead().push();
-    }
-    if (content.isGoingAhead()) {
-      Void _ = Waiting.on(flushed, parts.settings().deadline(), "flush of inode " + inode());
-    } else {
-      Waiting.until(flushed);
-    }
+  /** As {@link #emptyBuffer}, and until it is committed. */
+  void flush() {
+    emptyBuffer();
+    parts.behind().commit(List.of(inode()));
   }
 
   /**
@@ -243,6 +268,11 @@ final class OpenInode {
    */
   void flushWhole(long before) {
     flush();
+    requireNoLoss(before);
+  }
+
+  /** Throws if written bytes were lost since that point in {@link #errors}. */
+  void requireNoLoss(long before) {
     FsException lost = errors.newsSince(before).error();
     if (lost != null) {
       throw new FsException(lost.errno(), "written bytes of inode " + inode() + " are lost", lost);
@@ -250,6 +280,18 @@ final class OpenInode {
   }
 
   private void start(FlushBatch batch) {
+    if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
+      batch.bePatient();
+      try {
+        if (committer.commitAtOnce(content, batch)) {
+          end(batch, null);
+          return;
+        }
+      } catch (RuntimeException | Error e) {
+        end(batch, failure(e));
+        return;
+      }
+    }
     parts.background().execute(() -> run(batch));
   }
 
@@ -257,18 +299,29 @@ final class OpenInode {
     FsException failure = null;
     try {
       committer.commit(content, batch);
-    } catch (FsException e) {
-      failure = e;
-    } catch (RuntimeException | Error e) { // an Error too: others wait for the end of this
-      failure = new FsException(Errno.EIO, "flush of inode " + inode() + " failed: " + e, e);
+    } catch (RuntimeException | Error e) {
+      failure = failure(e);
     }
     Waiting.until(batch.turn());
+    end(batch, failure);
+  }
+
+  /** Of an Error too: others wait for the end of the batch. */
+  private FsException failure(Throwable e) {
+    return e instanceof FsException known
+        ? known
+        : new FsException(Errno.EIO, "flush of inode " + inode() + " failed: " + e, e);
+  }
+
+  private void end(FlushBatch batch, @Nullable FsException failure) {
     try {
+      if (failure != null && batch.isPatient() && (closedAhead || !batch.session().alive())) {
+        parts.behind().losses().add(failure);
+      }
       content.over(batch, failure);
       batch.release();
     } finally {
-      boolean _ = batch.placed().complete(null);
-      batch.over().complete(null); // in any case: who waits for it does so without a limit
+      batch.over().complete(null); // in any case: who waits for it may do so without a limit
     }
   }
 }

@@ -7,6 +7,7 @@ import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -35,21 +36,26 @@ final class RangeCopy {
    * when the deadline comes near.
    *
    * @param check throws if it must not be made any more, once its turn has come
-   * @param onPressure called when there is no memory for what has to be written
    */
-  long copy(
-      Range source, OpenInode target, long targetOffset, Runnable check, Runnable onPressure) {
+  long copy(Range source, OpenInode target, long targetOffset, Runnable check) {
     check(source, target, targetOffset);
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline().dividedBy(2));
     Lock alone = changes.acquire(target.order().writeLock());
     try {
+      source.file.refresh(source.offset); // another client may have to flush first
+      if (parts.behind().leases().areRequired() && source.offset >= source.file.content().size()) {
+        return 0;
+      }
       if (isLittle(source, target)) {
+        parts.behind().awaitRoom();
         check.run();
-        return byHand(source, target, targetOffset, onPressure);
+        return byHand(source, target, targetOffset);
       }
       // Whoever copies has no part in the writes, and must hear of what is lost now.
-      source.file.flushWhole(source.file.errors().now());
-      target.flush();
+      long errorsBefore = source.file.errors().now();
+      source.file.emptyBuffer();
+      source.file.requireNoLoss(errorsBefore);
+      target.emptyBuffer();
       // Within one file the copy itself moves the end, and must not go on into what it made.
       boolean same = source.file.inode().equals(target.inode());
       long length =
@@ -57,7 +63,9 @@ final class RangeCopy {
       long done = 0;
       while (done < length && !(done > 0 && deadline.passed())) {
         Range rest = new Range(source.file, source.offset + done, length - done);
-        long step = step(rest, target, targetOffset + done, check, onPressure);
+        long to = targetOffset + done;
+        long step =
+            parts.behind().waited(List.of(target.inode()), () -> step(rest, target, to, check));
         if (step == 0) {
           break;
         }
@@ -69,7 +77,7 @@ final class RangeCopy {
     }
   }
 
-  private long step(Range rest, OpenInode target, long to, Runnable check, Runnable onPressure) {
+  private long step(Range rest, OpenInode target, long to, Runnable check) {
     Mutation clone =
         new Mutation.CloneRange(
             rest.file.inode(), rest.offset, target.inode(), to, rest.length, parts.clock().now());
@@ -79,7 +87,7 @@ final class RangeCopy {
       result = parts.metadata().mutate(clone, check);
     } catch (FsException e) {
       if (e.errno() == Errno.E2BIG) {
-        return byHand(rest, target, to, onPressure);
+        return byHand(rest, target, to);
       }
       throw e;
     }
@@ -93,18 +101,20 @@ final class RangeCopy {
 
   /** Whether it takes less to write a copy, which need not be waited for, than to ask for one. */
   private boolean isLittle(Range source, OpenInode target) {
-    if (source.file == target || !parts.writes().isContentHeld(target.inode())) {
+    if (source.file == target
+        || !parts.behind().isOn()
+        || !parts.behind().leases().isHeld(target.inode())) {
       return false;
     }
-    source.file.refresh(source.offset);
+
     long length = Math.min(source.length, source.file.content().size() - source.offset);
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
     return length > 0
-        && target.content().dirtyBytes() + length <= parts.settings().inlineBytesMax()
+        && target.content().size() + length <= parts.settings().inlineBytesMax()
         && reader.seek(source.file, source.offset, false, deadline) >= source.offset + length;
   }
 
-  private long byHand(Range rest, OpenInode target, long to, Runnable onPressure) {
+  private long byHand(Range rest, OpenInode target, long to) {
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
     // Up to the next hole, which is to stay one.
     long hole = reader.seek(rest.file, rest.offset, false, deadline);
@@ -112,10 +122,10 @@ final class RangeCopy {
     ByteBuffer data = ByteBuffer.allocate((int) Math.min(run, InlineSegment.BYTES_MAX));
     var advice = new OpenDescriptor.Advice(OpenDescriptor.NOTHING, true);
     int length = reader.read(rest.file, rest.offset, data, advice);
-    target.write(to, data.flip(), _ -> {}, deadline, onPressure);
-    if (!target.mayStay()) {
-      target.flush();
-    }
+    long errorsBefore = target.errors().now();
+    target.write(to, data.flip(), _ -> {}, deadline);
+    target.emptyBuffer();
+    target.publish(errorsBefore);
     return length;
   }
 

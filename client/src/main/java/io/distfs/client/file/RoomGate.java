@@ -68,6 +68,16 @@ final class RoomGate {
     return scarce;
   }
 
+  /** Whether there was so much a moment ago that all buffers will find room. */
+  boolean isPlenty() {
+    lock.lock();
+    try {
+      return plenty && clock.nanos() - askedNanos < 2 * AGE_NANOS_MAX;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Null if there is room for data in these ranges. */
   @Nullable Shortage enter(InodeId inode, List<ByteRange> ranges) {
     long now = clock.nanos();

@@ -10,6 +10,7 @@ import io.distfs.shared.message.Lease;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -22,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  * of it. Thread-safe; asks nobody.
  *
  * <pre>
- *   NONE ---- the leader has heard the session ----> LEASED ---- other session, or servers without
- *    ^                                                 |          leases: what is remembered holds
- *    +-------------------------------------------------+          for a time again
+ *   NONE -- wanted --> SUSPENDED -- the leader has heard the session --> LEASED
+ *    ^                  |     ^                                           |
+ *    +-- servers -------+     +------- silence, or the session is over ---+
+ *        without leases
  * </pre>
+ *
+ * <p>With none, what is remembered holds for a time; suspended, nothing does.
  *
  * <p>An answer that brings no lease of an inode ends the one there was: something has changed
  * there, or is about to. Whoever asks first then gets the next one. So all that was asked for since
@@ -45,7 +49,9 @@ public final class HeldLeases implements Validity {
   private final ClientClock clock;
   private final Validity otherwise;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Set<InodeId> leases = ConcurrentHashMap.newKeySet();
+
+  /** With the time since which questions about each were answered with the truth. */
+  private final Map<InodeId, Long> leases = new ConcurrentHashMap<>();
 
   /**
    * When leases were last given up, by the inodes' hash: questions from before it tell nothing.
@@ -64,7 +70,7 @@ public final class HeldLeases implements Validity {
    * @param isClean whether the front end has forgotten the content it had before
    */
   private record Term(
-      SessionId session,
+      @Nullable SessionId session,
       Generation generation,
       long sinceNanos,
       long untilNanos,
@@ -90,9 +96,10 @@ public final class HeldLeases implements Validity {
   }
 
   private boolean isLeased(Term now, InodeId inode, long askedNanos) {
-    return leases.contains(inode)
+    Long since = leases.get(inode);
+    return since != null
+        && askedNanos - since >= 0
         && askedNanos - now.sinceNanos >= 0
-        && askedNanos - givenUpNanos.get(place(inode)) >= 0
         && clock.nanos() - now.untilNanos < 0;
   }
 
@@ -108,11 +115,12 @@ public final class HeldLeases implements Validity {
 
   /** What holds of open files: while there are no leases, all until the next open or lock. */
   public Validity ofOpenFiles() {
-    return (inode, askedNanos) -> !areThere() || holds(inode, askedNanos);
+    return (inode, askedNanos) -> !isByLease() || holds(inode, askedNanos);
   }
 
-  /** Whether the servers speak of leases. */
-  public boolean areThere() {
+  /** Whether the servers speak of leases, or are expected to. */
+  @Override
+  public boolean isByLease() {
     return term != null;
   }
 
@@ -126,7 +134,7 @@ public final class HeldLeases implements Validity {
   Generation entered(SessionId session) {
     Term now = term;
     return now == null
-            || !now.session.equals(session)
+            || !session.equals(now.session)
             || !now.isClean
             || clock.nanos() - now.sinceNanos <= FRONT_END_NANOS
         ? Generation.NONE
@@ -146,7 +154,7 @@ public final class HeldLeases implements Validity {
       Term before = term;
       long untilNanos = sentNanos + believedNanos;
       if (before == null
-          || !before.session.equals(session)
+          || !session.equals(before.session)
           || generation.compareTo(before.generation) > 0) {
         leases.clear();
         term = new Term(session, generation, clock.nanos(), untilNanos, false);
@@ -188,7 +196,7 @@ public final class HeldLeases implements Validity {
     lock.lock();
     try {
       Term now = term;
-      if (now != null && now.session.equals(session) && now.generation.equals(generation)) {
+      if (now != null && session.equals(now.session) && now.generation.equals(generation)) {
         term = new Term(session, generation, now.sinceNanos, now.untilNanos, true);
       }
     } finally {
@@ -196,7 +204,18 @@ public final class HeldLeases implements Validity {
     }
   }
 
-  /** There are no leases any more: the session is over, or the servers do not know them. */
+  /** There is no session that has leases, and nothing is believed until there is one. */
+  void suspend() {
+    lock.lock();
+    try {
+      leases.clear();
+      term = new Term(null, Generation.NONE, clock.nanos(), clock.nanos(), false);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** There are no leases: the servers do not know them. */
   void end() {
     lock.lock();
     try {
@@ -221,19 +240,18 @@ public final class HeldLeases implements Validity {
       Term now = term;
       for (Lease lease : given) {
         InodeId inode = lease.inode();
+        long since = leases.getOrDefault(inode, givenUpNanos.get(place(inode)));
         if (lease.kind() != Lease.Kind.NAME
             && now != null
             && generation.equals(now.generation)
             && askedNanos - now.sinceNanos >= 0
-            && askedNanos - givenUpNanos.get(place(inode)) >= 0) {
-          leases.add(inode);
+            && askedNanos - since >= 0) {
+          leases.put(inode, since);
           bare.remove(inode);
         }
       }
       bare.forEach(this::giveUp);
-      if (leases.size() > LEASES_MAX) {
-        forgetSome();
-      }
+      makeRoom();
     } finally {
       lock.unlock();
     }
@@ -243,8 +261,10 @@ public final class HeldLeases implements Validity {
   void born(InodeId inode) {
     lock.lock();
     try {
-      if (term != null) {
-        leases.add(inode);
+      Term now = term;
+      if (now != null) {
+        makeRoom();
+        leases.put(inode, now.sinceNanos);
       }
     } finally {
       lock.unlock();
@@ -268,8 +288,11 @@ public final class HeldLeases implements Validity {
   }
 
   @GuardedBy("lock")
-  private void forgetSome() {
-    Iterator<InodeId> each = leases.iterator();
+  private void makeRoom() {
+    if (leases.size() <= LEASES_MAX) {
+      return;
+    }
+    Iterator<InodeId> each = leases.keySet().iterator();
     for (int i = 0; i < LEASES_MAX / 8 && each.hasNext(); i++) {
       InodeId inode = each.next();
       each.remove();

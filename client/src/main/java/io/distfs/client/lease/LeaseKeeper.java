@@ -11,18 +11,14 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedKeepAlive;
-import io.distfs.shared.message.Recalled;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,13 +35,10 @@ public final class LeaseKeeper {
   /** Servers without leases are asked again after that: they may have been upgraded. */
   private static final long REFUSED_NANOS = 30_000_000_000L;
 
+  /** After a failure: all changes wait until a new leader has heard every session. */
+  private static final long RETRY_NANOS = 200_000_000L;
+
   private static final Duration ALIVE_LIMIT = Duration.ofSeconds(3);
-
-  /** More than the leader holds such an answer back. */
-  private static final Duration AWAIT_LIMIT = Duration.ofMillis(AwaitRecall.MILLIS_MAX + 2000);
-
-  /** So one is at the leader while another is being carried out. */
-  private static final int WAITS = 2;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -57,17 +50,18 @@ public final class LeaseKeeper {
   private final ClientClock clock;
   private final Executor background;
   private final FrontEnd frontEnd;
-  private final AtomicInteger waits = new AtomicInteger();
+  private final RecallLoop recalls;
   private final AtomicBoolean cleaning = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
   private long nextNanos;
 
+  private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
+  private volatile boolean wanted;
+
   /** Whoever has caches of its own over this client's. Thread-safe. */
   public interface FrontEnd {
-    /** Whether it can be told to forget. Without, there are no leases. */
-    boolean forgets();
 
     /**
      * Has it answer nothing of an inode out of its caches any more.
@@ -86,15 +80,18 @@ public final class LeaseKeeper {
 
   /** What this client has changed, and the servers may not have heard of. Thread-safe. */
   public interface Ahead {
-    /** Whether something of an inode lies here that has not left yet. */
-    boolean isDirty(InodeId inode);
+    /** Whether something of an inode lies in a buffer. */
+    boolean isBuffered(InodeId inode);
 
-    /** Has all of these inodes committed; returns when it is, or never will be. */
-    void commit(Collection<InodeId> inodes);
+    /** Returns when what lay in the buffers of these has its place among the changes. ETIMEDOUT. */
+    void emptyBuffers(List<InodeId> inodes);
+
+    /** Returns when the changes of these are committed, or never will be. ETIMEDOUT. */
+    void commit(List<InodeId> inodes);
   }
 
-  /** Of a client whose calls go through {@link LeasedCalls} with the same leases. */
-  public LeaseKeeper(
+  /** What it works with. */
+  public record Parts(
       MetadataClient metadata,
       LeaseCalls calls,
       HeldLeases held,
@@ -102,41 +99,58 @@ public final class LeaseKeeper {
       Ahead ahead,
       ClientClock clock,
       Executor background,
-      FrontEnd frontEnd) {
-    this.metadata = metadata;
-    this.calls = calls;
-    this.held = held;
-    this.writes = writes;
-    this.ahead = ahead;
-    this.clock = clock;
-    this.background = background;
-    this.frontEnd = frontEnd;
+      FrontEnd frontEnd) {}
+
+  /** Of a client whose calls go through {@link LeasedCalls} with the same leases. */
+  public LeaseKeeper(Parts parts) {
+    this.metadata = parts.metadata();
+    this.calls = parts.calls();
+    this.held = parts.held();
+    this.writes = parts.writes();
+    this.ahead = parts.ahead();
+    this.clock = parts.clock();
+    this.background = parts.background();
+    this.frontEnd = parts.frontEnd();
+    this.recalls = new RecallLoop(parts);
     this.nextNanos = clock.nanos();
+  }
+
+  /**
+   * There is a front end that can be told to forget: from now on nothing is believed without a
+   * lease, unless the servers know none. Waits a moment for their word.
+   */
+  public void begin() {
+    held.suspend();
+    wanted = true;
+    Waiting.until(
+        firstAnswer.completeOnTimeout(null, ALIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Sends what is due. */
   public void tick() {
-    if (!frontEnd.forgets()) {
+    if (!wanted) {
       return;
     }
     MetaSession session = metadata.sessionIfAlive();
-    if (session == null || (held.areThere() && !session.id().equals(held.session()))) {
-      held.end(); // what a lost session was told counts no more, nor what it has changed
+    SessionId holder = held.session();
+    if (holder != null && (session == null || !session.id().equals(holder))) {
+      held.suspend(); // what a lost session was told counts no more, nor what it has changed
       writes.end();
-      return;
+      background.execute(frontEnd::forgetContent);
+      next(0);
     }
     if (held.lapsed()) {
       background.execute(frontEnd::forgetContent);
     }
     HostPort leader = metadata.leader();
-    if (leader == null) {
+    if (session == null || leader == null) {
       return;
     }
     if (isDue()) {
       keepAlive(leader, session);
     }
-    if (held.areThere()) {
-      awaitRecalls(leader, session.id());
+    if (held.session() != null) {
+      recalls.listen(leader, session.id());
     }
   }
 
@@ -167,7 +181,7 @@ public final class LeaseKeeper {
   private void keepAlive(HostPort leader, MetaSession of) {
     SessionId session = of.id();
     long sent = clock.nanos();
-    long clean = writes.clean(of.lowestOpen(), ahead::isDirty);
+    long clean = writes.clean(of.lowestOpen(), ahead::isBuffered);
     var message = new LeasedKeepAlive(session, held.entered(session), clean);
     CompletableFuture<LeasedKeepAlive.Reply> _ =
         calls
@@ -176,15 +190,21 @@ public final class LeaseKeeper {
                 (reply, thrown) -> {
                   if (thrown != null) {
                     failed(leader, Waiting.failure(thrown));
-                  } else {
-                    long believed = reply.believedMillis() * NANOS_PER_MILLI;
-                    Generation generation = reply.generation();
-                    if (held.heard(session, generation, sent, believed)
-                        && cleaning.compareAndSet(false, true)) {
-                      background.execute(() -> clean(session, generation));
-                    }
+                  } else if (of.alive()) {
+                    heard(of, reply, sent);
                   }
+                  firstAnswer.complete(null);
                 });
+  }
+
+  private void heard(MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos) {
+    session.noteLeases();
+    writes.room(reply.hasRoom());
+    long believed = reply.believedMillis() * NANOS_PER_MILLI;
+    if (held.heard(session.id(), reply.generation(), sentNanos, believed)
+        && cleaning.compareAndSet(false, true)) {
+      background.execute(() -> clean(session.id(), reply.generation()));
+    }
   }
 
   /** A generation has begun. */
@@ -206,72 +226,7 @@ public final class LeaseKeeper {
       next(REFUSED_NANOS);
     } else {
       metadata.failed(leader, failure);
+      next(RETRY_NANOS);
     }
-  }
-
-  private void awaitRecalls(HostPort leader, SessionId session) {
-    while (waits.get() < WAITS) {
-      waits.incrementAndGet();
-      awaitRecall(leader, session);
-    }
-  }
-
-  private void awaitRecall(HostPort leader, SessionId session) {
-    CompletableFuture<AwaitRecall.Reply> _ =
-        calls
-            .awaitRecall(leader, new AwaitRecall(session), AWAIT_LIMIT)
-            .whenComplete(
-                (reply, thrown) -> {
-                  if (thrown != null) {
-                    waits.decrementAndGet(); // the next tick asks again, whoever leads then
-                    failed(leader, Waiting.failure(thrown));
-                    return;
-                  }
-                  if (!reply.recalls().isEmpty()) {
-                    background.execute(() -> giveBack(leader, session, reply.recalls()));
-                  }
-                  if (session.equals(held.session())) {
-                    awaitRecall(leader, session);
-                  } else {
-                    waits.decrementAndGet();
-                  }
-                });
-  }
-
-  private long forget(InodeId inode, Collection<InodeId> written) {
-    held.drop(inode);
-    long named = frontEnd.forget(inode);
-    if (written.contains(inode) && ahead.isDirty(inode)) {
-      ahead.commit(List.of(inode));
-    }
-    return named;
-  }
-
-  /**
-   * In this order: what was changed ahead, the client's caches, those of its front end, which may
-   * write what lies there, the answer to the leader.
-   */
-  private void giveBack(HostPort leader, SessionId session, List<AwaitRecall.Recall> recalls) {
-    List<InodeId> inodes = recalls.stream().map(AwaitRecall.Recall::inode).toList();
-    // Of others nobody waits for what lies here: they may have such, too, and wait for this one.
-    List<InodeId> written = writes.stop(inodes);
-    if (!written.isEmpty()) {
-      ahead.commit(written);
-    }
-    List<Recalled.Done> done = new ArrayList<>(recalls.size());
-    for (AwaitRecall.Recall recall : recalls) {
-      long named = recall.kind() == AwaitRecall.Kind.DROP ? forget(recall.inode(), written) : 0;
-      done.add(new Recalled.Done(recall.number(), (int) Math.ceilDiv(named, NANOS_PER_MILLI)));
-    }
-    writes.givenUp(inodes);
-    CompletableFuture<Void> _ =
-        calls
-            .giveBack(leader, new Recalled(session, done), ALIVE_LIMIT)
-            .whenComplete(
-                (_, thrown) -> {
-                  if (thrown != null) { // the leader asks again for what it does not hear of
-                    failed(leader, Waiting.failure(thrown));
-                  }
-                });
   }
 }

@@ -5,6 +5,7 @@ import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -41,7 +42,7 @@ public final class LeasedCalls implements MetaCalls {
   private final HeldLeases held;
   private final WriteLeases writes;
   private final ClientClock clock;
-  private volatile Supplier<CompletableFuture<?>> pushAhead =
+  private volatile Supplier<CompletableFuture<Void>> pushAhead =
       () -> CompletableFuture.completedFuture(null);
 
   /**
@@ -59,25 +60,55 @@ public final class LeasedCalls implements MetaCalls {
   }
 
   /** From now on this has all leave that was changed ahead, and ends when that is committed. */
-  public void pushAheadBy(Supplier<CompletableFuture<?>> push) {
+  public void pushAheadBy(Supplier<CompletableFuture<Void>> push) {
     pushAhead = push;
   }
 
   /** The servers are asked only about what they know all of. */
   @Override
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
+    if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
+      // So who makes files in a large directory does not wait for a commit each time.
+      return ask(to, query, deadline)
+          .thenCompose(
+              answer ->
+                  isAbsence(answer)
+                      ? CompletableFuture.completedFuture(answer)
+                      : whole(to, query, answer, deadline));
+    }
     return writes.isAhead(Told.asked(query))
-        ? pushed().thenCompose(_ -> ask(to, query, deadline))
-        : ask(to, query, deadline)
-            .thenCompose(
-                answer ->
-                    writes.isAhead(Told.by(query, answer))
-                        ? pushed().thenCompose(_ -> ask(to, query, deadline))
-                        : CompletableFuture.completedFuture(answer));
+        ? askAfterCommit(to, query, deadline)
+        : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, deadline));
   }
 
-  private CompletableFuture<?> pushed() {
-    return pushAhead.get().handle((_, _) -> null);
+  private boolean isUntouched(Query.Lookup lookup) {
+    return lookup.names().size() == 1
+        && lookup.pageEntries() == 0
+        && !writes.isAhead(new Name(lookup.base(), lookup.names().getFirst()));
+  }
+
+  private static boolean isAbsence(Answer answer) {
+    return answer instanceof Answer.Chain chain && chain.stop() == Errno.ENOENT;
+  }
+
+  private CompletableFuture<Answer> whole(
+      HostPort to, Query query, Answer answer, Duration deadline) {
+    return writes.isAhead(Told.by(query, answer))
+        ? askAfterCommit(to, query, deadline)
+        : CompletableFuture.completedFuture(answer);
+  }
+
+  /** Not when the commit comes so late that nobody waits for the answer any more. */
+  private CompletableFuture<Answer> askAfterCommit(HostPort to, Query query, Duration deadline) {
+    Deadline end = Deadline.in(clock, deadline);
+    return pushAhead
+        .get()
+        .thenCompose(
+            _ ->
+                end.passed()
+                    ? CompletableFuture.failedFuture(
+                        new FsException(Errno.ETIMEDOUT, "earlier changes were committed late"))
+                    : ask(to, query, deadline));
   }
 
   private CompletableFuture<Answer> ask(HostPort to, Query query, Duration deadline) {
@@ -90,9 +121,7 @@ public final class LeasedCalls implements MetaCalls {
         leased.query(to, new LeasedQuery(session, query), deadline),
         reply -> {
           held.answered(reply.generation(), reply.leases(), Told.by(query, reply.answer()), asked);
-          if (query instanceof Query.ReadDirectory read) {
-            writes.listed(read.directory(), reply.leases(), asked);
-          }
+
           return reply.answer();
         },
         () -> plain.query(to, query, deadline));
@@ -104,17 +133,16 @@ public final class LeasedCalls implements MetaCalls {
       return plainly(to, command, deadline);
     }
     long asked = clock.nanos();
-    Command dressed = writes.areWanted() ? dressed(command) : command;
+    Command dressed = dressed(command);
     return orPlain(
         leased.mutateLeased(to, dressed, deadline),
         reply -> {
-          Outcome outcome = outcome(to, command, reply, asked);
-          if (dressed.mutation() instanceof Mutation.Together) {
-            writes.toldOver(command.sequence(), reply.outcome().result() instanceof Result.Parts);
-            Set<InodeId> touched = Told.by(command.mutation(), outcome.result());
-            writes.answered(command.sequence(), touched, reply.leases(), asked);
+          Result result = reply.outcome().result();
+          if (dressed.mutation() instanceof Mutation.Together
+              && !(result instanceof Result.OutOfOrder)) {
+            writes.commands().answered(command.sequence(), result instanceof Result.Parts);
           }
-          return outcome;
+          return outcome(to, command, reply, asked);
         },
         () -> plainly(to, command, deadline));
   }
@@ -131,7 +159,7 @@ public final class LeasedCalls implements MetaCalls {
         || Mutation.Together.takes(command.mutation()))) {
       return command;
     }
-    List<Long> over = writes.over(command.sequence());
+    List<Long> over = writes.commands().over(command.sequence());
     Mutation dressed =
         switch (command.mutation()) {
           case Mutation.Together together ->
@@ -164,11 +192,26 @@ public final class LeasedCalls implements MetaCalls {
     if (isOvertaken(command.mutation(), outcome)) {
       throw new InTheWayException(CompletableFuture.completedFuture(null));
     }
-    if (outcome.errno() == Errno.OK) {
-      held.answered(
-          reply.generation(), reply.leases(), Told.by(command.mutation(), outcome.result()), asked);
+    if (outcome.errno() == Errno.OK && writes.areOf(command.session())) {
+      carriedOut(command, Told.by(command.mutation(), outcome.result()), reply, asked);
     }
     return outcome;
+  }
+
+  private void carriedOut(Command command, Set<InodeId> touched, LeasedOutcome reply, long asked) {
+    Mutation change = command.mutation();
+    if (change instanceof Mutation.Together) {
+      writes.flushed(command.sequence(), touched);
+      return;
+    }
+    held.answered(reply.generation(), reply.leases(), touched, asked);
+    writes.granted(
+        command.sequence(),
+        reply.leases(),
+        inode ->
+            change instanceof Mutation.Claim
+                || (change instanceof Mutation.MakeNode make && make.inode().equals(inode)),
+        asked);
   }
 
   /** An answer that comes a second time does not tell any more what was in the way. */
@@ -187,7 +230,7 @@ public final class LeasedCalls implements MetaCalls {
     T read(R reply);
   }
 
-  /** Servers that do not know leases, or not of this session, are asked without. */
+  /** Servers that do not know leases are asked without. */
   private <R, T> CompletableFuture<T> orPlain(
       CompletableFuture<R> call, Reading<R, T> reading, Supplier<CompletableFuture<T>> plainly) {
     return call.thenApply(reading::read)
@@ -195,8 +238,7 @@ public final class LeasedCalls implements MetaCalls {
             thrown -> {
               RuntimeException failure = Waiting.failure(thrown);
               boolean isUnknown =
-                  failure instanceof FsException known
-                      && (known.errno() == Errno.EOPNOTSUPP || known.errno() == Errno.ESTALE);
+                  failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
               if (!isUnknown) {
                 return CompletableFuture.failedFuture(failure);
               }

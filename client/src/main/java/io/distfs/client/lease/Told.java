@@ -101,6 +101,10 @@ final class Told {
         told.add(make.parent());
         told.add(make.inode());
       }
+      case Mutation.Link link -> {
+        told.add(link.inode());
+        told.add(link.newParent());
+      }
       case Mutation.Unlink unlink -> told.add(unlink.parent());
       case Mutation.RemoveDirectory remove -> told.add(remove.parent());
       case Mutation.SetAttributes set -> told.add(set.inode());

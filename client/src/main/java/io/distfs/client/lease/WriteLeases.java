@@ -3,44 +3,44 @@ package io.distfs.client.lease;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Lease;
-import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Which inodes this client may change ahead: its callers are told that a change is done, and the
- * servers hear of it later. Thread-safe; asks nobody.
+ * Which inodes this client may change before the servers hear of it, and which it has. Thread-safe;
+ * asks nobody.
  *
  * <pre>
- *   a change was committed, and the answer brought it  --+
- *   the inode was made ahead ----------------------------+--> HELD --> somebody else looks, or it was
- *                                                                      not changed for a while
+ *   an outcome brings it, or        recall            buffers are          all is
+ *   the inode is made ahead --> HELD -----> STOPPED --- empty ---> CLOSED -- committed --> gone
+ *                                +------------- not changed for a while -----------------^
  * </pre>
  *
- * <p>The leader asks this client about an inode until it says that it is over with the command that
- * touched it last; that number is what is kept of each.
+ * <p>Every leader asks this client about an inode until it says that it is over with the command
+ * that touched it last; that number is what is kept of each. So a lease outlives its leader.
  */
 public final class WriteLeases {
   /** Without a change for so long a lease is given up: somebody may want to look. */
   private static final long IDLE_NANOS = 3_000_000_000L;
 
+  private static final long NOT_ANSWERED = Long.MAX_VALUE;
   private static final int PLACES = 1 << 12;
 
   private final HeldLeases reads;
   private final ClientClock clock;
-  private final boolean wanted;
+  private final RememberedCommands commands = new RememberedCommands();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -48,226 +48,243 @@ public final class WriteLeases {
 
   /** Changes under way that wait for the servers: until they have answered none goes ahead. */
   @GuardedBy("lock")
-  private final InodeCounts plain = new InodeCounts();
+  private final Counts<InodeId> waited = new Counts<>();
 
-  /** Inodes changed ahead by commands that have no outcome yet. */
+  /** Changes that went ahead, and have no outcome yet. */
   @GuardedBy("lock")
-  private final InodeCounts dirty = new InodeCounts();
+  private final Counts<InodeId> dirty = new Counts<>();
 
-  /** Commands that the servers remember because of what they touched. */
   @GuardedBy("lock")
-  private final TreeSet<Long> remembered = new TreeSet<>();
-
-  /** Which of these were told to be over with which command that is not answered yet. */
-  @GuardedBy("lock")
-  private final Map<Long, List<Long>> told = new HashMap<>();
+  private final Counts<Name> dirtyNames = new Counts<>();
 
   /** When leases were last taken back, by the inodes' hash: answers from before it bring none. */
   @GuardedBy("lock")
   private final long[] stoppedNanos = new long[PLACES];
 
-  /** Up to this one all commands are over. */
-  @GuardedBy("lock")
-  private long clean;
+  private volatile boolean room;
 
-  private static final class Held {
-    /** Since when what is known of the inode is certain. */
-    final long sinceNanos;
+  private enum State {
+    HELD,
+    STOPPED,
+    CLOSED
+  }
 
-    /** The last command that touched it, as far as it was answered; none yet if it is new. */
-    long sequence = Long.MAX_VALUE;
+  /** One lease. A later one of the same inode is another, which an old recall does not concern. */
+  static final class Held {
+    final InodeId inode;
 
-    long changedNanos;
+    /** Until then the kernel of another mount may believe a name of it. */
+    private final long namedUntilNanos;
 
-    /** It came with a listing, of which a new leader knows nothing: only its name may change. */
-    boolean listed;
+    private State state = State.HELD;
+    private long sequence;
+    private long changedNanos;
 
-    /** It is being given back: nothing goes ahead any more, but something may be under way. */
-    boolean stopped;
-
-    Held(long sinceNanos) {
-      this.sinceNanos = sinceNanos;
-      this.changedNanos = sinceNanos;
-    }
-
-    void answered(long command) {
-      sequence = sequence == Long.MAX_VALUE ? command : Math.max(command, sequence);
-    }
-
-    boolean isIdle(long nowNanos) {
-      return sequence != Long.MAX_VALUE && (stopped || nowNanos - changedNanos > IDLE_NANOS);
+    private Held(InodeId inode, long sequence, long nowNanos, long namedNanos) {
+      this.inode = inode;
+      this.sequence = sequence;
+      this.changedNanos = nowNanos;
+      this.namedUntilNanos = nowNanos + namedNanos;
     }
   }
 
-  /**
-   * None yet; there are none without a lease to read.
-   *
-   * @param wanted whether there are to be any: else every change waits for the servers
-   */
-  public WriteLeases(HeldLeases reads, ClientClock clock, boolean wanted) {
-    this.wanted = wanted;
+  /** None yet; they count while leases to read do. */
+  public WriteLeases(HeldLeases reads, ClientClock clock) {
     this.reads = reads;
     this.clock = clock;
     Arrays.fill(stoppedNanos, clock.nanos());
   }
 
-  /** Whether the servers are asked for any. */
-  boolean areWanted() {
-    return wanted;
+  /** While this is locked, which is to be brief, no lease comes or goes and no change ends. */
+  public Lock lock() {
+    return lock;
   }
 
-  /**
-   * Changes an inode ahead, if that may be.
-   *
-   * @param change is to be brief: nobody can take the lease back meanwhile
-   * @return what it returned; null if it may not be, or the change thinks better of it
-   */
-  public <T> @Nullable T change(InodeId inode, Supplier<@Nullable T> change) {
-    lock.lock();
-    try {
-      Held known = held.get(inode);
-      if (known == null || plain.has(inode) || !isGood(inode, known)) {
-        return null;
-      }
-      T changed = change.get();
-      if (changed != null) {
-        known.changedNanos = clock.nanos();
-      }
-      return changed;
-    } finally {
-      lock.unlock();
-    }
+  RememberedCommands commands() {
+    return commands;
   }
 
-  /** Whether an inode may be changed ahead. */
-  public boolean isHeld(InodeId inode) {
-    lock.lock();
-    try {
-      return isGood(inode, held.get(inode));
-    } finally {
-      lock.unlock();
-    }
+  /** Whether others count on being told before anything changes. */
+  public boolean areRequired() {
+    return reads.isByLease();
   }
 
-  /** Whether a file may be written to ahead. */
-  public boolean isContentHeld(InodeId inode) {
-    lock.lock();
-    try {
-      Held known = held.get(inode);
-      return known != null && !known.listed && isGood(inode, known);
-    } finally {
-      lock.unlock();
-    }
+  /** Whether no leader was heard for so long that none counts. */
+  public boolean areSuspended() {
+    return reads.believedNanos() == 0;
   }
 
-  private boolean isGood(InodeId inode, @Nullable Held known) {
-    return known != null && !known.stopped && reads.holds(inode, known.sinceNanos);
+  /** Whether they are those of this session. */
+  public boolean areOf(SessionId session) {
+    return session.equals(reads.session());
+  }
+
+  /** Whether the servers have said last that they have room for changes they cannot refuse. */
+  public boolean haveRoom() {
+    return room;
+  }
+
+  void room(boolean isThere) {
+    room = isThere;
   }
 
   /** Whether what was asked for then is true until a lease is taken back. */
   public boolean isKnown(InodeId inode, long askedNanos) {
-    return reads.areThere() && reads.holds(inode, askedNanos);
+    return reads.isByLease() && reads.holds(inode, askedNanos);
   }
 
-  /** An inode was made ahead, within {@link #change} of its directory: nobody else knows it. */
+  /** Whether a change of an inode may be acknowledged that is not committed. */
+  public boolean isHeld(InodeId inode) {
+    lock.lock();
+    try {
+      Held known = held.get(inode);
+      return known != null && known.state == State.HELD && !areSuspended();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #isHeld}, and it is known what the change will meet. */
+  public boolean mayChange(InodeId inode) {
+    lock.lock();
+    try {
+      return isHeld(inode) && !waited.has(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #mayChange} where the inode loses a name. */
+  public boolean mayTakeName(InodeId inode) {
+    lock.lock();
+    try {
+      Held known = held.get(inode);
+      return known != null && clock.nanos() - known.namedUntilNanos >= 0 && mayChange(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether what lies in a buffer may still join the dirty changes. */
+  public boolean mayFlush(InodeId inode) {
+    lock.lock();
+    try {
+      Held known = held.get(inode);
+      return known != null && known.state != State.CLOSED && !waited.has(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether something of an inode may have been acknowledged that lies in a buffer. */
+  public boolean has(InodeId inode) {
+    lock.lock();
+    try {
+      return held.containsKey(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** An inode was made ahead: nobody else knows it. */
   public void born(InodeId inode) {
     lock.lock();
     try {
-      long now = clock.nanos();
       reads.born(inode);
-      held.put(inode, new Held(now));
+      held.put(inode, new Held(inode, NOT_ANSWERED, clock.nanos(), 0));
     } finally {
       lock.unlock();
     }
   }
 
-  /**
-   * Changes inodes by a command that is waited for: what is known of them is in doubt meanwhile.
-   */
-  public <T> T plainly(Collection<InodeId> inodes, Supplier<T> change) {
-    countPlain(inodes, 1);
-    try {
-      return change.get();
-    } finally {
-      countPlain(inodes, -1);
-    }
-  }
-
-  /** As {@link #plainly(Collection, Supplier)}. */
-  public void plainly(Collection<InodeId> inodes, Runnable change) {
-    countPlain(inodes, 1);
-    try {
-      change.run();
-    } finally {
-      countPlain(inodes, -1);
-    }
-  }
-
-  private void countPlain(Collection<InodeId> inodes, int more) {
+  /** A change has gone ahead; ends with {@link #settled}. */
+  public void dirtied(List<InodeId> inodes, List<Name> names) {
     lock.lock();
     try {
-      plain.add(inodes, more);
+      dirty.add(inodes, 1);
+      dirtyNames.add(names, 1);
+      long now = clock.nanos();
+      for (InodeId inode : inodes) {
+        Objects.requireNonNull(held.get(inode), "changed without a lease").changedNanos = now;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A change that went ahead has its outcome. */
+  public void settled(List<InodeId> inodes, List<Name> names) {
+    lock.lock();
+    try {
+      dirty.add(inodes, -1);
+      dirtyNames.add(names, -1);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether one of these was changed ahead, and the servers may not have heard of it. */
+  public boolean isAhead(Collection<InodeId> inodes) {
+    lock.lock();
+    try {
+      return dirty.hasAny(inodes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #isAhead(Collection)} of one name, and of its directory being there at all. */
+  boolean isAhead(Name name) {
+    lock.lock();
+    try {
+      Held directory = held.get(name.directory());
+      return dirtyNames.has(name) || (directory != null && directory.sequence == NOT_ANSWERED);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A change begins that is waited for; ends with {@link #endWaited}. */
+  public void beginWaited(List<InodeId> inodes) {
+    lock.lock();
+    try {
+      waited.add(inodes, 1);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Its caller knows what became of it; if not, nothing can be foreseen of these any more. */
+  public void endWaited(List<InodeId> inodes, boolean isKnown) {
+    lock.lock();
+    try {
+      waited.add(inodes, -1);
+      if (!isKnown) {
+        close(stop(inodes));
+      }
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * A command was answered.
+   * An outcome has brought leases. Of what it changed while nobody waited any more, too little is
+   * known here.
    *
-   * @param touched what it changed
-   * @param given the leases that came with the answer
+   * @param isUnchanged whether an inode has nothing new: it was only claimed, or is new altogether
    */
-  void answered(
-      long sequence, Collection<InodeId> touched, Collection<Lease> given, long askedNanos) {
-    Set<InodeId> writable = new HashSet<>();
-    for (Lease lease : given) {
-      if (lease.kind() == Lease.Kind.WRITE) {
-        writable.add(lease.inode());
-      }
-    }
+  void granted(
+      long sequence, Collection<Lease> given, Predicate<InodeId> isUnchanged, long askedNanos) {
     lock.lock();
     try {
-      boolean _ = remembered.add(sequence);
-      for (InodeId inode : touched) {
-        boolean isHeld =
-            writable.contains(inode)
-                && askedNanos - stoppedNanos[place(inode)] >= 0
-                && reads.holds(inode, askedNanos);
-        Held known = held.get(inode);
-        if (known == null && isHeld) {
-          known = new Held(askedNanos);
-          held.put(inode, known);
-        }
-        if (known != null) {
-          known.answered(sequence);
-          known.listed = false;
-          known.stopped |= !isHeld;
-        }
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Entries of a directory were asked for, and came with leases. */
-  void listed(InodeId directory, Collection<Lease> given, long askedNanos) {
-    lock.lock();
-    try {
-      Held above = held.get(directory);
-      if (!isGood(directory, above) || above == null || above.sequence == Long.MAX_VALUE) {
-        return;
-      }
       for (Lease lease : given) {
         InodeId inode = lease.inode();
         if (lease.kind() == Lease.Kind.WRITE
-            && !held.containsKey(inode)
+            && (waited.has(inode) || isUnchanged.test(inode))
             && askedNanos - stoppedNanos[place(inode)] >= 0
-            && reads.holds(inode, askedNanos)) {
-          Held known = new Held(askedNanos);
-          known.sequence = above.sequence; // as the leader has noted it
-          known.listed = true;
-          held.put(inode, known);
+            && isKnown(inode, askedNanos)) {
+          long namedNanos = TimeUnit.MILLISECONDS.toNanos(lease.namedMillis());
+          held.put(inode, new Held(inode, sequence, clock.nanos(), namedNanos));
         }
       }
     } finally {
@@ -275,17 +292,32 @@ public final class WriteLeases {
     }
   }
 
-  /** From now on these are not changed ahead any more; those that may have been. */
-  List<InodeId> stop(Collection<InodeId> inodes) {
-    List<InodeId> stopped = new ArrayList<>();
+  /** Dirty changes of these inodes were committed under this number. */
+  void flushed(long sequence, Collection<InodeId> touched) {
     lock.lock();
     try {
+      for (InodeId inode : touched) {
+        Held known = held.get(inode);
+        if (known != null && (known.sequence == NOT_ANSWERED || known.sequence < sequence)) {
+          known.sequence = sequence;
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** From now on no change of these is acknowledged before it is committed; their leases. */
+  List<Held> stop(Collection<InodeId> inodes) {
+    lock.lock();
+    try {
+      List<Held> stopped = new ArrayList<>();
       for (InodeId inode : inodes) {
         stoppedNanos[place(inode)] = clock.nanos();
         Held known = held.get(inode);
         if (known != null) {
-          known.stopped = true;
-          stopped.add(inode);
+          known.state = known.state == State.HELD ? State.STOPPED : known.state;
+          stopped.add(known);
         }
       }
       return stopped;
@@ -294,45 +326,23 @@ public final class WriteLeases {
     }
   }
 
-  /** All that was changed ahead of these has been committed since they were stopped. */
-  void givenUp(Collection<InodeId> inodes) {
+  /** What comes after this under stopped leases has to pass the leader's check. */
+  void close(List<Held> leases) {
     lock.lock();
     try {
-      for (InodeId inode : inodes) {
-        Held known = held.get(inode);
-        if (known != null && known.stopped) {
-          held.remove(inode);
-        }
+      leases.forEach(lease -> lease.state = State.CLOSED);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** All that was changed under closed leases is committed. */
+  void giveUp(List<Held> leases) {
+    lock.lock();
+    try {
+      for (Held lease : leases) {
+        held.remove(lease.inode, lease);
       }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** These were changed ahead; ends with {@link #settled}. */
-  public void ahead(Collection<InodeId> inodes) {
-    countAhead(inodes, 1);
-  }
-
-  /** What was changed ahead of these has its outcome. */
-  public void settled(Collection<InodeId> inodes) {
-    countAhead(inodes, -1);
-  }
-
-  private void countAhead(Collection<InodeId> inodes, int more) {
-    lock.lock();
-    try {
-      dirty.add(inodes, more);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Whether one of these was changed ahead, and the servers may not have heard of it. */
-  boolean isAhead(Collection<InodeId> inodes) {
-    lock.lock();
-    try {
-      return dirty.hasAny(inodes);
     } finally {
       lock.unlock();
     }
@@ -342,64 +352,26 @@ public final class WriteLeases {
    * Gives up what was not changed for long.
    *
    * @param lowestOpen all commands below it were answered
-   * @param isDirty whether something of an inode has not left yet
+   * @param isBuffered whether something of an inode lies in a buffer
    * @return the last command that is over, with all before it
    */
-  long clean(long lowestOpen, Predicate<InodeId> isDirty) {
-    long now = clock.nanos();
+  long clean(long lowestOpen, Predicate<InodeId> isBuffered) {
     lock.lock();
     try {
-      List<InodeId> idle = new ArrayList<>();
+      long now = clock.nanos();
       long oldest = lowestOpen;
-      for (Map.Entry<InodeId, Held> one : held.entrySet()) {
-        InodeId inode = one.getKey();
-        Held known = one.getValue();
-        if (known.isIdle(now) && !dirty.has(inode) && !isDirty.test(inode)) {
-          idle.add(inode);
+      for (Iterator<Held> all = held.values().iterator(); all.hasNext(); ) {
+        Held known = all.next();
+        if (now - known.changedNanos > IDLE_NANOS
+            && !dirty.has(known.inode)
+            && !isBuffered.test(known.inode)) {
+          all.remove();
         } else {
           oldest = Math.min(oldest, known.sequence);
         }
       }
-      idle.forEach(held::remove);
-      clean = Math.max(clean, oldest - 1);
-      return clean;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Commands that the servers need not remember any more, to be told with this one: the same ones
-   * if it is sent again, as only the first that comes counts.
-   */
-  List<Long> over(long sequence) {
-    lock.lock();
-    try {
-      return told.computeIfAbsent(
-          sequence,
-          _ -> {
-            List<Long> over =
-                remembered.headSet(clean, true).stream().limit(Mutation.Together.OVER_MAX).toList();
-            over.forEach(remembered::remove);
-            return over;
-          });
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * The command with this number is answered.
-   *
-   * @param isCarriedOut whether the servers have taken note of what it told to be over
-   */
-  void toldOver(long sequence, boolean isCarriedOut) {
-    lock.lock();
-    try {
-      List<Long> over = told.remove(sequence);
-      if (over != null && !isCarriedOut) {
-        remembered.addAll(over);
-      }
+      commands.clean(oldest - 1);
+      return oldest - 1;
     } finally {
       lock.unlock();
     }
@@ -410,9 +382,7 @@ public final class WriteLeases {
     lock.lock();
     try {
       held.clear();
-      remembered.clear();
-      told.clear();
-      clean = 0;
+      commands.end();
     } finally {
       lock.unlock();
     }

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p>A lock brings what others wrote to its file under it: once granted, the file is asked for anew
  * before the call returns. What was written there is committed before it is given up or changed.
  *
- * <p>Other files written under it are brought by their fsync(2) or close(2) only, as on NFS. The
- * kernel does not tell which process has written what, and to flush every file at each unlock of a
- * database would cut what others write beside it into small blocks.
+ * <p>Without leases, other files written under it are brought by their fsync(2) or close(2) only,
+ * as on NFS. The kernel does not tell which process has written what, and to flush every file at
+ * each unlock of a database would cut what others write beside it into small blocks.
  */
 public final class Locks {
   private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
@@ -102,7 +102,7 @@ public final class Locks {
   public void lock(Handle handle, FileLock lock, boolean wait) {
     requireNotLost(handle);
     closing.settled(handle);
-    files.flushUnreported(handle.descriptor());
+    files.emptyBuffers(List.of(handle.inode()));
     if (lock.mode() == FileLock.Mode.UNLOCK) {
       unlock(handle.inode(), lock);
       return;

@@ -24,7 +24,11 @@ public final class Unsaved {
 
   /** Names lost data. */
   public void add(InodeId inode, long bytes, String reason) {
-    String line = "inode " + inode + ": " + bytes + " bytes not saved: " + reason;
+    add("inode " + inode + ": " + bytes + " bytes not saved: " + reason);
+  }
+
+  /** Names something else that is lost. */
+  public void add(String line) {
     LOG.error("{}", line);
     lock.lock();
     try {

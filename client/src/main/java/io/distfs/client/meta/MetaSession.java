@@ -41,10 +41,8 @@ public final class MetaSession {
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(5);
   private static final Duration LEADER_ROUND = Duration.ofSeconds(2);
   private static final int BACKOFF_MILLIS_MAX = 500;
-  private static final int INODES_PER_GRANT = 4096;
+  private static final int INODES_PER_GRANT = 16_384;
   private static final int BLOCKS_PER_GRANT = 1024;
-
-  private static final int MAKE_BYTES = 128; // about
 
   private final SessionId id;
   private final MetaCalls calls;
@@ -56,13 +54,14 @@ public final class MetaSession {
   private final Doubts doubts;
   private final Consumer<MetaSession> onGone;
   private final MutationPipeline pipeline;
+  private final DirtyQueue dirty;
   private final IdGrants inodes = new IdGrants(INODES_PER_GRANT / 2);
   private final BlockGrants blocks = new BlockGrants(new IdGrants(BLOCKS_PER_GRANT / 2));
   private final AtomicInteger sendRounds = new AtomicInteger();
   private final AtomicInteger failuresInRow = new AtomicInteger();
   private final AtomicReference<@Nullable FsException> ended = new AtomicReference<>();
   private volatile boolean locked;
-  private volatile boolean lostAhead;
+  private volatile boolean leased;
 
   MetaSession(SessionId id, SessionParts parts, Consumer<MetaSession> onGone) {
     this.id = id;
@@ -75,6 +74,7 @@ public final class MetaSession {
     this.doubts = parts.doubts();
     this.onGone = onGone;
     this.pipeline = new MutationPipeline(clock);
+    this.dirty = new DirtyQueue(this, pipeline, inodes);
   }
 
   /**
@@ -118,9 +118,12 @@ public final class MetaSession {
     locked = true;
   }
 
-  /** Whether a change that it has not carried out may be made in the next one. */
+  /**
+   * Whether a change that it has not carried out may be made in the next one: not if it may rely on
+   * a lock, or on changes before it that are lost.
+   */
   boolean isReplaceable() {
-    return !locked;
+    return !locked && dirty.count() == 0;
   }
 
   /**
@@ -132,12 +135,9 @@ public final class MetaSession {
     return send(() -> mutation, clock.nanos() + deadline.toNanos());
   }
 
-  /**
-   * As {@link #submit}, but leaves together with the next one, or at {@link #sendAll}: what arrives
-   * at once shares an entry of the log.
-   */
-  public CompletableFuture<Outcome> submitWithNext(Mutation mutation) {
-    return pipeline.add(() -> mutation, clock.nanos() + deadline.toNanos()).outcome;
+  /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
+  public CompletableFuture<Outcome> submitPatiently(Mutation mutation) {
+    return send(() -> mutation, clock.nanos() + MutationPipeline.NEVER_NANOS);
   }
 
   /** As {@link #submit} for a mutation made up when it is numbered, briefly: under a lock. */
@@ -156,54 +156,9 @@ public final class MetaSession {
         clock.nanos() + deadline.toNanos());
   }
 
-  /**
-   * Makes an inode ahead: its caller may be told at once that it is done, so it must be certain.
-   *
-   * @param make called with its id, briefly: under a lock; null if it thinks better of it
-   * @return ends with the outcome, or exceptionally with the session; null if there is no id now,
-   *     or no session any more
-   */
-  public @Nullable CompletableFuture<Outcome> makeAhead(
-      Function<InodeId, Mutation.Together.@Nullable Part> make) {
-    return sendAhead(
-        () -> {
-          OptionalLong inode = inodes.take();
-          return inode.isEmpty() ? null : make.apply(new InodeId(inode.getAsLong()));
-        },
-        MAKE_BYTES);
-  }
-
-  /** As {@link #makeAhead} for a change of so many bytes that makes none. */
-  public @Nullable CompletableFuture<Outcome> changeAhead(Mutation.Together.Part part, int bytes) {
-    return sendAhead(() -> part, bytes);
-  }
-
-  private @Nullable CompletableFuture<Outcome> sendAhead(
-      Supplier<Mutation.Together.@Nullable Part> make, int bytes) {
-    CompletableFuture<Outcome> outcome = pipeline.addAhead(make, bytes);
-    sendAll();
-    return outcome;
-  }
-
-  /** Waits until something more may be changed ahead. ETIMEDOUT where that takes too long. */
-  public void awaitRoomAhead(Duration limit) {
-    refillInodes(); // here, as who makes one ahead holds a lock that answers need
-    if (!pipeline.awaitRoomAhead(clock.nanos() + limit.toNanos()) && alive()) {
-      throw new FsException(Errno.ETIMEDOUT, "the servers have not taken earlier changes in time");
-    }
-  }
-
-  /** All that was changed ahead until now leaves as soon as there is a place for it. */
-  void releaseAhead() {
-    pipeline.releaseAhead();
-    sendAll();
-  }
-
-  /** Has all leave that was changed ahead; ends, maybe exceptionally, when that is over. */
-  public CompletableFuture<?> pushAhead() {
-    CompletableFuture<?> over = pipeline.pushAhead();
-    sendAll();
-    return over;
+  /** Its changes that nobody waits for. */
+  public DirtyQueue dirty() {
+    return dirty;
   }
 
   /** All its commands below this number are resolved. */
@@ -211,14 +166,14 @@ public final class MetaSession {
     return pipeline.lowestOpen();
   }
 
-  /** Whether changes are lost with it whose callers were told that they are done. */
-  public boolean hasLostAhead() {
-    return lostAhead;
+  /** It takes leases, so it acknowledges nothing while no leader is heard. */
+  public void noteLeases() {
+    leased = true;
   }
 
-  /** Whether it has to live on for changes whose callers were told that they are done. */
-  boolean isNeeded() {
-    return !locked && pipeline.isAhead();
+  /** Whether it may live until the servers say that it is over, however long they are away. */
+  boolean outlastsSilence() {
+    return leased;
   }
 
   /** A block id never used before; in use until {@link #retire}. Blocks until one is granted. */
@@ -274,7 +229,7 @@ public final class MetaSession {
     FsException failure = new FsException(Errno.EIO, "session " + id + " ended: " + reason);
     boolean wasAlive = ended.compareAndSet(null, failure);
     for (PendingMutation entry : pipeline.end(failure)) {
-      lostAhead |= entry.ahead;
+
       if (entry.impossible) {
         entry.outcome.complete(new Outcome(Errno.EIO, new Result.SessionGone(id)));
       } else {
@@ -307,6 +262,10 @@ public final class MetaSession {
         when.thenRunAsync(
             () -> {
               try {
+                if (clock.nanos() - entry.deadlineNanos >= 0) {
+                  throw new FsException(
+                      Errno.ETIMEDOUT, "other mounts keep their leases: not done");
+                }
                 CompletableFuture<Outcome> _ =
                     send(entry.make, entry.deadlineNanos)
                         .whenComplete((outcome, thrown) -> end(entry, outcome, thrown));
@@ -331,7 +290,7 @@ public final class MetaSession {
     refillBlocks();
   }
 
-  private void refillInodes() {
+  void refillInodes() {
     refill(inodes, () -> new Mutation.GrantInodes(INODES_PER_GRANT));
   }
 
@@ -366,7 +325,7 @@ public final class MetaSession {
    * Sends all that is submitted. One thread at a time does, whoever comes first, so that numbers go
    * out in order.
    */
-  public void sendAll() {
+  void sendAll() {
     if (sendRounds.getAndIncrement() != 0) {
       return;
     }
@@ -435,7 +394,7 @@ public final class MetaSession {
         if (pipeline.resolve(sending.entry()) && !sending.entry().outcome.complete(outcome)) {
           doubts.about(sending.mutation(), false); // past its deadline, and known only now
         }
-        if (sending.entry().ahead) {
+        if (sending.entry().piece != null) {
           sendAll(); // others may have waited for it
         }
       }

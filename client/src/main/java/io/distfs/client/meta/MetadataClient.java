@@ -71,7 +71,7 @@ public final class MetadataClient implements AutoCloseable {
   private volatile boolean closing;
 
   private final SessionKeeper keeper;
-  private final ChangedAhead ahead;
+
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
   private final OwnContents contents = new OwnContents();
@@ -124,7 +124,7 @@ public final class MetadataClient implements AutoCloseable {
             new SessionKeeper.Listener() {
               @Override
               public void lost(MetaSession session) {
-                ahead().lost(session);
+
                 background.execute(() -> owner.sessionLost(session));
               }
 
@@ -136,7 +136,6 @@ public final class MetadataClient implements AutoCloseable {
                 }
               }
             });
-    this.ahead = new ChangedAhead(keeper, () -> patience().plus(GRACE));
   }
 
   /**
@@ -382,15 +381,28 @@ public final class MetadataClient implements AutoCloseable {
     return result(outcome(submitted, what), what);
   }
 
+  /** Whether the servers said no, and did nothing; else the command may have been carried out. */
+  public static boolean isRefusal(FsException e) {
+    return e.errno() != Errno.EIO && e.errno() != Errno.ETIMEDOUT;
+  }
+
   /** As {@link #await} for what has no deadline: it ends with its outcome, or with the session. */
-  public Result awaitAhead(CompletableFuture<Outcome> submitted, String what) {
+  public Result awaitPatiently(CompletableFuture<Outcome> submitted, String what) {
     Waiting.until(submitted.handle((_, _) -> null));
     return await(submitted, what);
   }
 
-  /** What was changed before the servers heard of it. */
-  public ChangedAhead ahead() {
-    return ahead;
+  /** Waits for what goes on without a deadline, as long as a call may. ETIMEDOUT. */
+  public void awaitDirty(CompletableFuture<Void> over, String what) {
+    long began = clock.nanos();
+    try {
+      if (!over.isDone()) {
+        Void _ = Waiting.on(over, patience(), what);
+      }
+    } catch (FsException e) {
+      noteTimeout(e, began);
+      throw e;
+    }
   }
 
   private static Result result(Outcome outcome, String what) {
@@ -405,9 +417,9 @@ public final class MetadataClient implements AutoCloseable {
     return Waiting.on(submitted, deadline.plus(GRACE), what);
   }
 
-  /** Whether it was this client that changed a file's content from one version to another. */
-  public boolean isOwnContent(InodeId inode, long after, long upTo) {
-    return contents.madeAll(inode, after, upTo);
+  /** Which versions of contents this client has made. */
+  public OwnContents ownContents() {
+    return contents;
   }
 
   /** Waits for locks. */

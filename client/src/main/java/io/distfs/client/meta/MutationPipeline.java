@@ -3,11 +3,11 @@ package io.distfs.client.meta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,9 @@ final class MutationPipeline {
   private static final Mutation FILLER = new Mutation.ReportHeld(0, List.of());
 
   private static final long WAIT_ROUND_NANOS = 100_000_000L;
-  private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+
+  /** The time that is given to what has no deadline. */
+  static final long NEVER_NANOS = Long.MAX_VALUE / 4;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -47,14 +49,6 @@ final class MutationPipeline {
 
   @GuardedBy("lock")
   private final PartQueue ahead = new PartQueue();
-
-  /** Ends with the newest of what was changed ahead. */
-  @GuardedBy("lock")
-  private CompletableFuture<?> newestAhead = CompletableFuture.completedFuture(null);
-
-  /** How many commands with such changes are open. */
-  @GuardedBy("lock")
-  private int aheadOpen;
 
   @GuardedBy("lock")
   private long nextSequence = 1;
@@ -96,9 +90,7 @@ final class MutationPipeline {
         if (ended != null) {
           throw new FsException(ended.errno(), "session ended", ended);
         }
-        while (hasRoom() && !ahead.isEmpty()) {
-          PendingMutation _ = numberAhead(true); // what was changed before goes before
-        }
+        numberAhead(); // what was changed before goes before
         Mutation mutation = hasRoom() ? supplier.get() : null;
         if (mutation != null) {
           PendingMutation entry = new PendingMutation(nextSequence, supplier, mutation, end);
@@ -122,89 +114,92 @@ final class MutationPipeline {
     return open.isEmpty() || nextSequence - open.firstKey() < Command.OPEN_MAX;
   }
 
-  /** Waits until something more may be changed ahead; false if that takes too long. */
-  boolean awaitRoomAhead(long end) {
+  /** See {@link DirtyQueue#hasRoom}. */
+  boolean hasRoomAhead(long ageNanosMax) {
     lock.lock();
     try {
-      while (ended == null && !ahead.hasRoom(clock.nanos())) {
-        if (clock.nanos() - end >= 0) {
+      return ended != null || ahead.hasRoom(clock.nanos() - ageNanosMax);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits until there is; false if that takes too long. */
+  boolean awaitRoomAhead(long ageNanosMax, Deadline deadline) {
+    lock.lock();
+    try {
+      while (!hasRoomAhead(ageNanosMax)) {
+        if (deadline.passed()) {
           return false;
         }
         awaitChange();
       }
-      return ended == null;
+      return true;
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Takes a change whose caller is told at once that it is done. It has no deadline: it ends with
-   * its outcome, or with the session.
+   * Takes a change whose caller is told at once that it is done.
    *
    * @param make runs under the lock, as in {@link #add}
-   * @param bytes about how long it is
    * @return null if there is no such change, or the session is over
    */
-  @Nullable CompletableFuture<Outcome> addAhead(
-      Supplier<Mutation.Together.@Nullable Part> make, int bytes) {
+  <T extends DirtyChange> @Nullable T addAhead(Supplier<@Nullable T> make) {
     lock.lock();
     try {
-      Mutation.Together.Part part = ended == null ? make.get() : null;
-      if (part == null) {
-        return null;
+      T change = ended == null ? make.get() : null;
+      if (change != null) {
+        ahead.add(change);
       }
-      CompletableFuture<Outcome> outcome = ahead.add(part, bytes, clock.nanos());
-      newestAhead = outcome;
-      return outcome;
+      return change;
     } finally {
       lock.unlock();
     }
   }
 
+  /** As many as there are numbers for; all of a session that has ended. */
   @GuardedBy("lock")
-  private PendingMutation numberAhead(boolean all) {
-    PartQueue.Leaving leaving = ahead.take(all);
-    Mutation mutation = leaving.mutation();
-    PendingMutation entry =
-        new PendingMutation(nextSequence, () -> mutation, mutation, clock.nanos() + NEVER_NANOS);
-    var _ = entry.outcome.whenComplete(leaving::ended);
-    open.put(nextSequence, entry);
-    nextSequence++;
-    aheadOpen++;
-    return entry;
-  }
-
-  /** All that was changed ahead until now may leave. */
-  void releaseAhead() {
-    lock.lock();
-    try {
-      ahead.release();
-    } finally {
-      lock.unlock();
+  private void numberAhead() {
+    while (ahead.hasWaiting() && (ended != null || hasRoom())) {
+      PartQueue.Piece piece = ahead.take();
+      Mutation mutation = piece.mutation();
+      PendingMutation entry =
+          new PendingMutation(nextSequence, () -> mutation, mutation, clock.nanos() + NEVER_NANOS);
+      entry.piece = piece;
+      var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
+      open.put(nextSequence, entry);
+      nextSequence++;
     }
   }
 
   /** Has all that was changed ahead leave with the next round of sending; ends when it is over. */
-  CompletableFuture<?> pushAhead() {
+  CompletableFuture<Void> pushAhead() {
     lock.lock();
     try {
-      while (ended == null && hasRoom() && !ahead.isEmpty()) {
-        PendingMutation _ = numberAhead(true);
-      }
-      return newestAhead;
+      numberAhead();
+      return ahead.newest();
     } finally {
       lock.unlock();
     }
   }
 
-  /**
-   * Whether changes wait to leave, or are under way, whose callers were told that they are done.
-   */
-  boolean isAhead() {
+  /** See {@link DirtyQueue#isDue}. */
+  boolean isDueAhead(long ageNanos) {
     lock.lock();
     try {
-      return !newestAhead.isDone();
+      return ahead.isDue(clock.nanos() - ageNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** See {@link DirtyQueue#count}. */
+  int countAhead() {
+    lock.lock();
+    try {
+      return ahead.count();
     } finally {
       lock.unlock();
     }
@@ -227,15 +222,16 @@ final class MutationPipeline {
       if (halted || ended != null) {
         return null;
       }
-      if (open.ceilingEntry(nextToSend) == null && hasRoom() && ahead.isDue(aheadOpen)) {
-        PendingMutation _ = numberAhead(false);
-      }
+
       Map.Entry<Long, PendingMutation> next = open.ceilingEntry(nextToSend);
       if (next == null) {
         return null;
       }
-      nextToSend = next.getKey() + 1;
       PendingMutation entry = next.getValue();
+      if (entry.piece != null && !ahead.mayBeSent(entry.piece)) {
+        return null;
+      }
+      nextToSend = next.getKey() + 1;
       entry.attempts++;
       return new Sending(entry, generation, open.firstKey(), entry.mutation);
     } finally {
@@ -251,8 +247,8 @@ final class MutationPipeline {
     lock.lock();
     try {
       boolean was = open.remove(entry.sequence, entry);
-      if (was && entry.ahead) {
-        aheadOpen--;
+      if (was && entry.piece != null) {
+        ahead.remove(entry.piece);
       }
       signal();
       return was && !entry.givenUp;
@@ -352,10 +348,8 @@ final class MutationPipeline {
       if (ended != null) {
         return List.of();
       }
-      while (!ahead.isEmpty()) {
-        PendingMutation _ = numberAhead(true);
-      }
       ended = reason;
+      numberAhead();
       open.values().forEach(entry -> entry.impossible |= entry.attempts == 0);
       List<PendingMutation> left = new ArrayList<>(open.values());
       open.clear();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * still right after them, as it went through the same hands. Bounded; of a file that is forgotten,
  * or whose outcomes came out of order, less is claimed than is so. Thread-safe.
  */
-final class OwnContents {
+public final class OwnContents {
   private static final int FILES_MAX = 65_536;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -36,16 +36,15 @@ final class OwnContents {
 
   /** Takes note of what a command of this client has brought about. */
   void carriedOut(Mutation mutation, Result result) {
-    if (mutation instanceof Mutation.Together together && result instanceof Result.Parts parts) {
-      for (int i = 0; i < parts.outcomes().size(); i++) {
-        carriedOut(together.parts().get(i).mutation(), parts.outcomes().get(i).result());
-      }
-      return;
-    }
+
     Attributes changed = changedContent(mutation, result);
-    if (changed == null) {
-      return;
+    if (changed != null) {
+      made(changed);
     }
+  }
+
+  /** This client has made the content that these attributes are of. */
+  public void made(Attributes changed) {
     long version = changed.content().version();
     lock.lock();
     try {
@@ -60,8 +59,18 @@ final class OwnContents {
     }
   }
 
+  /** What was made never came to the servers: others will make the same versions. */
+  public void forget(InodeId inode) {
+    lock.lock();
+    try {
+      runs.remove(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Whether each version of an inode's content after one, up to another, is certainly own. */
-  boolean madeAll(InodeId inode, long after, long upTo) {
+  public boolean madeAll(InodeId inode, long after, long upTo) {
     if (after == upTo) {
       return true;
     }

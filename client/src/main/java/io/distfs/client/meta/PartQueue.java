@@ -1,10 +1,7 @@
 package io.distfs.client.meta;
 
-import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Mutation.Together.Part;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.ArrayDeque;
@@ -14,115 +11,132 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes whose callers were told already that they are done, in their order, until they leave
- * together. Guarded by the lock of its pipeline.
+ * The dirty changes of a session, in their order. Confined to the lock of its pipeline.
+ *
+ * <pre>
+ *   add --> waiting -- take --> in a piece, which has a number and is sent in its turn --> remove
+ * </pre>
  */
 final class PartQueue {
   /** What leaves together, at most: what one command may cut, too. */
-  private static final int BYTES_MAX = 512 << 10;
+  private static final int PIECE_BYTES_MAX = 512 << 10;
 
-  /** So much may wait here; then whoever changes something waits as well. */
-  private static final int WAITING_MAX = 16_384;
-
+  /** So much leaves however young it is. */
   private static final int WAITING_BYTES_MAX = 16 << 20;
 
-  /** Nothing is to lie here for longer while things go on being changed. */
-  private static final long AGE_NANOS_MAX = 2_000_000_000L;
+  /** With so much uncommitted, whoever changes something waits. */
+  private static final int BYTES_MAX = 2 * WAITING_BYTES_MAX;
 
-  /** So much leaves without being released. */
-  private static final int HELD_MAX = 4096;
-
-  /** So many commands are under way at once. */
+  /** So many pieces are under way at once: signs of life travel behind them. */
   private static final int UNDER_WAY_MAX = 4;
 
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
+  private final List<Piece> pieces = new ArrayList<>();
+  private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
+  private int count;
+  private int bytes;
   private int waitingBytes;
 
-  /** How many of those that wait may leave. */
-  private int released;
+  /**
+   * Of the oldest that waits, which need not be the first: content gathers before it comes here.
+   */
+  private long sinceNanos;
 
-  private record Pending(
-      Part part, int bytes, long sinceNanos, CompletableFuture<Outcome> outcome) {}
+  private record Pending(DirtyChange change, CompletableFuture<Void> over) {}
 
-  boolean isEmpty() {
-    return waiting.isEmpty();
-  }
+  /** What leaves together, and is carried out at once or not at all. */
+  static final class Piece {
+    private final List<Pending> parts = new ArrayList<>();
+    private int bytes;
+    private long sinceNanos;
 
-  /** Whether more may come. */
-  boolean hasRoom(long nowNanos) {
-    Pending oldest = waiting.peek();
-    return oldest == null
-        || (waiting.size() < WAITING_MAX
-            && waitingBytes < WAITING_BYTES_MAX
-            && nowNanos - oldest.sinceNanos() < AGE_NANOS_MAX);
-  }
-
-  CompletableFuture<Outcome> add(Part part, int bytes, long nowNanos) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    waiting.add(new Pending(part, bytes, nowNanos, outcome));
-    waitingBytes += bytes;
-    return outcome;
-  }
-
-  /** All that wait now may leave: what was written to new files stands behind them. */
-  void release() {
-    released = waiting.size();
-  }
-
-  /** Whether the next ones are to leave now. */
-  boolean isDue(int underWay) {
-    boolean full = waiting.size() >= HELD_MAX || waitingBytes >= WAITING_BYTES_MAX / 2;
-    return (released > 0 || full) && underWay < UNDER_WAY_MAX;
-  }
-
-  /** What leaves together, and where its outcome is to go. */
-  record Leaving(Mutation.Together mutation, List<CompletableFuture<Outcome>> outcomes) {
-    Leaving {
-      outcomes = List.copyOf(outcomes);
+    Mutation.Together mutation() {
+      return new Mutation.Together(
+          parts.stream().map(each -> each.change().part()).toList(), true, List.of());
     }
 
-    /** Tells each what became of it. */
-    void ended(@Nullable Outcome whole, @Nullable Throwable thrown) {
-      List<Outcome> parts =
+    /** Tells each what became of it; null if that will never be known. Not under the lock. */
+    void ended(@Nullable Outcome whole) {
+      List<Outcome> outcomes =
           whole != null && whole.result() instanceof Result.Parts all ? all.outcomes() : List.of();
-      for (int i = 0; i < outcomes.size(); i++) {
-        if (i < parts.size()) {
-          boolean _ = outcomes.get(i).complete(parts.get(i));
-        } else {
-          boolean _ = outcomes.get(i).completeExceptionally(failure(whole, thrown));
+      try {
+        for (int i = 0; i < parts.size(); i++) {
+          parts
+              .get(i)
+              .change()
+              .ended(i < outcomes.size() ? outcomes.get(i) : Outcome.refused(Errno.EIO));
         }
+      } finally {
+        parts.forEach(each -> each.over().complete(null));
       }
     }
-
-    private static RuntimeException failure(@Nullable Outcome whole, @Nullable Throwable thrown) {
-      return thrown != null
-          ? Waiting.failure(thrown)
-          : new FsException(Errno.EIO, "changes made here did not reach the servers: " + whole);
-    }
   }
 
-  /**
-   * Takes out the next ones.
-   *
-   * @param all whether also those that were not released
-   */
-  Leaving take(boolean all) {
-    int most = all || released == 0 ? waiting.size() : released;
-    List<Part> parts = new ArrayList<>();
-    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-    int bytes = 0;
-    for (Pending next = waiting.peek();
-        next != null
-            && parts.size() < Math.min(most, Mutation.Together.PARTS_MAX)
-            && (parts.isEmpty() || bytes + next.bytes() <= BYTES_MAX);
-        next = waiting.peek()) {
-      bytes += next.bytes();
-      parts.add(next.part());
-      outcomes.add(next.outcome());
-      waiting.remove();
-    }
-    waitingBytes -= bytes;
-    released = Math.max(0, released - parts.size());
-    return new Leaving(new Mutation.Together(parts, true, List.of()), outcomes);
+  void add(DirtyChange change) {
+    sinceNanos = waiting.isEmpty() ? change.sinceNanos() : older(sinceNanos, change);
+    newest = new CompletableFuture<>();
+    waiting.add(new Pending(change, newest));
+    count++;
+    bytes += change.bytes();
+    waitingBytes += change.bytes();
+  }
+
+  private static long older(long nanos, DirtyChange change) {
+    return change.sinceNanos() - nanos < 0 ? change.sinceNanos() : nanos;
+  }
+
+  /** Ends, never exceptionally, with the last one that was added. */
+  CompletableFuture<Void> newest() {
+    return newest;
+  }
+
+  /** How many are not committed. */
+  int count() {
+    return count;
+  }
+
+  /** Whether some are in no piece yet. */
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
+  /** Whether those that wait are many, or one is from before that time. */
+  boolean isDue(long beforeNanos) {
+    return hasWaiting() && (waitingBytes >= WAITING_BYTES_MAX || sinceNanos - beforeNanos <= 0);
+  }
+
+  /** Whether more may come: not while something from before that time is uncommitted. */
+  boolean hasRoom(long beforeNanos) {
+    return bytes < BYTES_MAX
+        && !isDue(beforeNanos)
+        && (pieces.isEmpty() || pieces.getFirst().sinceNanos - beforeNanos > 0);
+  }
+
+  /** Makes a piece of the next ones that wait. */
+  Piece take() {
+    Piece piece = new Piece();
+    piece.sinceNanos = waiting.getFirst().change().sinceNanos();
+    do {
+      Pending next = waiting.remove();
+      piece.parts.add(next);
+      piece.bytes += next.change().bytes();
+      piece.sinceNanos = older(piece.sinceNanos, next.change());
+    } while (hasWaiting()
+        && piece.parts.size() < Mutation.Together.PARTS_MAX
+        && piece.bytes + waiting.getFirst().change().bytes() <= PIECE_BYTES_MAX);
+    waitingBytes -= piece.bytes;
+    pieces.add(piece);
+    return piece;
+  }
+
+  boolean mayBeSent(Piece piece) {
+    return pieces.indexOf(piece) < UNDER_WAY_MAX;
+  }
+
+  /** A piece has its outcome. */
+  void remove(Piece piece) {
+    pieces.remove(piece);
+    count -= piece.parts.size();
+    bytes -= piece.bytes;
   }
 }

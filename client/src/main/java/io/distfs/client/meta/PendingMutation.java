@@ -15,8 +15,8 @@ final class PendingMutation {
   /** Makes what it was at first, for another number. */
   final Supplier<@Nullable Mutation> make;
 
-  /** Whether its callers were told long ago that it is done. */
-  final boolean ahead;
+  /** Where its callers were told long ago that it is done. */
+  PartQueue.@Nullable Piece piece;
 
   /** What is sent; a filler once the original was refused or given up unsent. */
   Mutation mutation;
@@ -35,7 +35,7 @@ final class PendingMutation {
     this.sequence = sequence;
     this.make = make;
     this.mutation = mutation;
-    this.ahead = mutation instanceof Mutation.Together together && together.flush();
+
     this.deadlineNanos = deadlineNanos;
   }
 }

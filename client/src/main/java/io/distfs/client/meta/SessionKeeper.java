@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
  * Opens the client's session, keeps it alive, gives it up in time, and opens another. Thread-safe;
  * {@link #tick} is called a few times a second once a session was opened.
  *
- * <p>The session counts as lost a tenth of its time before the server gives it up, measured from
- * the sending of the last keep-alive that was answered, so the client always stops first. One is
- * sent every tenth, so that standing still for two thirds of the time is survived whenever it
- * begins; it costs the leader a read barrier, and no entry of the log.
+ * <p>A session without leases counts as lost a tenth of its time before the server gives it up,
+ * measured from the sending of the last keep-alive that was answered, so the client always stops
+ * first. One is sent every tenth, so that standing still for two thirds of the time is survived
+ * whenever it begins; it costs the leader a read barrier, and no entry of the log.
  *
  * <p>After standing still for longer the servers are asked first: they may have stood still as
  * well, as on one machine they do, or not have looked at the time yet.
@@ -41,7 +41,7 @@ final class SessionKeeper {
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
   private static final long RETRY_NANOS = 500_000_000L;
-  private static final int SESSION_MILLIS_ASSUMED = 30_000;
+  private static final int SESSION_MILLIS_ASSUMED = 20_000;
 
   /** Without an attempt for so long, though one was due: the process stood still. */
   private static final long STOOD_STILL_NANOS = 2_000_000_000L;
@@ -187,7 +187,7 @@ final class SessionKeeper {
     if (!asking) { // else the answers to what is past its deadline may have come meanwhile
       session.expire();
     }
-    if (over && !asking && !session.isNeeded()) { // else the servers are to say so
+    if (over && !asking && !session.outlastsSilence()) {
       lose(session, "not heard of by the server in time");
     } else if (due) {
       keepAlive(session);

@@ -218,9 +218,14 @@ public final class AccessLoggedVfs implements Vfs {
 
   @Override
   public int write(OpenFile file, long offset, ByteBuffer source) {
+    return write(file, offset, source, () -> {});
+  }
+
+  @Override
+  public int write(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
     int given = source.remaining();
     return log.logged(
-        () -> inner.write(file, offset, source),
+        () -> inner.write(file, offset, source, taken),
         String::valueOf,
         "write",
         file.inode(),

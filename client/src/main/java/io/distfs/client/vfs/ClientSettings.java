@@ -94,36 +94,6 @@ public record ClientSettings(
         false);
   }
 
-  /** As every change waits for the servers. */
-  public ClientSettings(
-      List<HostPort> servers,
-      String name,
-      Duration operationDeadline,
-      Duration cacheTimeout,
-      long blockCacheBytes,
-      long writeBufferBytes,
-      int readaheadBytesMax,
-      Duration writebackAge,
-      AccessTimePolicy accessTimes,
-      boolean localReads,
-      String serverUser,
-      @Nullable Machine machine) {
-    this(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        accessTimes,
-        localReads,
-        serverUser,
-        machine,
-        false);
-  }
-
   /** Everything as usual. */
   public static ClientSettings defaults(List<HostPort> servers, String name) {
     return new ClientSettings(

@@ -262,16 +262,12 @@ final class DirectoryStream implements Vfs.OpenDirectory {
       lastCookie = LastCookie.search(cookie, this::isFollowed);
     }
     Question question = new Question(cookie, entries, space.stamp(inode), clock.nanos());
-    Answer answer = metadata.query(new Query.ReadDirectory(inode, cookie, entries, true));
-    if (!(answer instanceof Answer.Listing listing)) {
-      throw new FsException(Errno.EPROTO, "unexpected answer to a listing of inode " + inode);
-    }
+    Answer.Listing listing = space.list(inode, cookie, entries);
     List<DirectoryEntry> listed = List.copyOf(listing.entries());
     if (!listing.end() && listed.isEmpty()) {
       throw new FsException(Errno.EPROTO, "empty page of inode " + inode + " that is not the last");
     }
-    Attributes _ = space.learn(listing.directory(), question.askedNanos);
-    space.learnEntries(inode, listed, question.stamp, question.askedNanos);
+
     long end = listed.isEmpty() ? Math.max(cookie, DOT_DOT_COOKIE) : listed.getLast().cookie();
     return new Page(
         question,

@@ -1,6 +1,8 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.block.BlockClient;
 import io.distfs.client.block.ClusterMaps;
 import io.distfs.client.block.Placement;
@@ -21,6 +23,7 @@ import io.distfs.client.lease.LeaseKeeper;
 import io.distfs.client.lease.LeasedCalls;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.loss.MountLosses;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
@@ -30,11 +33,14 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -96,8 +102,8 @@ public final class DistfsClient {
     Late late = new Late();
     HeldLeases leases =
         new HeldLeases(clock, Validity.ofNanos(clock, settings.cacheTimeout().toNanos()));
-    WriteLeases writes = new WriteLeases(leases, clock, settings.writeBehind());
-    LeaseCalls leased = settings.asksAtOpen() && calls instanceof LeaseCalls known ? known : null;
+    WriteLeases writes = new WriteLeases(leases, clock);
+    LeaseCalls leased = calls instanceof LeaseCalls known ? known : null;
     LeasedCalls asked =
         leased == null ? null : new LeasedCalls(calls, leased, leases, writes, clock);
     MetadataClient metadata =
@@ -107,8 +113,9 @@ public final class DistfsClient {
             clock,
             new MetadataClient.Settings(settings.servers(), deadline, settings.name()),
             late);
+    WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {
-      asked.pushAheadBy(metadata.ahead()::push);
+      asked.pushAheadBy(behind::push);
     }
     BlockClient blocks =
         new BlockClient(
@@ -125,9 +132,9 @@ public final class DistfsClient {
                 cached,
                 clock,
                 background,
-                space::learn,
+                space,
                 leases.ofOpenFiles(),
-                writes,
+                behind,
                 new FileParts.Settings(
                     settings.writeBufferBytes(),
                     settings.readaheadBytesMax(),
@@ -149,9 +156,13 @@ public final class DistfsClient {
     late.frontEnd.openFiles = files::inUse;
     late.locks = locks;
     XattrCache xattrs = new XattrCache(clock, leases);
-    late.doubtful = new DoubtfulChanges(space, xattrs, files, late.frontEnd);
+    DoubtfulChanges doubtful = new DoubtfulChanges(space, xattrs, files, late.frontEnd);
+    DirtyOutcomes outcomes = new DirtyOutcomes(metadata, space, files, doubtful, background);
+    late.doubtful = doubtful;
+    late.outcomes = outcomes;
     Runnable onClosed =
         () -> {
+          outcomes.report();
           background.close();
           cached.close();
           blocks.close();
@@ -166,18 +177,22 @@ public final class DistfsClient {
     }
     metadata.onTick(_ -> blocks.tick());
     metadata.onTick(_ -> files.tick());
+    metadata.onTick(_ -> behind.tick());
+    metadata.onTick(_ -> outcomes.report());
     metadata.onTick(_ -> access.tick());
     if (leased != null) {
       LeaseKeeper keeper =
           new LeaseKeeper(
-              metadata,
-              leased,
-              leases,
-              writes,
-              new ChangedAhead(metadata, files),
-              clock,
-              background,
-              late.frontEnd);
+              new LeaseKeeper.Parts(
+                  metadata,
+                  leased,
+                  leases,
+                  writes,
+                  new ChangedAhead(behind, files),
+                  clock,
+                  background,
+                  late.frontEnd));
+      late.frontEnd.takeLeases = keeper::begin;
       metadata.onTick(_ -> keeper.tick());
     }
     return new DistfsVfs(
@@ -185,18 +200,20 @@ public final class DistfsClient {
         files,
         locks,
         new DistfsVfs.Caches(
-            space, xattrs, access, late.folders, leases, writes, settings.asksAtOpen()),
+            space, xattrs, access, late.folders, leases, behind, settings.asksAtOpen()),
         new DistfsVfs.ClosingParts(clock, deadline, onClosed),
         late.frontEnd);
   }
 
   /** The files, which what they are made of speaks to, but only once they are there. */
-  private static final class Late implements MetadataClient.Owner {
-    private final OpenFolders folders = new OpenFolders();
+  private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
+    private final MountLosses losses = new MountLosses();
+    private final OpenFolders folders = new OpenFolders(losses);
     private volatile @Nullable NameSpace space;
     private volatile @Nullable Files files;
     private volatile @Nullable Locks locks;
     private volatile @Nullable DoubtfulChanges doubtful;
+    private volatile @Nullable DirtyOutcomes outcomes;
     private final FrontEnd frontEnd = new FrontEnd();
 
     @Override
@@ -204,9 +221,6 @@ public final class DistfsClient {
       Files known = files;
       if (known != null) {
         known.sessionLost();
-        if (session.hasLostAhead()) {
-          known.lostAhead();
-        }
       }
       Locks held = locks;
       if (held != null) {
@@ -238,6 +252,21 @@ public final class DistfsClient {
       }
     }
 
+    @Override
+    public void awaitBuffers() {
+      Objects.requireNonNull(files).awaitOverdue();
+    }
+
+    @Override
+    public MountLosses losses() {
+      return losses;
+    }
+
+    @Override
+    public void ended(Foreseen change, Outcome outcome) {
+      Objects.requireNonNull(outcomes).ended(change, outcome);
+    }
+
     void learned(Attributes attributes) {
       Files known = files;
       if (known != null) {
@@ -247,16 +276,20 @@ public final class DistfsClient {
   }
 
   /** What lies in write buffers, and behind it what is on its way without being waited for. */
-  private record ChangedAhead(MetadataClient metadata, Files files) implements LeaseKeeper.Ahead {
+  private record ChangedAhead(WriteBehind behind, Files files) implements LeaseKeeper.Ahead {
     @Override
-    public boolean isDirty(InodeId inode) {
-      return files.isDirty(inode);
+    public boolean isBuffered(InodeId inode) {
+      return files.isBuffered(inode);
     }
 
     @Override
-    public void commit(Collection<InodeId> inodes) {
-      inodes.forEach(files::commit);
-      Object _ = metadata.ahead().push().handle((_, _) -> "over").join();
+    public void emptyBuffers(List<InodeId> inodes) {
+      files.emptyBuffers(inodes);
+    }
+
+    @Override
+    public void commit(List<InodeId> inodes) {
+      behind.commit(inodes);
     }
   }
 

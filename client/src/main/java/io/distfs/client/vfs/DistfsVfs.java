@@ -1,13 +1,13 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.cache.XattrCache;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.file.Files;
 import io.distfs.client.lease.HeldLeases;
-import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -43,7 +43,7 @@ final class DistfsVfs implements Vfs {
   private final Locks locks;
   private final NameSpace space;
   private final HeldLeases leases;
-  private final WriteLeases writes;
+
   private final NodeChanges changes;
   private final RefusedOpens refusedOpens;
   private final XattrValues xattrs;
@@ -70,13 +70,13 @@ final class DistfsVfs implements Vfs {
     this.locks = locks;
     this.space = caches.space();
     this.leases = caches.leases();
-    this.writes = caches.writes();
+
     this.access = caches.access();
     ClientClock clock = closing.clock();
     this.deadline = closing.deadline();
     this.onClosed = closing.onClosed();
     this.xattrs = new XattrValues(metadata, space, caches.xattrs(), clock);
-    this.changes = new NodeChanges(metadata, files, space, xattrs, writes, clock);
+    this.changes = new NodeChanges(metadata, files, space, xattrs, caches.behind(), clock);
     this.refusedOpens = new RefusedOpens(space, files, clock);
     this.opener =
         new FileOpener(
@@ -84,7 +84,7 @@ final class DistfsVfs implements Vfs {
             locks,
             changes,
             refusedOpens,
-            inode -> caches.asksAtOpen() && !leases.areThere() ? null : space.known(inode));
+            inode -> caches.asksAtOpen() && !leases.isByLease() ? null : space.known(inode));
     this.opened = new FileCalls(files, locks, access);
     this.listings = new Listings(metadata, space, caches.folders(), clock, this::merged);
     this.statistics = new StatisticsCache(metadata, clock);
@@ -97,7 +97,7 @@ final class DistfsVfs implements Vfs {
       AccessTimes access,
       OpenFolders folders,
       HeldLeases leases,
-      WriteLeases writes,
+      WriteBehind behind,
       boolean asksAtOpen) {}
 
   /** What is needed to end. */
@@ -145,11 +145,8 @@ final class DistfsVfs implements Vfs {
         handle == null
             ? () -> changes.setAttributes(inode, change, credentials)
             : () ->
-                writes.plainly(
-                    List.of(inode),
-                    () ->
-                        files.setAttributes(
-                            handle.descriptor(), change, credentials, opened.lockCheck(handle)));
+                files.setAttributes(
+                    handle.descriptor(), change, credentials, opened.lockCheck(handle));
     try {
       return change.atime() == null ? access.merged(set.get()) : access.overriding(inode, set);
     } catch (FsException e) {
@@ -172,13 +169,15 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public int getFlags(InodeId inode) {
-    space.invalidate(inode);
+    if (!leases.isByLease()) {
+      space.invalidate(inode);
+    }
     return space.getAttributes(inode).flags();
   }
 
   @Override
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
-    writes.plainly(List.of(inode), () -> changes.setFlags(inode, flags, credentials));
+    changes.setFlags(inode, flags, credentials);
   }
 
   @Override
@@ -285,7 +284,12 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public int write(OpenFile file, long offset, ByteBuffer source) {
-    return opened.write(file, offset, source);
+    return write(file, offset, source, () -> {});
+  }
+
+  @Override
+  public int write(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+    return opened.write(file, offset, source, taken);
   }
 
   @Override
@@ -328,7 +332,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void lock(OpenFile file, FileLock lock, boolean wait) {
     locks.lock(FileCalls.handle(file).locking(), lock, wait);
-    if (lock.mode() != FileLock.Mode.UNLOCK && !leases.areThere()) {
+    if (lock.mode() != FileLock.Mode.UNLOCK && !leases.isByLease()) {
       // Files beside this one are made and removed under it: a database looks for its journal.
       space.forgetNames();
       xattrs.forget(file.inode());
@@ -347,7 +351,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public long believedNanos(Attributes told) {
-    if (!leases.areThere()) {
+    if (!leases.isByLease()) {
       return Long.MAX_VALUE;
     }
     // They may be from before a change, and the lease from after it.
@@ -357,17 +361,17 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public boolean hasLeases() {
-    return leases.areThere();
+    return leases.isByLease();
   }
 
   @Override
   public boolean mayKeepContent(InodeId inode, long sinceNanos) {
-    return !leases.areThere() || leases.holds(inode, sinceNanos);
+    return !leases.isByLease() || leases.holds(inode, sinceNanos);
   }
 
   @Override
   public void onInvalidate(InvalidationListener listener) {
-    frontEnd.invalidations = listener;
+    frontEnd.listen(listener);
     locks.onGranted(
         handle ->
             listener.invalidated(handle.descriptor().inode(), handle.descriptor().takeLostPages()));
@@ -375,13 +379,12 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public boolean isOwnContent(InodeId inode, long after, long upTo) {
-    return metadata.isOwnContent(inode, after, upTo);
+    return metadata.ownContents().madeAll(inode, after, upTo);
   }
 
   @Override
   public void syncAll() {
     files.syncAll();
-    files.commitAhead();
   }
 
   @Override
@@ -409,7 +412,8 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void syncDirectory(InodeId inode) {
-    files.commitAhead(); // all else was committed before the call that made it returned
+    files.syncNames();
+    listings.reportLosses(inode);
   }
 
   @Override
@@ -434,14 +438,14 @@ final class DistfsVfs implements Vfs {
     }
     int known = flags | Mutation.SetXattr.SAME_STAYS;
     Mutation set = new Mutation.SetXattr(inode, name, value, known, credentials);
-    writes.plainly(List.of(inode), () -> changes.xattr(inode, set));
+    changes.xattr(inode, set);
   }
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
     XattrNames.requireChangeable(name);
     Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
-    writes.plainly(List.of(inode), () -> changes.xattr(inode, remove));
+    changes.xattr(inode, remove);
   }
 
   @Override

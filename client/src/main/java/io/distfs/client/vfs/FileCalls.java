@@ -49,7 +49,7 @@ final class FileCalls {
     }
   }
 
-  int write(Vfs.OpenFile file, long offset, ByteBuffer source) {
+  int write(Vfs.OpenFile file, long offset, ByteBuffer source, Runnable taken) {
     OpenHandle handle = sound(file);
     if (offset < 0 && offset != Vfs.AT_END) {
       throw new FsException(Errno.EINVAL, "offset " + offset);
@@ -57,7 +57,7 @@ final class FileCalls {
     if (offset != Vfs.AT_END) {
       handle.requireChangeable();
     }
-    int written = files.write(handle.descriptor(), offset, source);
+    int written = files.write(handle.descriptor(), offset, source, taken);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;
   }

@@ -25,7 +25,7 @@ final class FileOpener {
   /**
    * Over these files.
    *
-   * @param believed attributes on which an open to read may rely, or null
+   * @param believed attributes on which an open may rely, or null
    */
   FileOpener(
       Files files,
@@ -67,11 +67,12 @@ final class FileOpener {
 
   /** As {@link Vfs#open}. */
   OpenHandle open(InodeId inode, int openFlags, Credentials credentials) {
+    boolean writes = (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
     try {
       OpenDescriptor descriptor =
           OpenFlags.has(openFlags, OpenFlags.TRUNCATE)
               ? files.opens().openTruncated(inode, credentials)
-              : files.opens().open(inode, () -> believedAtOpen(inode, openFlags));
+              : files.opens().open(inode, writes, () -> believed.apply(inode));
       return opened(descriptor, openFlags, credentials);
     } catch (FsException e) {
       if (e.errno() == Errno.ESTALE) {
@@ -86,12 +87,6 @@ final class FileOpener {
     boolean truncates = OpenFlags.has(openFlags, OpenFlags.TRUNCATE);
     return opened(
         files.opens().openNameless(inode, truncates, credentials), openFlags, credentials);
-  }
-
-  /** Who writes needs to know where the bytes lie, and asks anyway. */
-  private @Nullable Attributes believedAtOpen(InodeId inode, int openFlags) {
-    boolean reads = (openFlags & OpenFlags.ACCESS_MODE) == OpenFlags.READ_ONLY;
-    return reads ? believed.apply(inode) : null;
   }
 
   private OpenHandle opened(OpenDescriptor descriptor, int openFlags, Credentials credentials) {

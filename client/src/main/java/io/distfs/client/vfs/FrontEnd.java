@@ -21,10 +21,14 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
   volatile InvalidationListener invalidations = (_, _) -> {};
   volatile NamelessReferences references = (_, _) -> Set.of();
   volatile Supplier<List<InodeId>> openFiles = List::of;
+  volatile Runnable takeLeases = () -> {};
 
-  @Override
-  public boolean forgets() {
-    return invalidations.takesRecalls();
+  /** From now on this one is spoken to. */
+  void listen(InvalidationListener listener) {
+    invalidations = listener;
+    if (listener.takesRecalls()) {
+      takeLeases.run();
+    }
   }
 
   @Override

@@ -58,4 +58,9 @@ final class Listings {
       metadata.released(inode);
     }
   }
+
+  /** fsync(2): throws if changes were lost while it was open, once. */
+  void reportLosses(InodeId inode) {
+    folders.watch(inode).report();
+  }
 }

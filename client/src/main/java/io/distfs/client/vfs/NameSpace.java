@@ -5,30 +5,36 @@ import io.distfs.client.cache.CompleteDirectories;
 import io.distfs.client.cache.NameCache;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.file.FileParts;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Names and attributes, from the cache or the server. Thread-safe. Own changes enter the cache
  * before the call that made them returns, so that a client always sees what it did.
  */
-final class NameSpace {
+final class NameSpace implements FileParts.AttributeSink {
   private final MetadataClient metadata;
   private final ClientClock clock;
+  private final Validity validity;
   private final AttributeCache attributes;
   private final NameCache names;
   private final CompleteDirectories complete;
   private final PagePolicy pages = new PagePolicy();
+  private final Misses misses = new Misses();
   private final Consumer<Attributes> onLearned;
 
   /** Attributes learned go to the consumer too: open files take note of them. */
@@ -39,6 +45,7 @@ final class NameSpace {
       Consumer<Attributes> onLearned) {
     this.metadata = metadata;
     this.clock = clock;
+    this.validity = validity;
     this.attributes = new AttributeCache(clock, validity);
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
@@ -67,29 +74,54 @@ final class NameSpace {
         : null;
   }
 
-  /** Whether a name is believed to lead somewhere. */
-  boolean exists(InodeId parent, FileName name) {
-    return names.get(parent, name) instanceof NameCache.Known.Found;
-  }
-
   /** Whether it is certain that a directory has no entries. */
   boolean isEmpty(InodeId directory) {
     return complete.isEmpty(directory);
   }
 
-  /** Asks for the first entries of a directory, with all that may be believed of them. */
-  void list(InodeId directory) {
+  /**
+   * So many entries of a directory behind a cookie. Under a lease the first page is a whole one,
+   * and where that is all there is it is not asked for again.
+   */
+  Answer.Listing list(InodeId directory, long cookie, int entries) {
+    boolean isKept = cookie == 0 && validity.isByLease();
+    Answer.Listing known = isKept ? listed(directory) : null;
+    if (known != null) {
+      return known;
+    }
     int stamp = stamp(directory);
     long asked = clock.nanos();
-    Query query = new Query.ReadDirectory(directory, 0, Query.PAGE_MAX, true);
-    if (metadata.query(query) instanceof Answer.Listing listing) {
-      learnEntries(directory, listing.entries(), stamp, asked);
-      Attributes known = learn(listing.directory(), asked);
-      if (listing.end() && isBelieved(directory, stamp, asked)) {
-        complete.listed(
-            known, listing.entries().stream().map(DirectoryEntry::name).toList(), asked);
-      }
+    Query query =
+        new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true);
+    if (!(metadata.query(query) instanceof Answer.Listing listing)) {
+      throw new FsException(Errno.EPROTO, "unexpected answer to a listing of inode " + directory);
     }
+    learned(listing.directory(), asked);
+    learnEntries(directory, listing.entries(), stamp, asked);
+    if (isKept && listing.end()) {
+      complete.listed(listing, asked, () -> isBelieved(directory, stamp, asked));
+    }
+    return listing;
+  }
+
+  /** All of a directory, if that may be believed without asking; else null. */
+  Answer.@Nullable Listing listed(InodeId directory) {
+    CompleteDirectories.Names all = complete.names(directory, Query.PAGE_MAX);
+    InodeId parent = all == null ? null : all.parent();
+    Attributes own = attributes.get(directory);
+    if (all == null || parent == null || own == null) {
+      return null;
+    }
+    List<DirectoryEntry> entries = new ArrayList<>(all.entries().size());
+    for (CompleteDirectories.Entry entry : all.entries()) {
+      Attributes known = attributes.get(entry.inode());
+      if (known == null) {
+        return null;
+      }
+      entries.add(
+          new DirectoryEntry(entry.name(), entry.cookie(), entry.inode(), known.type(), known));
+    }
+    return new Answer.Listing(own, parent, entries, true);
   }
 
   /** The inode a name leads to. ENOENT, ENOTDIR. */
@@ -158,7 +190,8 @@ final class NameSpace {
   }
 
   /** Attributes that may still be believed, or null. */
-  @Nullable Attributes known(InodeId inode) {
+  @Override
+  public @Nullable Attributes known(InodeId inode) {
     return attributes.get(inode);
   }
 
@@ -168,6 +201,11 @@ final class NameSpace {
     // the kernel would keep as those of that time.
     onLearned.accept(learned);
     return attributes.put(learned, askedNanos);
+  }
+
+  @Override
+  public void learned(Attributes learned, long askedNanos) {
+    Attributes _ = learn(learned, askedNanos);
   }
 
   /** An own change of a directory, whose attributes after it are known. */
@@ -187,7 +225,8 @@ final class NameSpace {
   }
 
   /** Takes in entries of a directory, asked for at that time with that stamp. */
-  void learnEntries(InodeId directory, List<DirectoryEntry> entries, int stamp, long askedNanos) {
+  private void learnEntries(
+      InodeId directory, List<DirectoryEntry> entries, int stamp, long askedNanos) {
     for (DirectoryEntry entry : entries) {
       names.learn(directory, entry.name(), entry.inode(), stamp, askedNanos);
       if (entry.attributes() != null) {
@@ -199,7 +238,10 @@ final class NameSpace {
   /** An own command made a name. */
   void added(InodeId parent, FileName name, Attributes made, long askedNanos) {
     names.change(parent, name, made.inode(), askedNanos);
-    complete.change(parent, name, true);
+    complete.change(parent, name, made.inode());
+    if (made.type() == FileType.DIRECTORY) {
+      complete.moved(made.inode());
+    }
     Attributes _ = learn(made, askedNanos);
   }
 
@@ -216,7 +258,7 @@ final class NameSpace {
   /** An own command sent at that time removed a name. */
   void removed(InodeId parent, FileName name, long askedNanos) {
     names.change(parent, name, null, askedNanos);
-    complete.change(parent, name, false);
+    complete.change(parent, name, null);
   }
 
   /** An own command about this name failed: whatever was believed of it is in doubt. */
@@ -227,8 +269,20 @@ final class NameSpace {
   }
 
   /** The inode changed in a way not known here. */
-  void invalidate(InodeId inode) {
+  @Override
+  public void invalidate(InodeId inode) {
     attributes.invalidate(inode);
+  }
+
+  /** A dirty change of the inode is lost: what is known of it never was so. */
+  void forget(InodeId inode) {
+    attributes.forget(inode);
+    complete.forget(inode);
+  }
+
+  /** See {@link NameCache#paths}. */
+  Function<InodeId, String> paths() {
+    return names.paths();
   }
 
   /** Whether the inode is known to have no extended attributes. */
@@ -308,6 +362,9 @@ final class NameSpace {
     FileName missing = path.get(chain.steps().size());
     if (chain.stop() == Errno.ENOENT && chain.steps().isEmpty()) {
       names.learn(base, missing, null, stamps[0], asked);
+      if (validity.isByLease() && validity.holds(base, asked) && misses.areMany(base)) {
+        Answer.Listing _ = list(base, 0, Query.PAGE_MAX); // tells of all other names that are free
+      }
     }
     throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
   }

@@ -1,10 +1,11 @@
 package io.distfs.client.vfs;
 
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.file.OpenFiles;
-import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.lease.Name;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -19,17 +20,22 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.wire.WireLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of names and nodes: one command each, whose outcome enters the caches. Thread-safe. */
+/**
+ * Changes of names and nodes: ahead where the {@link Judge} can tell what becomes of them, else by
+ * one command each, whose outcome enters the caches. Thread-safe.
+ */
 final class NodeChanges {
   private static final int SET_UID = 04000;
   private static final int SET_GID = 02000;
-  private static final int STICKY = 01000;
+
+  private static final int KEEPS_BOTH = Mutation.Rename.NO_REPLACE | Mutation.Rename.EXCHANGE;
   private static final int GROUP_EXECUTE = 0010;
   private static final ByteString CAPABILITY = ByteString.of("security.capability");
 
@@ -38,26 +44,25 @@ final class NodeChanges {
   private final NameSpace space;
   private final XattrValues xattrs;
   private final ClientClock clock;
-  private final WriteLeases leases;
-  private final ChangesAhead ahead;
-  private final NamesAhead names;
+  private final WriteBehind behind;
+  private final Judge judge;
+  private final Claims claims;
 
   NodeChanges(
       MetadataClient metadata,
       Files files,
       NameSpace space,
       XattrValues xattrs,
-      WriteLeases leases,
+      WriteBehind behind,
       ClientClock clock) {
     this.metadata = metadata;
     this.files = files;
     this.space = space;
     this.xattrs = xattrs;
     this.clock = clock;
-    this.leases = leases;
-    EntriesInRow rows = new EntriesInRow(space);
-    this.ahead = new ChangesAhead(metadata, space, leases, rows, clock);
-    this.names = new NamesAhead(metadata, files, space, leases, rows, clock);
+    this.behind = behind;
+    this.judge = new Judge(behind, space, files, clock);
+    this.claims = new Claims(metadata, behind, space, clock);
   }
 
   /** A file made and open, or with a null descriptor one that existed. */
@@ -78,7 +83,8 @@ final class NodeChanges {
                 true,
                 mode.umask()),
         parent,
-        name);
+        name,
+        (mode.mode() & FileType.MASK) == FileType.DIRECTORY.modeBits());
   }
 
   Attributes makeSymlink(
@@ -90,7 +96,8 @@ final class NodeChanges {
     return make(
         inode -> new Mutation.MakeNode(parent, name, inode, mode, 0, target, credentials, true),
         parent,
-        name);
+        name,
+        target.length() > 0);
   }
 
   /**
@@ -114,9 +121,13 @@ final class NodeChanges {
                 exclusive,
                 mode.umask());
     try {
+      Attributes told = behind.<Attributes>ahead(() -> judge.make(parent, name, make));
+      if (told != null) {
+        return new Created(told, files.opens().made(told));
+      }
       Result.Node node = made(parent, name, make, asked);
       if (node.created()) {
-        return new Created(node.attributes(), files.opens().made(node.attributes(), asked));
+        return new Created(node.attributes(), files.opens().made(node.attributes()));
       }
       reservation.end();
       return new Created(node.attributes(), null);
@@ -150,7 +161,7 @@ final class NodeChanges {
                           credentials,
                           linkable)));
       Attributes _ = space.learn(node.attributes(), asked);
-      return files.opens().made(node.attributes(), asked);
+      return files.opens().made(node.attributes());
     } catch (RuntimeException | Error e) {
       reservation.end();
       throw e;
@@ -180,16 +191,27 @@ final class NodeChanges {
   }
 
   void remove(InodeId parent, FileName name, Mutation mutation, Credentials who) {
-    if (names.remove(parent, name, mutation, who)) {
-      return;
+    claims.taking(parent, name);
+    if (behind.<Attributes>ahead(() -> judge.remove(parent, name, mutation, who)) == null) {
+      behind.waitFor(touchedBy(mutation), () -> removed(parent, name, mutation));
     }
-    leases.plainly(List.of(parent), () -> removed(parent, name, mutation));
+  }
+
+  /** The directories of a change, and what its names are known to lead to. */
+  private List<InodeId> touchedBy(Mutation change) {
+    List<InodeId> touched = new ArrayList<>();
+    for (Name name : Name.changedBy(change)) {
+      touched.add(name.directory());
+      InodeId led = space.lastInode(name.directory(), name.name());
+      if (led != null) {
+        touched.add(led);
+      }
+    }
+    return touched;
   }
 
   private void removed(InodeId parent, FileName name, Mutation mutation) {
-    if (mutation instanceof Mutation.Unlink unlink) {
-      settleFor(unlink.credentials(), parent);
-    }
+
     long asked = clock.nanos();
     Result result = send(mutation, parent, name);
     if (!(result instanceof Result.Removed removed)) {
@@ -207,26 +229,28 @@ final class NodeChanges {
   }
 
   /**
-   * The servers judge by the owner who may take a name from a sticky directory: what has changed
-   * must be known there.
-   */
-  private void settleFor(Credentials remover, InodeId parent) {
-    Attributes directory = space.known(parent);
-    if (!remover.isRoot() && (directory == null || (directory.mode() & STICKY) != 0)) {
-      files.settle();
-    }
-  }
-
-  /**
    * What takes another file's place has to be there first: who writes, renames and crashes is left
-   * with the old content or the new, as on ext4.
+   * with the old content or the new, as on ext4. Where close(2) does not wait, so it is for any new
+   * name.
    */
-  private void makeDurable(Mutation.Rename rename) {
-    if (!files.hasWritten() || space.isAbsent(rename.newParent(), rename.newName())) {
+  private void flushBefore(Mutation.Rename rename) {
+    if (!files.hasWritten()) {
+      return;
+    }
+    if (behind.isUsed()) {
+      Attributes moved = space.lookup(rename.parent(), rename.name());
+      if (moved.type() == FileType.DIRECTORY || (rename.flags() & Mutation.Rename.EXCHANGE) != 0) {
+        files.emptyBuffers(); // which files lie below is not known
+      } else {
+        files.emptyBuffers(List.of(moved.inode()));
+      }
+    }
+    if ((rename.flags() & KEEPS_BOTH) != 0
+        || space.isAbsent(rename.newParent(), rename.newName())) {
       return;
     }
     try {
-      files.makeDurable(space.lookup(rename.parent(), rename.name()).inode());
+      files.requireWhole(space.lookup(rename.parent(), rename.name()).inode());
     } catch (FsException e) {
       // Of a missing file the servers are the judge.
       if (e.errno() != Errno.ENOENT && replacesAnother(rename)) {
@@ -245,19 +269,14 @@ final class NodeChanges {
   }
 
   void rename(Mutation.Rename rename) {
-    boolean usual = (rename.flags() & ~Mutation.Rename.NO_REPLACE) == 0;
-    if (usual && names.rename(rename)) {
-      return;
+    flushBefore(rename);
+    claims.taking(rename.parent(), rename.name());
+    if (behind.<Attributes>ahead(() -> judge.rename(rename)) == null) {
+      behind.waitFor(touchedBy(rename), () -> renamed(rename));
     }
-    leases.plainly(List.of(rename.parent(), rename.newParent()), () -> renamed(rename));
   }
 
   private void renamed(Mutation.Rename rename) {
-    if ((rename.flags() & (Mutation.Rename.NO_REPLACE | Mutation.Rename.EXCHANGE)) == 0) {
-      makeDurable(rename);
-    }
-    settleFor(rename.credentials(), rename.parent());
-    settleFor(rename.credentials(), rename.newParent());
     boolean whiteout = (rename.flags() & Mutation.Rename.WHITEOUT) != 0;
     long asked = clock.nanos();
     Result result;
@@ -308,47 +327,58 @@ final class NodeChanges {
   }
 
   Attributes link(InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
-    return leases.plainly(List.of(newParent), () -> linked(inode, newParent, newName, credentials));
+    Mutation.Link link = new Mutation.Link(inode, newParent, newName, credentials);
+    if (behind.isUsed()) {
+      files.emptyBuffers(List.of(inode)); // as before a rename
+    }
+    Attributes told = behind.<Attributes>ahead(() -> judge.link(link));
+    return told != null ? told : behind.waited(List.of(inode, newParent), () -> linked(link));
   }
 
-  private Attributes linked(
-      InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
+  private Attributes linked(Mutation.Link link) {
     long asked = clock.nanos();
-    Mutation link = new Mutation.Link(inode, newParent, newName, credentials);
-    Result.Node node = node(send(link, newParent, newName));
-    learn(node, newParent, newName, asked);
+    Result.Node node = node(send(link, link.newParent(), link.newName()));
+    learn(node, link.newParent(), link.newName(), asked);
     return node.attributes();
   }
 
   void xattr(InodeId inode, Mutation mutation) {
-    files.settle(inode); // an access list becomes part of the mode, and the other way round
-    try {
-      Result _ = metadata.mutate(mutation);
-    } finally {
-      xattrs.forget(inode);
-      space.invalidate(inode);
-    }
+    files.emptyBuffers(List.of(inode)); // bytes that came later would take a capability away
+    behind.waitFor(
+        List.of(inode),
+        () -> {
+          try {
+            Result _ = metadata.mutate(mutation);
+          } finally {
+            xattrs.forget(inode);
+            space.invalidate(inode);
+          }
+        });
   }
 
   /** chmod, chown, truncate, utimens of an inode that a name led to. */
   Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
-    // What is written is counted in by the servers, and so are its times.
-    Attributes told = files.isDirty(inode) ? null : ahead.set(inode, change, credentials);
-    return told != null
-        ? told
-        : leases.plainly(
-            List.of(inode),
-            () -> files.setAttributes(inode, change, credentials, space.isBare(inode)));
+    var wish = new Mutation.SetAttributes(inode, change, credentials);
+    Attributes told = behind.<Attributes>ahead(() -> judge.set(wish));
+    return told != null ? files.merged(told) : files.setAttributes(inode, change, credentials);
   }
 
   void setFlags(InodeId inode, int flags, Credentials credentials) {
-    files.settle(inode); // the flags may forbid what waits there
-    long asked = clock.nanos();
-    Result result = metadata.mutate(new Mutation.SetFlags(inode, flags, credentials));
-    if (!(result instanceof Result.Changed changed)) {
-      throw unexpected(result);
-    }
-    Attributes _ = space.learn(changed.attributes(), asked);
+    files.emptyBuffers(List.of(inode)); // the flags may forbid what waits there
+    change(inode, new Mutation.SetFlags(inode, flags, credentials));
+  }
+
+  private void change(InodeId inode, Mutation mutation) {
+    behind.waitFor(
+        List.of(inode),
+        () -> {
+          long asked = clock.nanos();
+          Result result = metadata.mutate(mutation);
+          if (!(result instanceof Result.Changed changed)) {
+            throw unexpected(result);
+          }
+          space.learned(changed.attributes(), asked);
+        });
   }
 
   /**
@@ -364,13 +394,8 @@ final class NodeChanges {
     if (!loses(known, writer) && xattrs.get(inode, CAPABILITY).isEmpty()) {
       return false;
     }
-    long asked = clock.nanos();
-    Result result = metadata.mutate(new Mutation.DropPrivileges(inode, writer.get()));
+    change(inode, new Mutation.DropPrivileges(inode, writer.get()));
     xattrs.forget(inode);
-    if (!(result instanceof Result.Changed changed)) {
-      throw unexpected(result);
-    }
-    Attributes _ = space.learn(changed.attributes(), asked);
     return true;
   }
 
@@ -386,31 +411,29 @@ final class NodeChanges {
     return (mode & GROUP_EXECUTE) != 0 || !writer.get().inGroupOrRoot(attributes.gid());
   }
 
+  /** Who may make a device, and what a target may be, is the servers' to say. */
   private Attributes make(
-      Function<InodeId, Mutation.MakeNode> make, InodeId parent, FileName name) {
+      Function<InodeId, Mutation.MakeNode> make, InodeId parent, FileName name, boolean isUsual) {
     long asked = clock.nanos();
-    Result.Node node;
+    Attributes told =
+        isUsual ? behind.<Attributes>ahead(() -> judge.make(parent, name, make)) : null;
+    Attributes made;
     try {
-      node = made(parent, name, make, asked);
+      made = told != null ? told : made(parent, name, make, asked).attributes();
     } catch (FsException e) {
       space.doubt(parent, name);
       throw e;
     }
-    Attributes made = node.attributes();
     if (made.type() == FileType.DIRECTORY) {
       space.madeDirectory(made, asked);
     }
     return made;
   }
 
-  /** Ahead if that may be; what is told of it is remembered when this returns. */
+  /** What is told of it is remembered when this returns. */
   private Result.Node made(
       InodeId parent, FileName name, Function<InodeId, Mutation.MakeNode> make, long asked) {
-    Result.Node told = ahead.make(parent, name, make);
-    if (told != null) {
-      return told;
-    }
-    return leases.plainly(
+    return behind.waited(
         List.of(parent),
         () -> {
           Result.Node node = node(metadata.make(make::apply));

@@ -154,6 +154,18 @@ public interface Vfs extends AutoCloseable {
   int write(OpenFile file, long offset, ByteBuffer source);
 
   /**
+   * As {@link #write(OpenFile, long, ByteBuffer)}.
+   *
+   * @param taken called when reads through this client find the bytes; the call may go on waiting
+   *     for other clients
+   */
+  default int write(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+    int count = write(file, offset, source);
+    taken.run();
+    return count;
+  }
+
+  /**
    * Somebody without CAP_FSETID writes to or truncates the file: the set-user-id bit goes, the
    * set-group-id bit where the group may execute or the writer is not in it, and file capabilities.
    * Cheap where there are none.

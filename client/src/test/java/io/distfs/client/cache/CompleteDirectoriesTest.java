@@ -29,7 +29,7 @@ class CompleteDirectoriesTest {
     for (int i = 2; i < 100; i++) {
       FileName name = FileName.of("f" + i);
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.CERTAIN);
-      directories.change(DIRECTORY, name, true);
+      directories.change(DIRECTORY, name, new InodeId(8));
       directories.changed(version(i), clock.nanos());
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.UNKNOWN);
       clock.advance(Duration.ofMillis(900));
@@ -96,7 +96,7 @@ class CompleteDirectoriesTest {
   private void fill(InodeId directory, int names) {
     directories.made(attributes(directory, 1), clock.nanos());
     for (int i = 0; i < names; i++) {
-      directories.change(directory, FileName.of("f" + i), true);
+      directories.change(directory, FileName.of("f" + i), new InodeId(8));
     }
   }
 

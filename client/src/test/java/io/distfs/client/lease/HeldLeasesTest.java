@@ -116,7 +116,7 @@ class HeldLeasesTest {
     clock.advance(Duration.ofNanos(BELIEVED));
     assertThat(held.lapsed()).isTrue();
     assertThat(held.lapsed()).as("a second time").isFalse();
-    assertThat(held.areThere()).isTrue();
+    assertThat(held.isByLease()).isTrue();
     clock.advance(Duration.ofNanos(1));
     assertThat(held.heard(SESSION, FIRST, clock.nanos(), BELIEVED)).isTrue();
     assertThat(held.holds(INODE, asked)).isFalse();

@@ -48,6 +48,15 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** Whether answers bring any. */
   public volatile boolean gives = true;
 
+  /**
+   * Whether outcomes bring write leases. Nobody is asked to share: who looks sees what is
+   * committed.
+   */
+  public volatile boolean letsWrite;
+
+  /** Whether there is room for changes that go ahead. */
+  public volatile boolean hasRoom = true;
+
   /** How often the leases of a session have lapsed. */
   public volatile int lapses;
 
@@ -81,7 +90,8 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
         () ->
             keepAlive(to, new KeepAlive(message.session()), deadline)
                 .thenApply(
-                    alive -> new LeasedKeepAlive.Reply(alive, generation(), BELIEVED_MILLIS)));
+                    alive ->
+                        new LeasedKeepAlive.Reply(alive, generation(), BELIEVED_MILLIS, hasRoom)));
   }
 
   @Override
@@ -134,7 +144,16 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
       return new LeasedOutcome(generation(), List.of(), inTheWay, Outcome.refused(Errno.EAGAIN));
     }
     Set<InodeId> told = Told.by(command.mutation(), outcome.result());
-    return new LeasedOutcome(generation(), give(command.session(), told), List.of(), outcome);
+    if (command.mutation() instanceof Mutation.Together one
+        && one.parts().getFirst().mutation() instanceof Mutation.Claim claim) {
+      claim.inodes().forEach(each -> told.add(each.inode()));
+    }
+    Lease.Kind kind = letsWrite ? Lease.Kind.WRITE : Lease.Kind.READ;
+    List<Lease> given =
+        give(command.session(), told).stream()
+            .map(lease -> new Lease(lease.inode(), kind))
+            .toList();
+    return new LeasedOutcome(generation(), given, List.of(), outcome);
   }
 
   /** Of the mutations that tests make. */

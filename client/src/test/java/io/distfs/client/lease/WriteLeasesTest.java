@@ -21,7 +21,7 @@ class WriteLeasesTest {
 
   private final FakeClock clock = new FakeClock();
   private final HeldLeases reads = new HeldLeases(clock, (_, _) -> false);
-  private final WriteLeases writes = new WriteLeases(reads, clock, true);
+  private final WriteLeases writes = new WriteLeases(reads, clock);
 
   @BeforeEach
   void thereAreLeases() {
@@ -32,11 +32,11 @@ class WriteLeasesTest {
   private void answer(long sequence) {
     long asked = clock.nanos();
     reads.answered(GENERATION, GIVEN, TOUCHED, asked);
-    writes.answered(sequence, TOUCHED, GIVEN, asked);
+    writes.granted(sequence, GIVEN, _ -> true, asked);
   }
 
   private boolean mayChange() {
-    return writes.change(INODE, () -> "changed") != null;
+    return writes.mayChange(INODE);
   }
 
   private long clean(long lowestOpen) {
@@ -53,17 +53,22 @@ class WriteLeasesTest {
   @Test
   void nothingGoesAheadWhileAnotherChangeIsWaitedFor() {
     answer(5);
-    writes.plainly(TOUCHED, () -> assertThat(mayChange()).isFalse());
+    writes.beginWaited(TOUCHED);
+    assertThat(mayChange()).isFalse();
+    writes.endWaited(TOUCHED, true);
     assertThat(mayChange()).isTrue();
   }
 
   @Test
   void whatIsTakenBackIsNotChangedAnyMore() {
     answer(5);
-    assertThat(writes.stop(TOUCHED)).containsExactly(INODE);
+    List<WriteLeases.Held> stopped = writes.stop(TOUCHED);
     assertThat(mayChange()).isFalse();
     assertThat(writes.clean(9, INODE::equals)).as("while it is being committed").isEqualTo(4);
-    writes.givenUp(TOUCHED);
+    assertThat(writes.mayFlush(INODE)).isTrue();
+    writes.close(stopped);
+    assertThat(writes.mayFlush(INODE)).isFalse();
+    writes.giveUp(stopped);
     assertThat(clean(9)).isEqualTo(8);
     assertThat(writes.stop(TOUCHED)).isEmpty();
   }
@@ -75,48 +80,68 @@ class WriteLeasesTest {
     reads.answered(GENERATION, GIVEN, TOUCHED, asked);
     clock.advance(Duration.ofMillis(1));
     assertThat(writes.stop(TOUCHED)).isEmpty();
-    writes.answered(5, TOUCHED, GIVEN, asked);
+    writes.granted(5, GIVEN, _ -> true, asked);
     assertThat(mayChange()).isFalse();
   }
 
   @Test
   void whatIsNotChangedForSomeSecondsIsGivenUpUnlessItIsDirty() {
     answer(5);
+    writes.dirtied(TOUCHED, List.of());
     clock.advance(Duration.ofSeconds(4));
-    writes.ahead(TOUCHED);
     assertThat(clean(9)).isEqualTo(4);
-    writes.settled(TOUCHED);
+    writes.settled(TOUCHED, List.of());
     assertThat(writes.clean(9, INODE::equals)).isEqualTo(4);
     assertThat(clean(9)).isEqualTo(8);
     assertThat(mayChange()).isFalse();
   }
 
-  /** A new leader would not ask for it before it tells others of the content. */
+  /** The leader repeats a recall that takes long. */
   @Test
-  void whatCameWithAListingMayLoseItsNameButNotBeWrittenTo() {
-    InodeId entry = new InodeId(8);
+  void anOldRecallDoesNotEndANewLease() {
     answer(5);
-    List<Lease> given = List.of(new Lease(entry, Lease.Kind.WRITE));
-    long asked = clock.nanos();
-    reads.answered(GENERATION, given, List.of(entry), asked);
-    writes.listed(INODE, given, asked);
-    assertThat(writes.isHeld(entry)).isTrue();
-    assertThat(writes.isContentHeld(entry)).isFalse();
-    assertThat(writes.isContentHeld(INODE)).isTrue();
+    List<WriteLeases.Held> stopped = writes.stop(TOUCHED);
+    clock.advance(Duration.ofMillis(1));
+    answer(6);
+    writes.close(stopped);
+    writes.giveUp(stopped);
+    assertThat(mayChange()).isTrue();
+  }
+
+  @Test
+  void nothingIsForeseenAfterAChangeWhoseOutcomeIsUnknown() {
+    answer(5);
+    writes.beginWaited(TOUCHED);
+    writes.endWaited(TOUCHED, false);
+    clock.advance(Duration.ofMillis(1));
+    writes.granted(6, GIVEN, _ -> false, clock.nanos());
+    assertThat(writes.mayFlush(INODE)).isFalse();
+  }
+
+  @Test
+  void aNameStaysWhileAnotherKernelBelievesIt() {
+    answer(5);
+    writes.granted(6, List.of(new Lease(INODE, Lease.Kind.WRITE, 600)), _ -> true, clock.nanos());
+    assertThat(mayChange()).isTrue();
+    assertThat(writes.mayTakeName(INODE)).isFalse();
+    clock.advance(Duration.ofMillis(600));
+    assertThat(writes.mayTakeName(INODE)).isTrue();
   }
 
   @Test
   void commandsThatAreOverAreToldOnce() {
+    RememberedCommands commands = writes.commands();
     answer(5);
-    assertThat(writes.over(8)).isEmpty();
+    commands.answered(5, true);
+    assertThat(commands.over(8)).isEmpty();
     clock.advance(Duration.ofSeconds(4));
     assertThat(clean(9)).isEqualTo(8);
-    assertThat(writes.over(9)).containsExactly(5L);
-    assertThat(writes.over(9)).as("sent again").containsExactly(5L);
-    assertThat(writes.over(10)).isEmpty();
-    writes.toldOver(9, false);
-    assertThat(writes.over(11)).containsExactly(5L);
-    writes.toldOver(11, true);
-    assertThat(writes.over(12)).isEmpty();
+    assertThat(commands.over(9)).containsExactly(5L);
+    assertThat(commands.over(9)).as("sent again").containsExactly(5L);
+    assertThat(commands.over(10)).isEmpty();
+    commands.answered(9, false);
+    assertThat(commands.over(11)).containsExactly(5L);
+    commands.answered(11, true);
+    assertThat(commands.over(12)).isEmpty();
   }
 }

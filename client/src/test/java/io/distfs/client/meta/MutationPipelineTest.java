@@ -44,10 +44,48 @@ class MutationPipelineTest {
     assertThat(add().sequence).isEqualTo(1 + Command.OPEN_MAX);
   }
 
+  private record Change(
+      Mutation.Together.Part part, int bytes, long sinceNanos, CompletableFuture<Outcome> outcome)
+      implements DirtyChange {
+    @Override
+    public void ended(Outcome told) {
+      outcome.complete(told);
+    }
+  }
+
   private CompletableFuture<Outcome> ahead(long inode) {
-    Mutation change = new Mutation.PunchHole(new InodeId(inode), 0, 1, Timestamp.EPOCH);
-    return Objects.requireNonNull(
-        pipeline.addAhead(() -> new Mutation.Together.Part(Timestamp.EPOCH, change), 10));
+    Mutation punch = new Mutation.PunchHole(new InodeId(inode), 0, 1, Timestamp.EPOCH);
+    Change change =
+        new Change(
+            new Mutation.Together.Part(Timestamp.EPOCH, punch),
+            10,
+            clock.nanos(),
+            new CompletableFuture<>());
+    assertThat(pipeline.addAhead(() -> change)).isNotNull();
+    return change.outcome();
+  }
+
+  @Test
+  void nothingMoreGoesAheadWhileSomethingOldIsUnderWay() {
+    var _ = ahead(1);
+    var _ = pipeline.pushAhead();
+    PendingMutation sent = next().entry();
+    assertThat(pipeline.hasRoomAhead(MutationPipeline.NEVER_NANOS)).isTrue();
+    assertThat(pipeline.hasRoomAhead(0)).isFalse();
+    assertThat(pipeline.resolve(sent)).isTrue();
+    assertThat(pipeline.hasRoomAhead(0)).isTrue();
+  }
+
+  @Test
+  void fourPiecesAreUnderWayAtOnce() {
+    for (int i = 1; i <= 5 * Mutation.Together.PARTS_MAX; i++) {
+      var _ = ahead(i);
+    }
+    var _ = pipeline.pushAhead();
+    List<MutationPipeline.Sending> sent = List.of(next(), next(), next(), next());
+    assertThat(pipeline.next()).isNull();
+    assertThat(pipeline.resolve(sent.getFirst().entry())).isTrue();
+    assertThat(next().entry().sequence).isEqualTo(5);
   }
 
   private MutationPipeline.Sending next() {
@@ -55,11 +93,11 @@ class MutationPipelineTest {
   }
 
   @Test
-  void whatIsChangedAheadLeavesTogetherWhenItIsReleased() {
+  void whatIsChangedAheadLeavesTogetherWhenItIsPushed() {
     CompletableFuture<Outcome> first = ahead(1);
     CompletableFuture<Outcome> second = ahead(2);
     assertThat(pipeline.next()).isNull();
-    pipeline.releaseAhead();
+    var _ = pipeline.pushAhead();
     var _ = ahead(3);
     MutationPipeline.Sending all = next();
     assertThat(((Mutation.Together) all.mutation()).parts()).hasSize(2);
@@ -77,7 +115,7 @@ class MutationPipelineTest {
 
   @Test
   void whatIsWaitedForComesAfterWhatWasChangedAheadBefore() {
-    var _ = ahead(1); // not released
+    var _ = ahead(1);
     PendingMutation waited = add();
     assertThat(next().mutation()).isInstanceOf(Mutation.Together.class);
     assertThat(next().entry()).isSameAs(waited);
@@ -91,7 +129,7 @@ class MutationPipelineTest {
     for (PendingMutation entry : pipeline.end(reason)) {
       boolean _ = entry.outcome.completeExceptionally(reason);
     }
-    assertThat(lost).isCompletedExceptionally();
-    assertThat(pipeline.addAhead(() -> null, 1)).isNull();
+    assertThat(lost).isCompletedWithValue(Outcome.refused(Errno.EIO));
+    assertThat(pipeline.pushAhead()).isDone();
   }
 }

@@ -36,28 +36,8 @@ class LeasesTest {
   }
 
   private void takeLeases() {
-    takeLeases(one, new ConcurrentLinkedQueue<>());
-    takeLeases(other, forgotten);
-  }
-
-  private static void takeLeases(TestClient client, Queue<InodeId> forgotten) {
-    client.vfs.onInvalidate(
-        new InvalidationListener() {
-          @Override
-          public void invalidated(InodeId inode, boolean isLost) {}
-
-          @Override
-          public boolean takesRecalls() {
-            return true;
-          }
-
-          @Override
-          public long recalled(InodeId inode) {
-            forgotten.add(inode);
-            return 0;
-          }
-        });
-    await().until(client.vfs::hasLeases);
+    one.takeLeases(_ -> {});
+    other.takeLeases(forgotten::add);
   }
 
   private void pass(long nanos) {
@@ -91,7 +71,7 @@ class LeasesTest {
     for (int round = 1; round < 20; round++) {
       byte[] bytes = TestClient.random(round, 1000 * round);
       one.write(written, 0, bytes);
-      one.vfs.sync(written, false);
+
       assertThat(other.read(read, 0, bytes.length)).isEqualTo(bytes);
     }
     other.vfs.release(read);
@@ -168,6 +148,7 @@ class LeasesTest {
   @Test
   void withServersThatKnowNoneAllIsAsBefore() {
     cluster.knowsLeases = false;
+    takeLeases();
     one.vfs.release(one.create("f"));
     InodeId inode = other.lookup("f").inode();
     int asked = cluster.queries.get();

@@ -16,6 +16,7 @@ import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** A whole client over a fake cluster, with what tests do over and over. */
@@ -59,7 +60,9 @@ final class TestClient implements AutoCloseable {
             AccessTimePolicy.DEFAULT,
             false,
             ClientSettings.SERVER_USER_DEFAULT);
-    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock);
+    this.vfs =
+        DistfsClient.connect(
+            settings.withWriteBehind(true), cluster, FakeCluster.placement(), clock);
   }
 
   /** One that believes what it knows for an hour. */
@@ -74,6 +77,26 @@ final class TestClient implements AutoCloseable {
 
   Vfs.OpenFile create(String name) {
     return vfs.create(InodeId.ROOT, FileName.of(name), NewMode.of(0644), CREATE, Credentials.ROOT);
+  }
+
+  /** From now on it takes leases, and tells what its front end is to forget. */
+  void takeLeases(Consumer<InodeId> forget) {
+    vfs.onInvalidate(
+        new InvalidationListener() {
+          @Override
+          public void invalidated(InodeId inode, boolean isLost) {}
+
+          @Override
+          public boolean takesRecalls() {
+            return true;
+          }
+
+          @Override
+          public long recalled(InodeId inode) {
+            forget.accept(inode);
+            return 0;
+          }
+        });
   }
 
   Vfs.OpenFile open(String name) {

@@ -15,6 +15,7 @@ public final class LockedPages implements InvalidationListener {
   private final Vfs vfs;
   private final PageCachePolicy policy;
   private final KernelCache kernel;
+  private final LeasedKernel leased;
 
   /** How the kernel is told. */
   public interface KernelCache {
@@ -24,22 +25,13 @@ public final class LockedPages implements InvalidationListener {
     /** Has the kernel look a name up before it believes it again, if it can be told so. */
     default void expire(InodeId parent, FileName name) {}
 
-    /** As {@link InvalidationListener#takesRecalls}. */
-    default boolean takesRecalls() {
-      return false;
-    }
-
-    /** As {@link InvalidationListener#recalled}. */
-    default long recalled(InodeId inode) {
-      return 0;
-    }
-
     /** Has the kernel ask for the attributes of an open file before it believes them again. */
     void attributesChanged(InodeId inode);
   }
 
   /** Of the files of a filesystem. */
-  public LockedPages(Vfs vfs, PageCachePolicy policy, KernelCache kernel) {
+  public LockedPages(Vfs vfs, PageCachePolicy policy, KernelCache kernel, LeasedKernel leased) {
+    this.leased = leased;
     this.vfs = vfs;
     this.policy = policy;
     this.kernel = kernel;
@@ -59,12 +51,12 @@ public final class LockedPages implements InvalidationListener {
 
   @Override
   public boolean takesRecalls() {
-    return kernel.takesRecalls();
+    return true;
   }
 
   @Override
   public long recalled(InodeId inode) {
-    return kernel.recalled(inode);
+    return leased.recalled(inode);
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -37,6 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class MountAssembly {
   /** How long a mount that failed says farewell to its servers. */
   private static final Duration GIVE_UP_MAX = Duration.ofSeconds(1);
+
+  /** Longer ones are accepted, and would break the promise of what a crash may cost. */
+  private static final Duration WRITEBACK_AGE_MAX = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(MountAssembly.class);
 
@@ -190,7 +194,7 @@ public final class MountAssembly {
             config.get(MountKeys.BLOCK_CACHE),
             config.get(MountKeys.WRITE_BUFFER),
             Math.toIntExact(config.get(MountKeys.READAHEAD)),
-            config.get(MountKeys.WRITEBACK_AGE),
+            Collections.min(List.of(config.get(MountKeys.WRITEBACK_AGE), WRITEBACK_AGE_MAX)),
             accessTimes(settings),
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))

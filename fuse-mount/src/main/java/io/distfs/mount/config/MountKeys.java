@@ -77,7 +77,7 @@ public final class MountKeys {
           "attribute-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the kernel answers stat(2) by itself; another mount's change shows after it.");
+          "How long the kernel answers stat(2) by itself, unless another mount changes the file.");
 
   /** Kernel name cache. */
   public static final ConfigKey<Duration> ENTRY_TIMEOUT =
@@ -85,7 +85,7 @@ public final class MountKeys {
           "entry-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the kernel believes a name; another mount's rename or unlink shows after it.");
+          "How long the kernel believes a name; another mount's rename or unlink may wait for it.");
 
   /** Client cache. */
   public static final ConfigKey<Duration> CACHE_TIMEOUT =
@@ -93,7 +93,7 @@ public final class MountKeys {
           "cache-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the mount's own cache is believed; its age and the kernel's add up, to 1s.");
+          "How long the mount's own cache is believed where the servers are too old to give leases.");
 
   /** Whether this is the only mount. */
   public static final ConfigKey<Boolean> UNSHARED =
@@ -158,15 +158,15 @@ public final class MountKeys {
       ConfigKey.of(
           "writeback-age",
           ConfigType.duration(Duration.ofMillis(100), Duration.ofMinutes(1)),
-          "5s",
-          "When written data is flushed at the latest, without fsync or close.");
+          "1s",
+          "When written data is flushed at the latest, without fsync or close; more counts as 1s.");
 
   /** What is waited for. */
   public static final ConfigKey<Boolean> WRITE_BEHIND =
       ConfigKey.of(
           "write-behind",
           ConfigType.FLAG,
-          "false",
+          "true",
           "Whether close, mkdir and other small changes return before the servers have them;"
               + " fsync waits for all of them.");
 

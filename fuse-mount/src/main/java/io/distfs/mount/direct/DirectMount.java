@@ -4,6 +4,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.LockedPages;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.point.Unmounter;
@@ -18,8 +19,6 @@ import org.slf4j.LoggerFactory;
 
 /** A filesystem mounted by the direct adapter. Thread-safe. */
 public final class DirectMount implements FuseAdapter {
-  /** The kernel counts in ticks, from when it has the answer; callers may run late. */
-  private static final Duration TICK = Duration.ofMillis(100);
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectMount.class);
 
@@ -29,6 +28,7 @@ public final class DirectMount implements FuseAdapter {
   private final LockWaits waits;
   private final HeldLookups lookups = new HeldLookups();
   private final Notifications notifications;
+  private final LeasedKernel leased;
 
   private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs) {
     this.device = device;
@@ -39,17 +39,18 @@ public final class DirectMount implements FuseAdapter {
               boolean _ = shortReplies.send(unique, errno);
             });
     this.waits = new LockWaits(shortReplies, killed);
-    ToldNames told = new ToldNames(settings.entryTimeout().plus(TICK).toNanos(), System::nanoTime);
-    this.notifications = new Notifications(device, negotiation.has(Feature.HAS_EXPIRE_ONLY), told);
+
+    this.notifications = new Notifications(device, negotiation.has(Feature.HAS_EXPIRE_ONLY));
+    this.leased = new LeasedKernel(vfs, settings, notifications::send);
     PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
-    vfs.onInvalidate(new LockedPages(vfs, pageCache, notifications));
+    vfs.onInvalidate(new LockedPages(vfs, pageCache, notifications, leased));
     UserFilter users = new UserFilter(settings.options().contains("allow_root"), Accounts.own());
     Dispatcher dispatcher =
         new Dispatcher(
             vfs,
             settings,
             new Dispatcher.Parts(
-                negotiation, lookups, waits, killed, users, notifications, told, pageCache));
+                negotiation, lookups, waits, killed, users, notifications, leased, pageCache));
     this.workers = new Workers(device, dispatcher, killed, settings.threads());
   }
 
@@ -132,6 +133,7 @@ public final class DirectMount implements FuseAdapter {
   public void close() {
     waits.endAll();
     notifications.close();
+    leased.close();
     killed.close();
     device.close();
   }

@@ -5,9 +5,12 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
+import io.distfs.mount.adapter.Beliefs;
+import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -50,13 +53,12 @@ final class Dispatcher implements Workers.Dispatch {
       KilledCallers killed,
       UserFilter users,
       Notifications notifications,
-      ToldNames told,
+      LeasedKernel leased,
       PageCachePolicy pageCache) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
-    Beliefs beliefs =
-        new Beliefs(vfs, settings.attributeTimeout(), settings.entryTimeout(), names, parts.told());
+    Beliefs beliefs = parts.leased().beliefs(names);
     Replies replies = new Replies(beliefs, parts.lookups());
     NamelessInodes nameless = new NamelessInodes(vfs, parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);

@@ -20,6 +20,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.adapter.UncachedReads;
 import io.distfs.mount.adapter.WritesUnderWay;
@@ -38,6 +39,7 @@ import java.nio.ByteBuffer;
  */
 final class FileOperations {
   private static final int OPEN_KILL_SUIDGID = 1;
+  private static final int WRITE_CACHE = 1;
   private static final int WRITE_KILL_SUIDGID = 1 << 2;
   private static final int FSYNC_DATA_ONLY = 1;
 
@@ -89,6 +91,7 @@ final class FileOperations {
   private final PageCachePolicy pageCache;
   private final HandleTable<OpenFile> files;
   private final Notifications notifications;
+  private final LeasedKernel leased;
   private final NamelessInodes nameless;
   private final WritesUnderWay writes = new WritesUnderWay();
   private final SetIdCallers callers;
@@ -111,6 +114,7 @@ final class FileOperations {
     this.pageCache = parts.pageCache();
     this.files = files;
     this.notifications = parts.notifications();
+    this.leased = parts.leased();
     this.callers = new SetIdCallers(vfs, parts.negotiation());
     this.passesCache = parts.negotiation().has(Feature.DIRECT_IO_ALLOW_MMAP);
     this.closesAlone = !parts.negotiation().has(Feature.POSIX_LOCKS);
@@ -210,20 +214,13 @@ final class FileOperations {
     long handle = exchange.longAt(READ_HANDLE);
     OpenFile file = files.get(handle);
     pageCache.used(handle);
-    ByteBuffer room = exchange.bodyRoom(exchange.intAt(READ_SIZE));
+    int size = exchange.intAt(READ_SIZE);
     long offset = exchange.longAt(READ_OFFSET);
-    long begun = System.nanoTime();
-    boolean isUncached = isUncached(file.openFlags());
-    int count;
-    if (isUncached) {
-      count = UncachedReads.read(vfs, file, offset, room);
+    if (isUncached(file.openFlags())) {
+      boolean _ = exchange.reply(UncachedReads.read(vfs, file, offset, exchange.bodyRoom(size)));
     } else {
-      writes.await(file.inode(), offset, room.remaining());
-      count = vfs.read(file, offset, room);
-    }
-    boolean _ = exchange.reply(count);
-    if (!isUncached && !vfs.mayKeepContent(file.inode(), begun)) {
-      notifications.drop(file.inode(), offset, Math.max(1, count));
+      writes.await(file.inode(), offset, size);
+      leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
     }
   }
 
@@ -231,27 +228,32 @@ final class FileOperations {
     long handle = exchange.longAt(WRITE_HANDLE);
     OpenFile file = files.get(handle);
     pageCache.used(handle);
-    try (Notifications.Write _ = notifications.writing(file.inode())) {
-      write(exchange, handle, file);
+    if (isUncached(file.openFlags()) && (exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) == 0) {
+      write(exchange, file);
+      return;
     }
+    leased.write(
+        file.inode(),
+        exchange.longAt(WRITE_OFFSET),
+        exchange.intAt(WRITE_SIZE),
+        () -> write(exchange, file),
+        () -> pageCache.wasDroppedLately(handle, file.inode()));
   }
 
-  private void write(Exchange exchange, long handle, OpenFile file) {
+  private void write(Exchange exchange, OpenFile file) {
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_KILL_SUIDGID) != 0) {
       dropPrivileges(exchange, file.inode());
     }
     ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE));
     int openFlags = exchange.intAt(WRITE_OPEN_FLAGS);
     long believed = exchange.longAt(WRITE_OFFSET);
-    long begun = System.nanoTime();
     // The kernel's idea of where the file ends is not asked: another mount may have appended.
     long offset = (openFlags & O_APPEND) != 0 ? Vfs.AT_END : believed;
     int count;
-    try (WritesUnderWay.Write _ = writes.begin(file.inode(), believed, data.remaining())) {
-      count = vfs.write(file, offset, data);
+    try (WritesUnderWay.Write write = writes.begin(file.inode(), believed, data.remaining())) {
+      count = vfs.write(file, offset, data, write::close);
     }
-    boolean isUncached = isUncached(file.openFlags());
-    if (isUncached) {
+    if (isUncached(file.openFlags())) {
       pageCache.mayBeStale(file.inode());
     }
     if ((openFlags & O_DSYNC) != 0) {
@@ -260,12 +262,6 @@ final class FileOperations {
     exchange.body().set(JAVA_LONG, 0, 0);
     exchange.body().set(JAVA_INT, 0, count);
     boolean _ = exchange.reply(WRITE_OUT.byteSize());
-    if (!isUncached
-        && (pageCache.wasDroppedLately(handle, file.inode())
-            || !vfs.mayKeepContent(file.inode(), begun))) {
-      // Not before the answer: until then the kernel may have the last of them locked.
-      notifications.drop(file.inode(), believed, count);
-    }
   }
 
   void flush(Exchange exchange) {

@@ -9,6 +9,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
+import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

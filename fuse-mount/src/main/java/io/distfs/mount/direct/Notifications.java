@@ -10,11 +10,8 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.client.clock.ClientClock;
-import io.distfs.client.clock.Deadline;
 import io.distfs.mount.adapter.LockedPages;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.LibC;
@@ -24,8 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -68,24 +63,8 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
 
   private static final long PRUNED = at(NOTIFY_PRUNE_OUT, "count");
 
-  /**
-   * Whether mounts take leases. Not before what they do is tried while leaders change, mounts are
-   * killed and connections cut.
-   */
-  private static final boolean LEASES = Boolean.getBoolean("distfs.leases");
-
-  /** So long a page is waited for that a write may hold. */
-  private static final Duration WRITTEN_MAX = Duration.ofMillis(50);
-
-  /** Between two tries where an inode is on its way into the kernel. */
-  private static final Duration ARRIVAL_PAUSE = Duration.ofMillis(1);
-
   private final Device device;
   private final boolean expires;
-  private final ToldNames told;
-
-  /** How many writes to a file are not answered: the kernel may hold a page for each. */
-  private final ConcurrentMap<InodeId, Integer> writes = new ConcurrentHashMap<>();
 
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-notify").factory());
@@ -94,12 +73,10 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
    * Over the device.
    *
    * @param expires whether the kernel can expire a name without dropping it
-   * @param told what it was told of names under leases
    */
-  Notifications(Device device, boolean expires, ToldNames told) {
+  Notifications(Device device, boolean expires) {
     this.device = device;
     this.expires = expires;
-    this.told = told;
   }
 
   /**
@@ -147,7 +124,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   }
 
   /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
-  void drop(InodeId inode, long offset, long length) {
+  private void drop(InodeId inode, long offset, long length) {
     await(
         () -> {
           boolean _ = send(inode, offset, length);
@@ -163,61 +140,6 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   public void expire(InodeId parent, FileName name) {
     if (expires) {
       await(() -> sendExpiry(parent, name.bytes()), "expiring '" + name + "' in inode " + parent);
-    }
-  }
-
-  @Override
-  public boolean takesRecalls() {
-    return LEASES;
-  }
-
-  /** A write to a file is being carried out, until its answer is sent. */
-  interface Write extends AutoCloseable {
-    @Override
-    void close();
-  }
-
-  /** A write to a file begins. */
-  Write writing(InodeId inode) {
-    int _ = writes.merge(inode, 1, Integer::sum);
-    return () -> writes.computeIfPresent(inode, (_, count) -> count == 1 ? null : count - 1);
-  }
-
-  /**
-   * {@inheritDoc} ETIMEDOUT if the kernel may still have old pages.
-   *
-   * <p>A page that is written in part is locked until the write is answered, and that may wait for
-   * another mount, which waits for such a page itself. Nobody can read it meanwhile, and it goes as
-   * soon as it is free: so it counts as dropped.
-   */
-  @Override
-  public long recalled(InodeId inode) {
-    CompletableFuture<Void> dropped =
-        CompletableFuture.runAsync(() -> dropOnceThere(inode), threads);
-    Deadline end = Deadline.in(ClientClock.system(), SENT_MAX);
-    while (!isDone(dropped) && !writes.containsKey(inode)) {
-      if (end.passed()) {
-        throw new FsException(Errno.ETIMEDOUT, "the kernel does not drop inode " + inode);
-      }
-    }
-    return told.waitNanos(inode);
-  }
-
-  private static boolean isDone(CompletableFuture<Void> dropped) {
-    try {
-      Void _ = Waiting.on(dropped, WRITTEN_MAX, "dropping all of an inode");
-    } catch (FsException e) {
-      if (e.errno() != Errno.ETIMEDOUT) {
-        throw e;
-      }
-    }
-    return dropped.isDone();
-  }
-
-  /** One that the kernel does not know may be about to get there, by an answer not read yet. */
-  private void dropOnceThere(InodeId inode) {
-    while (!send(inode, CONTENT_TOO, TO_THE_END) && told.isFresh(inode)) {
-      Waiting.pause(ARRIVAL_PAUSE);
     }
   }
 
@@ -263,7 +185,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   }
 
   /** False if the kernel does not know the inode. */
-  private boolean send(InodeId inode, long offset, long length) {
+  boolean send(InodeId inode, long offset, long length) {
     long bytes = OUT_HEADER.byteSize() + NOTIFY_INVAL_INODE_OUT.byteSize();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);

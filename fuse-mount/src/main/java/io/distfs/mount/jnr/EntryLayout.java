@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.fs.Attributes;
 
 /**
@@ -15,13 +16,14 @@ import io.distfs.shared.fs.Attributes;
 final class EntryLayout {
   private static final long GENERATION = 8;
   private static final long STAT = 16;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   private final StatLayout stat;
-  private final Timeouts timeouts;
+  private final Beliefs beliefs;
 
-  EntryLayout(StatLayout stat, Timeouts timeouts) {
+  EntryLayout(StatLayout stat, Beliefs beliefs) {
     this.stat = stat;
-    this.timeouts = timeouts;
+    this.beliefs = beliefs;
   }
 
   long bytes() {
@@ -33,15 +35,15 @@ final class EntryLayout {
     Memory.putLong(address + GENERATION, 0);
     stat.write(address + STAT, attributes);
     long end = address + STAT + stat.bytes();
-    Memory.putDouble(end, timeouts.attributeSeconds());
-    Memory.putDouble(end + Double.BYTES, timeouts.entrySeconds());
+    boolean isNamed = beliefs.isNamed(attributes.type(), false);
+    long believed = beliefs.nanosWithName(attributes, isNamed);
+    Memory.putDouble(end, beliefs.attributeNanos(believed) / NANOS_PER_SECOND);
+    Memory.putDouble(
+        end + Double.BYTES, isNamed ? beliefs.entryNanos(believed) / NANOS_PER_SECOND : 0);
   }
 
-  /**
-   * How long the kernel may answer by itself.
-   *
-   * @param attributeSeconds from cached attributes
-   * @param entrySeconds from cached names
-   */
-  record Timeouts(double attributeSeconds, double entrySeconds) {}
+  /** How long the kernel may answer by itself with attributes that come without a name. */
+  double attributeSeconds(Attributes attributes) {
+    return beliefs.attributeNanos(attributes) / NANOS_PER_SECOND;
+  }
 }

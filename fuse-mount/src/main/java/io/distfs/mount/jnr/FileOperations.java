@@ -3,6 +3,7 @@ package io.distfs.mount.jnr;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.adapter.UncachedReads;
 import io.distfs.mount.adapter.WritesUnderWay;
@@ -32,10 +33,11 @@ final class FileOperations {
   private final HandleTable<OpenFile> files;
   private final PageCachePolicy pageCache;
   private final KernelPages kernel;
+  private final LeasedKernel leased;
   private final WritesUnderWay writes = new WritesUnderWay();
 
   /** What the kernel has cached of files: when it may stay, and how it is told to go. */
-  record Pages(PageCachePolicy policy, KernelPages kernel) {}
+  record Pages(PageCachePolicy policy, KernelPages kernel, LeasedKernel leased) {}
 
   FileOperations(
       Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, Pages pages) {
@@ -45,6 +47,7 @@ final class FileOperations {
     this.files = files;
     this.pageCache = pages.policy();
     this.kernel = pages.kernel();
+    this.leased = pages.leased();
   }
 
   void register(OperationTable table) {
@@ -104,11 +107,13 @@ final class FileOperations {
   private void handOut(OpenFile file, long fileInfo, OpenAnswer answer) {
     long handle = files.add(file);
     boolean taken = false;
+    long begun = System.nanoTime();
     try {
       Attributes attributes = vfs.getAttributes(file.inode());
       // A read that is to move the time of access has to be seen here.
       boolean sameContent = pageCache.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
-      boolean keep = sameContent && !vfs.awaitsRead(file);
+      boolean keep =
+          sameContent && vfs.mayKeepContent(file.inode(), begun) && !vfs.awaitsRead(file);
       FileInfoLayout.write(fileInfo, handle, pageCache.bypassed(), keep);
       taken = answer.send(attributes, sameContent);
     } finally {
@@ -130,14 +135,12 @@ final class FileOperations {
           OpenFile file = files.get(handle);
           pageCache.used(handle);
           ByteBuffer room = Memory.buffer(address, bytes);
-          int count;
           if (pageCache.bypassed()) {
-            count = UncachedReads.read(vfs, file, offset, room);
+            replies.data(request, address, UncachedReads.read(vfs, file, offset, room));
           } else {
             writes.await(file.inode(), offset, bytes);
-            count = vfs.read(file, offset, room);
+            leased.read(file, offset, room, count -> replies.data(request, address, count));
           }
-          replies.data(request, address, count);
         });
   }
 
@@ -150,16 +153,25 @@ final class FileOperations {
           OpenFile file = files.get(handle);
           pageCache.used(handle);
           int flags = FileInfoLayout.openFlags(fileInfo);
-          long at = (flags & O_APPEND) != 0 ? Vfs.AT_END : offset;
-          int count;
-          try (WritesUnderWay.Write _ = writes.begin(file.inode(), offset, size)) {
-            count = vfs.write(file, at, Memory.buffer(data, size));
-          }
-          if ((flags & O_DSYNC) != 0) {
-            vfs.sync(file, false);
-          }
-          replies.written(request, count);
+          ByteBuffer bytes = Memory.buffer(data, size);
+          leased.write(
+              file.inode(),
+              offset,
+              (int) size,
+              () -> replies.written(request, written(file, flags, offset, bytes)),
+              () -> false);
         });
+  }
+
+  private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
+    int count;
+    try (WritesUnderWay.Write write = writes.begin(file.inode(), offset, bytes.remaining())) {
+      count = vfs.write(file, (flags & O_APPEND) != 0 ? Vfs.AT_END : offset, bytes, write::close);
+    }
+    if ((flags & O_DSYNC) != 0) {
+      vfs.sync(file, false);
+    }
+    return count;
   }
 
   private void flush(long request, long inode, long fileInfo) {

@@ -2,9 +2,12 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
+import io.distfs.mount.adapter.Beliefs;
+import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.LockedPages;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.shared.error.Errno;
@@ -33,6 +36,8 @@ public final class FuseMount implements FuseAdapter {
   private final long session;
   private final LockThreads locks = new LockThreads();
   private final SessionLoop loop;
+  private final KernelPages kernel;
+  private final LeasedKernel leased;
 
   private FuseMount(FuseSettings settings, Vfs vfs) {
     fuse = FuseLibrary.load();
@@ -40,9 +45,10 @@ public final class FuseMount implements FuseAdapter {
     mountPoint = Arguments.string(arena, settings.mountPoint());
     long arguments = Arguments.of(arena, options(settings));
     channel = mounted(fuse.fuse_mount(mountPoint, arguments), settings);
-    KernelPages kernel = new KernelPages(fuse, channel);
+    kernel = new KernelPages(fuse, channel);
+    leased = new LeasedKernel(vfs, settings, kernel::send);
     PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
-    FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel);
+    FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel, leased);
     OperationTable operations = operations(pages, runtime, settings, vfs, locks);
     session = fuse.fuse_lowlevel_new(arguments, operations.address(), Operation.TABLE_BYTES, 0);
     fuse.fuse_opt_free_args(arguments);
@@ -57,7 +63,7 @@ public final class FuseMount implements FuseAdapter {
             new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
             locks,
             settings.threads());
-    vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel));
+    vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
   }
 
   /**
@@ -93,6 +99,8 @@ public final class FuseMount implements FuseAdapter {
       LOG.error("a lock is still being asked for; what libfuse holds stays until the end");
       return;
     }
+    leased.close();
+    kernel.close();
     fuse.fuse_session_remove_chan(channel);
     fuse.fuse_session_destroy(session);
     fuse.fuse_unmount(mountPoint, channel);
@@ -106,10 +114,6 @@ public final class FuseMount implements FuseAdapter {
     options.add("fsname=" + settings.source().replace(",", "\\,"));
     options.add("subtype=" + FuseSettings.SUBTYPE);
     return options;
-  }
-
-  private static double seconds(Duration duration) {
-    return duration.toMillis() / 1e3;
   }
 
   private boolean locksEnded() {
@@ -142,10 +146,8 @@ public final class FuseMount implements FuseAdapter {
       Vfs vfs,
       LockThreads locks) {
     LibFuse fuse = pages.kernel().fuse();
-    EntryLayout.Timeouts timeouts =
-        new EntryLayout.Timeouts(
-            seconds(settings.attributeTimeout()), seconds(settings.entryTimeout()));
-    Replies replies = new Replies(fuse, runtime, timeouts);
+    Beliefs beliefs = pages.leased().beliefs(new BelievedNames(settings.entryTimeout()));
+    Replies replies = new Replies(fuse, runtime, beliefs);
     Callers callers = new Callers(fuse);
     HandleTable<OpenFile> files = new HandleTable<>();
     OperationTable table = new OperationTable(runtime);

@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -21,13 +22,11 @@ final class Replies {
   private final LibFuse fuse;
   private final StatLayout stat;
   private final EntryLayout entry;
-  private final double attributeSeconds;
 
-  Replies(LibFuse fuse, Runtime runtime, EntryLayout.Timeouts timeouts) {
+  Replies(LibFuse fuse, Runtime runtime, Beliefs beliefs) {
     this.fuse = fuse;
     this.stat = new StatLayout(runtime);
-    this.entry = new EntryLayout(stat, timeouts);
-    this.attributeSeconds = timeouts.attributeSeconds();
+    this.entry = new EntryLayout(stat, beliefs);
   }
 
   /** What carries out one request; answering is the last thing it does. */
@@ -83,7 +82,7 @@ final class Replies {
   void attributes(long request, Attributes attributes) {
     long address = Scratch.address();
     stat.write(address, attributes);
-    sent(fuse.fuse_reply_attr(request, address, attributeSeconds));
+    sent(fuse.fuse_reply_attr(request, address, entry.attributeSeconds(attributes)));
   }
 
   /** Answers an open; false if the caller is gone, so that nobody will ever release the handle. */

@@ -120,7 +120,8 @@ final class ContentRule {
     }
     Refusal.when(
         inode.inlineBytes > InlineSegment.BYTES_MAX
-            || transition.counters().inlineBytes > Limits.INLINE_TOTAL_BYTES_MAX,
+            || (transition.counters().inlineBytes > Limits.INLINE_TOTAL_BYTES_MAX
+                && !transition.isPromised()),
         Errno.E2BIG);
   }
 

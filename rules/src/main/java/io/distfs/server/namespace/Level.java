@@ -46,13 +46,22 @@ public final class Level {
   /** Commands that are newer than the first level, with the level that brings each. */
   private static final Map<Class<? extends Mutation>, Integer> NEW_COMMANDS =
       Map.of(
-          Mutation.PlaceBlocks.class, PLACE_BLOCKS,
-          Mutation.AdmitServer.class, MEMBERS,
-          Mutation.SeatServer.class, MEMBERS,
-          Mutation.Access.class, KEYS,
-          Mutation.Members.class, JOINING,
-          Mutation.TakeLeases.class, LEASES,
-          Mutation.Together.class, LEASES);
+          Mutation.PlaceBlocks.class,
+          PLACE_BLOCKS,
+          Mutation.AdmitServer.class,
+          MEMBERS,
+          Mutation.SeatServer.class,
+          MEMBERS,
+          Mutation.Access.class,
+          KEYS,
+          Mutation.Members.class,
+          JOINING,
+          Mutation.TakeLeases.class,
+          LEASES,
+          Mutation.Claim.class,
+          LEASES,
+          Mutation.Together.class,
+          LEASES);
 
   private Level() {}
 

@@ -1,12 +1,14 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.rules.TakenName;
+
 /** The named maxima of the replicated state. Part of the rules: equal on every server. */
 public final class Limits {
   /**
    * Greatest number of links of what is no directory, as ext4: beyond it EMLINK. A directory has as
    * many subdirectories as fit.
    */
-  public static final int LINKS_MAX = 65_000;
+  public static final int LINKS_MAX = TakenName.LINKS_MAX;
 
   /** Greatest length of a symlink's target: PATH_MAX without its NUL. */
   public static final int TARGET_BYTES_MAX = 4095;

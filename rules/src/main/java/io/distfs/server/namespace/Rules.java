@@ -69,6 +69,7 @@ final class Rules {
       case Mutation.SeatServer wish -> MemberRule.seat(transition, wish);
       case Mutation.Access wish -> AccessRule.change(transition, wish.change());
       case Mutation.Together wish -> TogetherRule.carryOut(transition, command, wish);
+      case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
       case Mutation.Members wish -> MemberRule.change(transition, wish.change());
     };

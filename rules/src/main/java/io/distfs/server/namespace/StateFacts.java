@@ -3,6 +3,7 @@ package io.distfs.server.namespace;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
@@ -96,6 +97,12 @@ public final class StateFacts {
   /** Bytes that are reserved and have no data. */
   public long reservedBytes() {
     return records.counters().reservedBytes;
+  }
+
+  /** Whether the content of one more small file fits into the metadata. */
+  public boolean hasInlineRoom() {
+    return records.counters().inlineBytes + InlineSegment.BYTES_MAX
+        <= Limits.INLINE_TOTAL_BYTES_MAX;
   }
 
   /** Blocks in the table. */

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -31,6 +32,9 @@ final class TogetherRule {
       SessionState before = transition.session();
       transition.begin();
       transition.at(part.time());
+      if (wish.flush()) {
+        transition.promise();
+      }
       Outcome outcome =
           Pipeline.outcome(
               transition,
@@ -47,5 +51,16 @@ final class TogetherRule {
     }
     wish.over().forEach(sequence -> Written.forget(transition, by, sequence));
     return new Result.Parts(outcomes);
+  }
+
+  /** Who knows an inode by an older version would go on from something that is not so. */
+  static Result claim(Transition transition, Mutation.Claim wish) {
+    for (InodeVersion one : wish.inodes()) {
+      Inode inode = transition.records().inode(one.inode());
+      if (inode != null && inode.version == one.version()) {
+        transition.countAsWritten(inode.id);
+      }
+    }
+    return new Result.None();
   }
 }

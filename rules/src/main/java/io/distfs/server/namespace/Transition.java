@@ -35,6 +35,7 @@ final class Transition {
   private int cuts;
   private int cutsBefore;
   private boolean repetition;
+  private boolean promised;
   private @Nullable Timestamp madeAt;
   private @Nullable Set<InodeId> written;
 
@@ -67,9 +68,26 @@ final class Transition {
     madeAt = right ? time : null;
   }
 
+  /** The caller of the command at work was told that it is done. */
+  void promise() {
+    promised = true;
+  }
+
+  /** Whether the command at work passes limits that its sender could not know of. */
+  boolean isPromised() {
+    return promised;
+  }
+
   /** From now on it is noted which inodes are changed, until {@link #takeWritten}. */
   void noteWritten() {
     written = new LinkedHashSet<>();
+  }
+
+  /** The session may go on changing this inode, if that is being noted. */
+  void countAsWritten(InodeId inode) {
+    if (written != null) {
+      written.add(inode);
+    }
   }
 
   /** Those that were changed since, in order. */
@@ -146,6 +164,7 @@ final class Transition {
     freedBytes = 0;
     cuts = 0;
     repetition = false;
+    promised = false;
     madeAt = null;
   }
 
@@ -162,9 +181,7 @@ final class Transition {
   void commit() {
     cutsBefore += cuts;
     for (Inode inode : dirty) {
-      if (written != null) {
-        written.add(inode.id);
-      }
+      countAsWritten(inode.id);
       transaction.put(Table.INODE, Keys.of(inode.id), InodeCodec.encode(inode));
     }
     forget();

@@ -28,9 +28,27 @@ public final class NewAttributes {
     boolean sets = mode != null || owns || change.atime() != null || change.mtime() != null;
     return sets
         && change.size() == null
-        && (known.mode() & SET_IDS) == 0
+        && isPlain(known)
         && (mode == null || ((mode & SET_IDS) == 0 && known.type() != FileType.SYMLINK))
         && (who.isRoot() || (!owns && who.uid() == known.uid()));
+  }
+
+  /** As {@link #areCertain} of a truncation, with which the kernel may set the time to now. */
+  public static boolean isCertainCut(Attributes known, AttributeChange change) {
+    Long size = change.size();
+    return size != null
+        && size >= 0
+        && isPlain(known)
+        && change.mode() == null
+        && change.uid() == null
+        && change.gid() == null
+        && change.atime() == null
+        && !(change.mtime() instanceof TimeChange.At);
+  }
+
+  /** Whether it has a name, and neither access lists, flags nor set-id bits decide about it. */
+  private static boolean isPlain(Attributes known) {
+    return known.bare() && known.flags() == 0 && known.nlink() > 0 && (known.mode() & SET_IDS) == 0;
   }
 
   /** The attributes after such a change at that time. */
@@ -39,23 +57,14 @@ public final class NewAttributes {
     Integer uid = change.uid();
     Integer gid = change.gid();
     Attributes.Times times = known.times();
-    return new Attributes(
-        known.inode(),
-        mode == null ? known.mode() : (known.mode() & ~PERMISSIONS) | (mode & PERMISSIONS),
-        known.nlink(),
-        uid == null ? known.uid() : uid,
-        gid == null ? known.gid() : gid,
-        known.rdev(),
-        known.size(),
-        known.content(),
-        new Attributes.Times(
-            time(change.atime(), times.atime(), now),
-            time(change.mtime(), times.mtime(), now),
-            now,
-            times.btime()),
-        known.version() + 1,
-        known.bare(),
-        known.flags());
+    Timestamp atime = time(change.atime(), times.atime(), now);
+    Timestamp mtime = time(change.mtime(), times.mtime(), now);
+    return known
+        .next(known.nlink(), new Attributes.Times(atime, mtime, now, times.btime()))
+        .withOwner(
+            mode == null ? known.mode() : (known.mode() & ~PERMISSIONS) | (mode & PERMISSIONS),
+            uid == null ? known.uid() : uid,
+            gid == null ? known.gid() : gid);
   }
 
   private static Timestamp time(@Nullable TimeChange change, Timestamp old, Timestamp now) {

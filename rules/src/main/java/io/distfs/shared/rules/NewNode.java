@@ -85,18 +85,8 @@ public final class NewNode {
   private static Attributes after(Mutation.MakeNode wish, Attributes parent, Timestamp now) {
     Attributes.Times times = parent.times();
     boolean isDirectory = FileType.ofMode(wish.mode()) == FileType.DIRECTORY;
-    return new Attributes(
-        parent.inode(),
-        parent.mode(),
+    return parent.next(
         parent.nlink() + (isDirectory ? 1 : 0),
-        parent.uid(),
-        parent.gid(),
-        parent.rdev(),
-        parent.size(),
-        parent.content(),
-        new Attributes.Times(times.atime(), now, now, times.btime()),
-        parent.version() + 1,
-        parent.bare(),
-        parent.flags());
+        new Attributes.Times(times.atime(), now, now, times.btime()));
   }
 }

@@ -10,6 +10,9 @@ import io.distfs.shared.fs.Timestamp;
  * access lists decide. Stateless.
  */
 public final class TakenName {
+  /** Greatest number of links of what is no directory, as in ext4. */
+  public static final int LINKS_MAX = 65_000;
+
   private static final int STICKY = 01000;
 
   private TakenName() {}
@@ -28,17 +31,28 @@ public final class TakenName {
   public static Attributes victim(Attributes known, Timestamp now) {
     int links = known.type() == FileType.DIRECTORY ? 0 : known.nlink() - 1;
     Attributes.Times times = known.times();
-    return changed(
-        known, links, new Attributes.Times(times.atime(), times.mtime(), now, times.btime()));
+    return known.next(
+        links, new Attributes.Times(times.atime(), times.mtime(), now, times.btime()));
+  }
+
+  /** An inode that has got one more name. */
+  public static Attributes linked(Attributes known, Timestamp now) {
+    return known.next(known.nlink() + 1, moved(known, now).times());
+  }
+
+  /** Whether an inode certainly gets one more name where that is free. */
+  public static boolean isLinkable(Attributes known) {
+    return known.type() != FileType.DIRECTORY
+        && known.flags() == 0
+        && known.nlink() > 0
+        && known.nlink() < LINKS_MAX;
   }
 
   /** An inode whose name leads elsewhere, or is another. */
   public static Attributes moved(Attributes known, Timestamp now) {
     Attributes.Times times = known.times();
-    return changed(
-        known,
-        known.nlink(),
-        new Attributes.Times(times.atime(), times.mtime(), now, times.btime()));
+    return known.next(
+        known.nlink(), new Attributes.Times(times.atime(), times.mtime(), now, times.btime()));
   }
 
   /**
@@ -48,23 +62,7 @@ public final class TakenName {
    */
   public static Attributes directory(Attributes known, int lost, Timestamp now) {
     Attributes.Times times = known.times();
-    return changed(
-        known, known.nlink() - lost, new Attributes.Times(times.atime(), now, now, times.btime()));
-  }
-
-  private static Attributes changed(Attributes known, int links, Attributes.Times times) {
-    return new Attributes(
-        known.inode(),
-        known.mode(),
-        links,
-        known.uid(),
-        known.gid(),
-        known.rdev(),
-        known.size(),
-        known.content(),
-        times,
-        known.version() + 1,
-        known.bare(),
-        known.flags());
+    return known.next(
+        known.nlink() - lost, new Attributes.Times(times.atime(), now, now, times.btime()));
   }
 }

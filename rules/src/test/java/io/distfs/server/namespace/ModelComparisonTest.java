@@ -58,6 +58,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Members.class);
       kinds.remove(Mutation.TakeLeases.class);
       kinds.remove(Mutation.Together.class);
+      kinds.remove(Mutation.Claim.class);
       assertThat(SUCCEEDED.keySet())
           .as("successes by kind: %s", SUCCEEDED)
           .containsExactlyInAnyOrderElementsOf(kinds);

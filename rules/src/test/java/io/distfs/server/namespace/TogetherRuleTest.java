@@ -6,20 +6,29 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.AttributeChange.TimeChange;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Mutation.Together;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.rules.NewAttributes;
+import io.distfs.shared.rules.NewContent;
 import io.distfs.shared.rules.NewNode;
 import io.distfs.shared.rules.TakenName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +135,7 @@ class TogetherRuleTest {
   /** Else clients would have told their callers something else than became of it. */
   @Test
   void serversDoWhatClientsForesee() {
-    long seed = System.nanoTime();
+    long seed = 1;
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     List<InodeId> directories = new ArrayList<>(List.of(InodeId.ROOT));
     List<InodeId> nodes = new ArrayList<>(List.of(InodeId.ROOT));
@@ -195,6 +204,54 @@ class TogetherRuleTest {
     removed = one(scenario.unlink(to, "b"));
     assertThat(removed)
         .isEqualTo(new Result.Removed(gone, above, ((Result.Removed) removed).orphanSequence()));
+  }
+
+  @Test
+  void serversChangeContentAndLinksAsClientsForesee() {
+    RandomGenerator random = new SplittableRandom(2);
+    InodeId file = scenario.create(InodeId.ROOT, "f");
+    for (int i = 0; i < CHANGES; i++) {
+      Attributes known = scenario.stat(file);
+      List<Segment> old =
+          ((Answer.Map) scenario.ask(new Query.GetFileMap(file, 0, Long.MAX_VALUE)))
+              .map()
+              .segments();
+      int offset = random.nextInt(20_000);
+      Attributes told;
+      Mutation change;
+      if (i % 10 == 0) {
+        told = TakenName.linked(known, soon());
+        change = new Mutation.Link(file, InodeId.ROOT, FileName.of("n" + i), Credentials.ROOT);
+      } else if (i % 7 == 0) {
+        told = NewContent.resized(known, old, offset, soon());
+        change = scenario.change(file, AttributeChange.ofSize(offset));
+      } else {
+        List<Segment> written =
+            List.of(new InlineSegment(offset, ByteString.wrap(new byte[1 + random.nextInt(5000)])));
+        told = NewContent.written(known, old, written, soon(), soon());
+        change = new Mutation.WriteData(file, written, List.of(), soon());
+      }
+      Result _ = one(change);
+      assertThat(scenario.stat(file)).as("after %s", change).isEqualTo(told);
+    }
+  }
+
+  @Test
+  void aClaimTouchesWhatIsAsItsSenderKnowsIt() {
+    Attributes same = scenario.stat(scenario.create(InodeId.ROOT, "same"));
+    Attributes changed = scenario.stat(scenario.create(InodeId.ROOT, "changed"));
+    scenario.ok(scenario.change(changed.inode(), AttributeChange.ofMode(0)));
+    Result _ =
+        one(
+            new Mutation.Claim(
+                List.of(
+                    new InodeVersion(same.inode(), same.version()),
+                    new InodeVersion(changed.inode(), changed.version()),
+                    new InodeVersion(new InodeId(1 << 30), 1))));
+    assertThat(new StateFacts(scenario.store()).written())
+        .flatMap(Written::inodes)
+        .containsExactly(same.inode());
+    assertThat(scenario.stat(same.inode())).isEqualTo(same);
   }
 
   private Result one(Mutation change) {

@@ -3,6 +3,7 @@ package io.distfs.server.lease;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -84,20 +85,24 @@ public record Change(List<InodeId> inodes, List<Name> names, List<Name> losing, 
           Mutation.SeatServer _,
           Mutation.Access _,
           Mutation.Members _,
-          Mutation.TakeLeases _ ->
+          Mutation.TakeLeases _,
+          Mutation.Claim _ -> // brings what is free, and takes nothing from anybody
           NONE;
     };
   }
 
+  /** What a flush touches is known to be its session's, but for the inodes that it makes. */
   private static Change of(Mutation.Together together) {
-    List<Change> parts = together.parts().stream().map(part -> of(part.mutation())).toList();
-    return together.flush()
-        ? new Change(
-            parts.stream().flatMap(part -> part.inodes().stream()).distinct().toList(),
-            List.of(),
-            parts.stream().flatMap(part -> part.losing().stream()).distinct().toList(),
-            true)
-        : parts.getFirst();
+    if (!together.flush()) {
+      return together.parts().isEmpty() ? NONE : of(together.parts().getFirst().mutation());
+    }
+    List<InodeId> born = new ArrayList<>();
+    for (Mutation.Together.Part part : together.parts()) {
+      if (part.mutation() instanceof Mutation.MakeNode make) {
+        born.add(make.inode());
+      }
+    }
+    return new Change(born, List.of(), List.of(), true);
   }
 
   private static Change of(InodeId inode) {
@@ -119,6 +124,6 @@ public record Change(List<InodeId> inodes, List<Name> names, List<Name> losing, 
 
   /** Whether nothing is touched that anybody believes. */
   public boolean isNothing() {
-    return inodes.isEmpty();
+    return inodes.isEmpty() && !isFlush;
   }
 }

@@ -1,12 +1,13 @@
 package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds inodes that several sessions change in turn, or that some read while others change them:
- * there a lease costs more than it brings, since each one is taken back at once. Not thread-safe.
+ * Finds directories that several sessions change in turn: there a lease costs more than it brings,
+ * since each one is taken back at once. Not thread-safe.
  */
 final class ChangesOfHands {
   private static final int MANY = 4;
@@ -19,19 +20,21 @@ final class ChangesOfHands {
   private final Map<InodeId, Turns> turns = new HashMap<>();
 
   private static final class Turns {
+    SessionId last = SessionId.SYSTEM;
     long sinceNanos;
     int count;
     boolean rests;
   }
 
-  /** A lease of this inode was taken back for somebody's change. */
-  void note(InodeId inode, long nowNanos) {
+  /** A session changes names in a directory. */
+  void note(InodeId inode, SessionId by, long nowNanos) {
     Turns known = turns.get(inode);
     if (known == null) {
       if (turns.size() >= INODES_MAX) {
         return;
       }
       known = new Turns();
+      known.last = by;
       known.sinceNanos = nowNanos;
       turns.put(inode, known);
     }
@@ -39,7 +42,8 @@ final class ChangesOfHands {
       known.sinceNanos = nowNanos;
       known.count = 0;
     }
-    known.count++;
+    known.count += known.last.equals(by) ? 0 : 1;
+    known.last = by;
     if (!known.rests && known.count >= MANY) {
       known.rests = true;
       known.sinceNanos = nowNanos;

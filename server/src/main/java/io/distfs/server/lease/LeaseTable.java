@@ -1,5 +1,6 @@
 package io.distfs.server.lease;
 
+import io.distfs.server.namespace.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
@@ -35,6 +36,8 @@ public final class LeaseTable {
 
   /** Who was told that nobody has leases any more has so long to send the change. */
   private static final long WANTED_NANOS = 2_000_000_000L;
+
+  private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final long term;
   private final LeaseTimes times;
@@ -119,6 +122,20 @@ public final class LeaseTable {
     writers.touched(by, sequence, inodes);
   }
 
+  /**
+   * What a session had changed ahead has landed: it has believed all of it since, what it made too.
+   */
+  public void flushed(Told told, long sequence) {
+    writers.touched(told.session(), sequence, told.inodes());
+    LeaseSession session = sessions.get(told.session());
+    for (InodeId inode : told.inodes()) {
+      recent.changed(inode, told.session(), told.index());
+      if (session != null && !session.silent) {
+        holders.add(inode, session.holder);
+      }
+    }
+  }
+
   /** Of what its commands up to this one touched, a session changes nothing any more. */
   public void clean(SessionId by, long upTo) {
     writers.clean(by, upTo);
@@ -134,11 +151,7 @@ public final class LeaseTable {
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         shared = false;
-        int before = lastRecall;
         recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
-        if (lastRecall != before) { // else whoever waits looks again
-          turns.note(inode, nowNanos);
-        }
       }
     }
     return shared;
@@ -230,70 +243,53 @@ public final class LeaseTable {
 
   /** Somebody is told of inodes: what it may believe of them from now on. */
   public List<Lease> look(Told told, long nowNanos) {
-    return look(told, false, nowNanos);
-  }
-
-  private List<Lease> look(Told told, boolean intoOwn, long nowNanos) {
     LeaseSession session = sessions.get(told.session());
     if (session == null || session.silent) {
       return List.of();
     }
     List<Lease> leases = new ArrayList<>(told.inodes().size());
     for (InodeId inode : told.inodes()) {
-      Lease lease = lease(session, inode, told, intoOwn, nowNanos);
-      if (lease != null) {
-        leases.add(lease);
+      if (!isOvertaken(session, inode, told.index())
+          && !turns.isRestless(inode)
+          && holders.size() < leasesMax) {
+        holders.add(inode, session.holder);
+        leases.add(new Lease(inode, Lease.Kind.READ));
       }
     }
     return leases;
   }
 
-  /**
-   * As {@link #look}, of a directory's entries. Who may change the directory without asking may
-   * change those that nobody else believes anything of, too: so it removes them one after the
-   * other.
-   */
-  public List<Lease> lookInto(InodeId directory, Told told, long nowNanos) {
-    long sequence = writers.lastBy(told.session(), directory);
-    if (sequence == 0) {
-      return look(told, nowNanos);
-    }
-    List<Lease> leases = look(told, true, nowNanos);
-    List<InodeId> writable =
-        leases.stream()
-            .filter(lease -> lease.kind() == Lease.Kind.WRITE)
-            .map(Lease::inode)
-            .toList();
-    writers.touched(told.session(), sequence, writable);
-    return leases;
+  private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
+    Wish wish = wishes.get(inode);
+    return !recent.isAsOf(inode, session.id, index)
+        || !underWay.isAlone(session.id, inode)
+        || writers.other(session.id, inode) != null
+        || (wish != null && !wish.session().equals(session.id))
+        || session.recalls.isAsked(inode);
   }
 
   /**
-   * What is given of one inode.
+   * Makes write leases of those that come with an outcome, where nobody else has one.
    *
-   * @param intoOwn whether the session may change the directory that it is in without asking
+   * @param written what the state remembers of the command: the next leader knows of no others
    */
-  private @Nullable Lease lease(
-      LeaseSession session, InodeId inode, Told told, boolean intoOwn, long nowNanos) {
-    Wish wish = wishes.get(inode);
-    boolean overtaken =
-        !recent.isAsOf(inode, session.id, told.index())
-            || !underWay.isAlone(session.id, inode)
-            || (wish != null && !wish.session().equals(session.id))
-            || session.recalls.isAsked(inode);
-    if (overtaken) {
-      return null;
+  public List<Lease> widen(List<Lease> given, Written written, long nowNanos) {
+    SessionId by = written.session();
+    Set<InodeId> remembered = isAnybodyUnconfirmed(by) ? Set.of() : Set.copyOf(written.inodes());
+    List<Lease> leases = new ArrayList<>(given.size());
+    List<InodeId> writable = new ArrayList<>();
+    for (Lease lease : given) {
+      InodeId inode = lease.inode();
+      if (remembered.contains(inode) && others(by, inode) == 0) {
+        long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
+        leases.add(new Lease(inode, Lease.Kind.WRITE, Math.toIntExact(namedMillis)));
+        writable.add(inode);
+      } else {
+        leases.add(lease);
+      }
     }
-    if (!turns.isRestless(inode) && holders.size() < leasesMax) {
-      holders.add(inode, session.holder);
-      boolean alone =
-          (intoOwn || (told.writes() && writers.lastBy(session.id, inode) != 0))
-              && others(session.id, inode) == 0
-              && writers.other(session.id, inode) == null
-              && believed.leftNanos(session.id, inode, nowNanos) <= 0;
-      return new Lease(inode, alone ? Lease.Kind.WRITE : Lease.Kind.READ);
-    }
-    return null; // each look at it is a question, so nobody's change has to wait for anybody
+    writers.touched(by, written.sequence(), writable);
+    return leases;
   }
 
   /** Takes the names that a change gives or takes, unless others are changing one of them. */
@@ -338,7 +334,7 @@ public final class LeaseTable {
     for (Wanted one : wanted) {
       InodeId inode = one.inode();
       wishes.put(inode, new Wish(by, nowNanos));
-      int before = lastRecall;
+
       holders.forEach(
           inode,
           holder -> {
@@ -349,9 +345,6 @@ public final class LeaseTable {
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
-      }
-      if (lastRecall != before) {
-        turns.note(inode, nowNanos);
       }
     }
   }
@@ -368,8 +361,9 @@ public final class LeaseTable {
   }
 
   /** A change goes into the log; its names were taken, and {@link #isFree} was so just now. */
-  public void begin(Entrant entrant) {
+  public void begin(Entrant entrant, long nowNanos) {
     underWay.begin(entrant);
+    entrant.change().names().forEach(name -> turns.note(name.directory(), entrant.by(), nowNanos));
   }
 
   /** A change certainly is not in the log. */
@@ -425,7 +419,7 @@ public final class LeaseTable {
           holders.remove(recall.inode(), session.holder);
         }
         if (one.namedMillis() > 0) {
-          believed.note(id, recall.inode(), nowNanos + one.namedMillis() * 1_000_000L);
+          believed.note(id, recall.inode(), nowNanos + one.namedMillis() * NANOS_PER_MILLI);
         }
       }
     }

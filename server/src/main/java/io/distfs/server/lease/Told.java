@@ -8,9 +8,8 @@ import java.util.List;
  * What a session is being told. Immutable.
  *
  * @param index of the last log entry that the answer knows of
- * @param writes whether it may go on changing them, if nobody else has a lease
  */
-public record Told(SessionId session, List<InodeId> inodes, long index, boolean writes) {
+public record Told(SessionId session, List<InodeId> inodes, long index) {
   public Told {
     inodes = List.copyOf(inodes);
   }

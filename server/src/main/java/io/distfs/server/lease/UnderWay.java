@@ -23,6 +23,7 @@ final class UnderWay {
 
   private final Map<InodeId, List<SessionId>> inodes = new HashMap<>();
   private final Map<Change.Name, List<SessionId>> names = new HashMap<>();
+  private final List<SessionId> flushing = new ArrayList<>();
   private final Queue<Doubtful> doubtful = new ArrayDeque<>();
 
   private record Doubtful(Entrant entrant, long sinceNanos) {}
@@ -33,6 +34,9 @@ final class UnderWay {
    */
   boolean takeNames(SessionId by, Change change) {
     boolean alone = !change.losing().isEmpty();
+    if (alone && flushing.contains(by)) {
+      return false;
+    }
     for (Change.Name name : change.names()) {
       List<SessionId> changing = names.get(name);
       if (changing != null && (alone || !isOnly(changing, by))) {
@@ -48,10 +52,16 @@ final class UnderWay {
   }
 
   void begin(Entrant entrant) {
+    if (entrant.change().isFlush()) {
+      flushing.add(entrant.by());
+    }
     entrant.touched().forEach(wanted -> add(inodes, wanted.inode(), entrant.by()));
   }
 
   void end(Entrant entrant) {
+    if (entrant.change().isFlush()) {
+      flushing.remove(entrant.by());
+    }
     entrant.touched().forEach(wanted -> remove(inodes, wanted.inode(), entrant.by()));
     releaseNames(entrant.by(), entrant.change());
   }

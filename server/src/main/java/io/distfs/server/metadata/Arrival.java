@@ -19,6 +19,7 @@ import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ final class Arrival implements Waiter {
   private final boolean leased;
   private final boolean mayGoOn;
   private final ChangeGate gate;
-  private final long sinceNanos;
+  private long sinceNanos;
 
   private @Nullable LeaseTable table;
   private @Nullable Entrant entrant;
@@ -48,9 +49,8 @@ final class Arrival implements Waiter {
    *
    * @param logged with what only the leader knows
    * @param bytes of the logged command
-   * @param hasRoom whether there is room for what comes without being asked about
    */
-  record Parts(Command command, Mutation logged, ByteBuffer bytes, boolean hasRoom) {}
+  record Parts(Command command, Mutation logged, ByteBuffer bytes) {}
 
   /**
    * A command that has come.
@@ -64,7 +64,7 @@ final class Arrival implements Waiter {
     this.change = Change.of(parts.logged()); // a refusal in its place changes nothing
     this.responder = responder;
     this.leased = leased;
-    this.mayGoOn = parts.hasRoom() && parts.logged() instanceof Mutation.Together;
+    this.mayGoOn = parts.logged() instanceof Mutation.Together;
     this.gate = gate;
     this.sinceNanos = nowNanos;
   }
@@ -79,6 +79,13 @@ final class Arrival implements Waiter {
 
   long sinceNanos() {
     return sinceNanos;
+  }
+
+  /**
+   * It has only waited for commits until now, which end by themselves: that time does not count.
+   */
+  void waitsForTheLog(long nowNanos) {
+    sinceNanos = nowNanos;
   }
 
   /** What goes into the log in its place, so that the session's later commands have their turn. */
@@ -125,31 +132,26 @@ final class Arrival implements Waiter {
 
   @Override
   public void decided(Outcome outcome) {
-    answer(outcome, told(outcome));
+    answer(outcome, inTheWay.isEmpty() && !change.isFlush()); // who flushes has its leases
   }
 
   @Override
   public void repeated(Outcome outcome) {
-    answer(outcome, List.of()); // what it tells may be long past
+    answer(outcome, false); // what it tells may be long past
   }
 
-  /** What the session knows of after this outcome; an inode without a name is nobody's to share. */
-  private List<InodeId> told(Outcome outcome) {
-    return leased && inTheWay.isEmpty()
-        ? List.copyOf(ToldInodes.of(outcome.result(), entrant))
-        : List.of();
-  }
-
-  private void answer(Outcome outcome, List<InodeId> told) {
+  private void answer(Outcome outcome, boolean bringsLeases) {
     countOut();
     if (!leased) {
       if (entrant != null) {
-        gate.landed(by(), table, entrant, told, false);
+        gate.landed(command, table, entrant, Set.of(), false);
       }
       responder.reply(OutcomeCodec.encode(outcome), Payload.empty());
       return;
     }
-    ChangeGate.Granted granted = gate.landed(by(), table, entrant, told, mayGoOn);
+    Set<InodeId> told = bringsLeases ? ToldInodes.of(outcome.result(), entrant) : Set.of();
+    ChangeGate.Granted granted =
+        gate.landed(command, table, entrant, told, bringsLeases && mayGoOn);
     List<Wanted> others = outcome.errno() == Errno.EAGAIN ? inTheWay : List.of();
     LeasedOutcome whole =
         new LeasedOutcome(granted.generation(), granted.leases(), others, outcome);

@@ -5,19 +5,23 @@ import io.distfs.server.lease.Change;
 import io.distfs.server.lease.Entrant;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
+import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -152,19 +156,18 @@ final class ChangeGate {
   private boolean passes(Arrival arrival, LeaseTable table) {
     SessionId by = arrival.by();
     List<Wanted> touched = touched(arrival.change());
+    long now = nanoClock.getAsLong();
     if (!table.takeNames(by, arrival.change())) {
+      arrival.waitsForTheLog(now);
       return false;
     }
-    long now = nanoClock.getAsLong();
-    if (!table.isFree(by, touched, now)) {
+    if (!arrival.change().isFlush() && !table.isFree(by, touched, now)) {
       table.clear(by, touched, now);
-      if (!arrival.change().isFlush()) {
-        table.releaseNames(by, arrival.change());
-        return false;
-      }
+      table.releaseNames(by, arrival.change());
+      return false;
     }
     Entrant entrant = new Entrant(by, arrival.change(), touched);
-    table.begin(entrant);
+    table.begin(entrant, now);
     arrival.letIn(table, entrant);
     if (!arrival.change().losing().isEmpty()) {
       arrival.countIn(leases.countMisled());
@@ -247,24 +250,32 @@ final class ChangeGate {
    *
    * @param by the table that let it in, if that was needed
    * @param told what its session is told of
-   * @param writes whether it may go on changing that
+   * @param writes whether it may go on changing what the state remembers of it
    */
   Granted landed(
-      SessionId session,
+      Command command,
       @Nullable LeaseTable by,
       @Nullable Entrant entrant,
-      List<InodeId> told,
+      Set<InodeId> told,
       boolean writes) {
-    long index = state.appliedIndex();
+    SessionId session = command.session();
+    Written written = writes ? state.written(session, command.sequence()) : null;
+    Set<InodeId> all = new LinkedHashSet<>(told);
+    if (written != null) {
+      all.addAll(written.inodes());
+    }
+    Told changed = new Told(session, List.copyOf(all), state.appliedIndex());
     Granted granted =
         leases.with(
             table -> {
               if (entrant != null && table == by) {
-                table.landed(entrant, index);
+                table.landed(entrant, changed.index());
               }
-              Told changed = new Told(session, told, index, writes);
+              long now = nanoClock.getAsLong();
+              List<Lease> given = leases.look(table, changed, now);
               return new Granted(
-                  table.generation(session), leases.look(table, changed, nanoClock.getAsLong()));
+                  table.generation(session),
+                  written == null ? given : table.widen(given, written, now));
             });
     if (!idle) {
       lookSoon.run(); // somebody may wait for just these names

@@ -12,7 +12,6 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
-import io.distfs.shared.message.Query;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -102,22 +101,24 @@ final class LeaseDesk {
         switch (commands.get(i).mutation()) {
           case Mutation.CloseSession _ -> end(commands.get(i).session());
           case Mutation.ExpireSession expire -> end(expire.expired());
-          case Mutation.Together _ -> written(commands.get(i));
+          case Mutation.Together together when together.flush() -> flushed(commands.get(i));
           default -> {}
         }
       }
     }
   }
 
-  private void written(Command command) {
-    Written written = state.written(command.session(), command.sequence());
-    if (written != null) {
-      leases.with(
-          table -> {
-            table.written(written.session(), written.sequence(), written.inodes());
-            return null;
-          });
-    }
+  private void flushed(Command command) {
+    leases.with(
+        table -> {
+          Written written = state.written(command.session(), command.sequence());
+          if (written != null) {
+            table.flushed(
+                new Told(written.session(), written.inodes(), state.appliedIndex()),
+                written.sequence());
+          }
+          return null;
+        });
   }
 
   private void end(SessionId session) {
@@ -131,15 +132,13 @@ final class LeaseDesk {
   }
 
   /** What a session may believe of what an answer tells. */
-  ChangeGate.Granted granted(Query query, Told told) {
+  ChangeGate.Granted granted(Told told) {
     ChangeGate.Granted granted =
         leases.with(
             table ->
                 new ChangeGate.Granted(
                     table.generation(told.session()),
-                    query instanceof Query.ReadDirectory read
-                        ? leases.lookInto(table, read.directory(), told, nanoClock.getAsLong())
-                        : leases.look(table, told, nanoClock.getAsLong())));
+                    leases.look(table, told, nanoClock.getAsLong())));
     return granted == null ? ChangeGate.Granted.NOTHING : granted;
   }
 

@@ -7,7 +7,6 @@ import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
@@ -25,7 +24,6 @@ import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.RecallCodec;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -97,8 +95,9 @@ public final class LeaseService {
   private void keep(LeasedKeepAlive sign, MetaStore.Snapshot snapshot, Responder responder) {
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
+    boolean hasRoom = !metadata.room().isScarce() && facts.hasInlineRoom();
     if (facts.takesLeases(sign.session())) {
-      reply(sign, alive, responder);
+      reply(sign, alive, hasRoom, responder);
       return;
     }
     var _ =
@@ -107,14 +106,15 @@ public final class LeaseService {
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {
-                    reply(sign, alive, responder);
+                    reply(sign, alive, hasRoom, responder);
                   } else {
                     responder.fail(Errno.EAGAIN, "the session could not be noted; try again");
                   }
                 });
   }
 
-  private void reply(LeasedKeepAlive sign, KeepAlive.Reply alive, Responder responder) {
+  private void reply(
+      LeasedKeepAlive sign, KeepAlive.Reply alive, boolean hasRoom, Responder responder) {
     Generation now =
         desk.leases()
             .with(
@@ -128,7 +128,7 @@ public final class LeaseService {
     }
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
     responder.reply(
-        LeaseCodec.encodeKept(new LeasedKeepAlive.Reply(alive, now, believedMillis)),
+        LeaseCodec.encodeKept(new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom)),
         Payload.empty());
     desk.lookSoon(); // a change may have waited for just this
   }
@@ -138,41 +138,15 @@ public final class LeaseService {
     request.payload().close();
     LeasedQuery query = LeaseCodec.decodeQuery(request.header());
     if (isServed(responder)) {
-      metadata.queries().enter((snapshot, to) -> answer(query, snapshot, to, false), responder);
+      metadata.ask(query.session(), query.query(), responder, this::withLeases);
     }
   }
 
-  /**
-   * Answers from a view of the state.
-   *
-   * @param again whether others had to tell first: then all that was done before this was asked is
-   *     in the view
-   */
-  private void answer(
-      LeasedQuery query, MetaStore.Snapshot snapshot, Responder responder, boolean again) {
-    Answer answer = metadata.answer(query.query(), snapshot);
-    List<InodeId> inodes = List.copyOf(ToldInodes.of(query.query(), answer));
-    long index = new StateFacts(snapshot).appliedIndex();
-    boolean held =
-        desk.questions()
-            .hold(
-                new QuestionLine.Question(
-                    query.session(),
-                    inodes,
-                    again ? Long.MAX_VALUE : index,
-                    responder,
-                    () ->
-                        metadata
-                            .queries()
-                            .enter((next, to) -> answer(query, next, to, true), responder),
-                    nanoClock.getAsLong()));
-    if (held) {
-      return;
-    }
-    ChangeGate.Granted granted =
-        desk.granted(query.query(), new Told(query.session(), inodes, index, false));
-    LeasedQuery.Reply reply = new LeasedQuery.Reply(granted.generation(), granted.leases(), answer);
-    responder.reply(LeaseCodec.encodeAnswer(reply), Payload.empty());
+  /** An answer with leases of what it tells. */
+  private ByteBuffer withLeases(Answer answer, Told told) {
+    ChangeGate.Granted granted = desk.granted(told);
+    return LeaseCodec.encodeAnswer(
+        new LeasedQuery.Reply(granted.generation(), granted.leases(), answer));
   }
 
   /** {@code LEASED_MUTATE}: as {@link MetadataService#mutate}, with leases of what is changed. */

@@ -3,14 +3,12 @@ package io.distfs.server.metadata;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Lease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,17 +107,9 @@ final class Leases {
     return counter;
   }
 
-  /** As {@link LeaseTable#lookInto}, where the table has seen all changes since that index. */
-  List<Lease> lookInto(LeaseTable by, InodeId directory, Told told, long nowNanos) {
-    return look(told, () -> by.lookInto(directory, told, nowNanos));
-  }
-
   /** As {@link LeaseTable#look}, where the table has seen all changes since that index. */
   List<Lease> look(LeaseTable by, Told told, long nowNanos) {
-    return look(told, () -> by.look(told, nowNanos));
-  }
 
-  private List<Lease> look(Told told, Supplier<List<Lease>> look) {
     lock.lock();
     try {
       Long from = seenFrom;
@@ -127,7 +117,7 @@ final class Leases {
         from = appliedIndex.getAsLong();
         seenFrom = from;
       }
-      return from == null || told.index() < from ? List.of() : look.get();
+      return from == null || told.index() < from ? List.of() : by.look(told, nowNanos);
     } finally {
       lock.unlock();
     }

@@ -2,6 +2,7 @@ package io.distfs.server.metadata;
 
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
+import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.NamespaceReader;
 import io.distfs.server.namespace.SessionTerm;
@@ -12,6 +13,7 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
@@ -108,10 +110,6 @@ public final class MetadataService {
     return leases;
   }
 
-  ReadGate queries() {
-    return gate;
-  }
-
   ReadGate keepAlives() {
     return keepAlives;
   }
@@ -150,7 +148,7 @@ public final class MetadataService {
       if (!(command.mutation() instanceof Mutation.OpenSession)) {
         watch.heardIfKnown(command.session(), now);
       }
-      Arrival.Parts parts = new Arrival.Parts(command, logged, bytes, !room.isScarce());
+      Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
       arrival = new Arrival(parts, responder, leased, leases.gate(), now);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
@@ -216,31 +214,49 @@ public final class MetadataService {
       responder.fail(e.errno(), e.detail());
       return;
     }
-    ask(query, responder, false);
+    // Nobody: who asks so is not known.
+    ask(SessionId.SYSTEM, query, responder, (answer, _) -> AnswerCodec.encode(answer));
   }
 
-  /** Answers; again where others had to tell what they had changed. */
-  private void ask(Query query, Responder responder, boolean again) {
+  /** Lays out an answer. */
+  interface Replier {
+    ByteBuffer reply(Answer answer, Told told);
+  }
+
+  /**
+   * Answers with all that any session had changed when it was asked.
+   *
+   * <p>What those tell may lead to other inodes, which they may have changed too: one step further
+   * each round. What turns up after the last step has come there since, and to wait for it would
+   * have no end beside a writer.
+   */
+  void ask(SessionId by, Query query, Responder responder, Replier replier) {
+    int steps =
+        switch (query) {
+          case Query.Lookup lookup -> lookup.names().size();
+          case Query.ReadDirectory _ -> 1;
+          default -> 0;
+        };
+    ask(by, query, responder, replier, steps + 1);
+  }
+
+  private void ask(SessionId by, Query query, Responder responder, Replier replier, int rounds) {
     gate.enter(
         (snapshot, to) -> {
           Answer answer = answer(query, snapshot);
-          var question =
-              new QuestionLine.Question(
-                  SessionId.SYSTEM, // nobody: who asks so is not known
-                  List.copyOf(ToldInodes.of(query, answer)),
-                  again ? Long.MAX_VALUE : new StateFacts(snapshot).appliedIndex(),
-                  to,
-                  () -> ask(query, responder, true),
-                  nanoClock.getAsLong());
-          if (!leases.questions().hold(question)) {
-            to.reply(AnswerCodec.encode(answer), Payload.empty());
+          List<InodeId> inodes = List.copyOf(ToldInodes.of(query, answer));
+          Told told = new Told(by, inodes, new StateFacts(snapshot).appliedIndex());
+          Runnable again = () -> ask(by, query, responder, replier, rounds - 1);
+          var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
+          if (rounds == 0 || !leases.questions().hold(question)) {
+            to.reply(replier.reply(answer, told), Payload.empty());
           }
         },
         responder);
   }
 
   /** What a view of the state says. */
-  Answer answer(Query query, MetaStore.Snapshot snapshot) {
+  private Answer answer(Query query, MetaStore.Snapshot snapshot) {
     Space space =
         switch (query) {
           case Query.StatFilesystem _ -> space(snapshot);

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -26,24 +27,23 @@ final class QuestionLine {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private List<Question> held = new ArrayList<>();
+  private List<Asker> held = new ArrayList<>();
 
   private volatile boolean idle = true;
 
   /**
    * What was asked.
    *
-   * @param about the inodes that the answer tells of
-   * @param index of the last log entry that it knows of
+   * @param told what the answer would tell
    * @param again asks it anew
    */
-  record Question(
-      SessionId by,
-      List<InodeId> about,
-      long index,
-      Responder responder,
-      Runnable again,
-      long sinceNanos) {}
+  record Question(Told told, Responder responder, Runnable again, long sinceNanos) {}
+
+  /**
+   * A question, and what is still to be shared for it: a writer that goes on afterwards is not
+   * waited for again.
+   */
+  private record Asker(Question question, List<InodeId> left) {}
 
   QuestionLine(Leases leases, Runnable lookSoon) {
     this.leases = leases;
@@ -60,7 +60,7 @@ final class QuestionLine {
     try {
       taken = held.size() < HELD_MAX;
       if (taken) {
-        held.add(question);
+        held.add(new Asker(question, new ArrayList<>(question.told().inodes())));
         idle = false;
       }
     } finally {
@@ -79,15 +79,24 @@ final class QuestionLine {
     Boolean upToDate =
         leases.with(
             table ->
-                table.isShared(question.by(), question.about(), question.sinceNanos())
-                    && table.isAsOf(question.by(), question.about(), question.index()));
+                table.isShared(
+                        question.told().session(), question.told().inodes(), question.sinceNanos())
+                    && table.isAsOf(
+                        question.told().session(),
+                        question.told().inodes(),
+                        question.told().index()));
     return upToDate != null && upToDate;
   }
 
   /** A server that leads no more has nobody to ask, and its barrier says so to the next try. */
-  private boolean isShared(Question question, long nowNanos) {
+  private boolean isShared(Asker asker, long nowNanos) {
+    SessionId by = asker.question().told().session();
     Boolean shared =
-        leases.with(table -> table.isShared(question.by(), question.about(), nowNanos));
+        leases.with(
+            table -> {
+              asker.left().removeIf(inode -> table.isShared(by, List.of(inode), nowNanos));
+              return asker.left().isEmpty();
+            });
     return shared != null && shared;
   }
 
@@ -96,26 +105,27 @@ final class QuestionLine {
     if (idle) {
       return;
     }
-    for (Question question : takeAll()) {
-      if (isShared(question, nowNanos)) {
+    for (Asker asker : takeAll()) {
+      Question question = asker.question();
+      if (isShared(asker, nowNanos)) {
         question.again().run();
       } else if (nowNanos - question.sinceNanos() > HELD_NANOS_MAX) {
         question.responder().fail(Errno.EAGAIN, "a mount has not told what it changed; try again");
       } else {
-        putBack(question);
+        putBack(asker);
       }
     }
   }
 
   /** This server leads no more: all are to ask the next leader. */
   void redirectAll() {
-    takeAll().forEach(question -> question.responder().redirect(null));
+    takeAll().forEach(asker -> asker.question().responder().redirect(null));
   }
 
-  private List<Question> takeAll() {
+  private List<Asker> takeAll() {
     lock.lock();
     try {
-      List<Question> taken = held;
+      List<Asker> taken = held;
       held = new ArrayList<>();
       idle = true;
       return taken;
@@ -124,10 +134,10 @@ final class QuestionLine {
     }
   }
 
-  private void putBack(Question question) {
+  private void putBack(Asker asker) {
     lock.lock();
     try {
-      held.add(question);
+      held.add(asker);
       idle = false;
     } finally {
       lock.unlock();

@@ -2,6 +2,8 @@ package io.distfs.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.namespace.Written;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
@@ -26,7 +28,7 @@ class LeaseTableTest {
   private final LeaseTable table = new LeaseTable(TERM, 100, List.of(), TIMES, 0, 8);
 
   private List<Lease> look(long now) {
-    return table.look(new Told(READER, List.of(INODE), 100, false), now);
+    return table.look(new Told(READER, List.of(INODE), 100), now);
   }
 
   private void recallAndGiveBack(long now) {
@@ -98,12 +100,14 @@ class LeaseTableTest {
   @Test
   void whatChangesHandsAgainAndAgainBringsNothingForAWhile() {
     table.heard(READER, Generation.NONE, 0);
-    for (int turn = 0; turn < 4; turn++) {
-      table.clear(READER, CHANGED, 0); // whoever waits last is the one who may look
-      assertThat(look(0)).containsExactly(new Lease(INODE, Lease.Kind.READ));
-      recallAndGiveBack(0);
+    Change make =
+        new Change(List.of(INODE), List.of(new Change.Name(INODE, FileName.of("n"))), List.of());
+    for (SessionId by : List.of(READER, WRITER, READER, WRITER, READER)) {
+      Entrant entrant = new Entrant(by, make, CHANGED);
+      assertThat(table.takeNames(by, make)).isTrue();
+      table.begin(entrant, 0);
+      table.landed(entrant, 100);
     }
-    table.clear(READER, CHANGED, 0);
     assertThat(look(0)).isEmpty();
     assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
     assertThat(table.isFree(WRITER, List.of(new Wanted(INODE, true)), 0)).isTrue();
@@ -152,16 +156,19 @@ class LeaseTableTest {
   void onlyWhoIsAloneMayGoOnChanging() {
     table.heard(READER, Generation.NONE, 0);
     table.heard(WRITER, Generation.NONE, 0);
-    assertThat(table.look(new Told(WRITER, List.of(INODE), 100, true), 0))
+    List<Lease> read = table.look(new Told(WRITER, List.of(INODE), 100), 0);
+    assertThat(table.widen(read, new Written(WRITER, 6, List.of()), 0))
         .as("a refused change touches nothing")
-        .containsExactly(new Lease(INODE, Lease.Kind.READ));
-    table.written(WRITER, 7, List.of(INODE));
-    assertThat(table.look(new Told(WRITER, List.of(INODE), 100, true), 0))
+        .isEqualTo(read);
+    assertThat(table.widen(read, new Written(WRITER, 7, List.of(INODE)), 0))
         .containsExactly(new Lease(INODE, Lease.Kind.WRITE));
-    assertThat(look(0)).containsExactly(new Lease(INODE, Lease.Kind.READ));
-    assertThat(table.look(new Told(WRITER, List.of(INODE), 100, true), 0))
+    assertThat(look(0)).as("while it may be changed there").isEmpty();
+    table.clean(WRITER, 7);
+    assertThat(look(0)).isEqualTo(read);
+    assertThat(table.widen(read, new Written(WRITER, 8, List.of(INODE)), 0))
         .as("another looks")
-        .containsExactly(new Lease(INODE, Lease.Kind.READ));
+        .isEqualTo(read);
+    assertThat(table.isShared(READER, List.of(INODE), 0)).isTrue();
   }
 
   /** Rows of the state come by session, not in the order of the log. */
@@ -177,18 +184,15 @@ class LeaseTableTest {
     assertThat(table.isShared(third, List.of(INODE), 0)).isTrue();
   }
 
-  /** A listing does not make an older command of what was touched since. */
+  /** Its kernel may have been told of it long before. */
   @Test
-  void aListingBringsLeasesOfWhatIsInTheOwnDirectory() {
-    InodeId directory = new InodeId(5);
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 7, List.of(directory));
-    table.written(WRITER, 9, List.of(INODE));
-    Told told = new Told(WRITER, List.of(INODE), 100, false);
-    assertThat(table.lookInto(directory, told, 0))
-        .containsExactly(new Lease(INODE, Lease.Kind.WRITE));
-    table.clean(WRITER, 8);
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isFalse();
+  void whatAFlushHasMadeIsTakenBackLikeAnythingElse() {
+    table.heard(READER, Generation.NONE, 0);
+    table.flushed(new Told(READER, List.of(INODE), 100), 7);
+    table.clean(READER, 7);
+    assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
+    recallAndGiveBack(0);
+    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
   }
 
   @Test
@@ -208,9 +212,9 @@ class LeaseTableTest {
   void whereThereAreTooManyLeasesSomeAreTakenBack() {
     table.heard(READER, Generation.NONE, 0);
     for (int inode = 1; inode <= 8; inode++) {
-      table.look(new Told(READER, List.of(new InodeId(inode)), 100, false), 0);
+      table.look(new Told(READER, List.of(new InodeId(inode)), 100), 0);
     }
-    assertThat(table.look(new Told(READER, List.of(new InodeId(9)), 100, false), 0)).isEmpty();
+    assertThat(table.look(new Told(READER, List.of(new InodeId(9)), 100), 0)).isEmpty();
     table.tick(0);
     assertThat(table.recalls(READER, 0)).isNotEmpty();
   }

@@ -1,5 +1,7 @@
 package io.distfs.server.lease;
 
+import static org.awaitility.Awaitility.await;
+
 import io.distfs.server.lease.ModelWorld.Outcome;
 import io.distfs.server.lease.ModelWorld.Session;
 import io.distfs.server.lease.ModelWorld.Wish;
@@ -126,8 +128,7 @@ final class ModelLeader {
           if (!ended) {
             List<Lease> leases =
                 table.look(
-                    new Told(
-                        by, told.keySet().stream().map(ModelWorld::inode).toList(), index, false),
+                    new Told(by, told.keySet().stream().map(ModelWorld::inode).toList(), index),
                     world.now());
             Answer answer = new Answer(table.generation(by), told, leases, null);
             world.send(() -> reply.accept(answer));
@@ -160,7 +161,7 @@ final class ModelLeader {
       List<Wanted> touched = touched(change);
       if (table.isFree(by, touched, world.now())) {
         entrant = new Entrant(by, change, touched);
-        table.begin(entrant);
+        table.begin(entrant, world.now());
       } else {
         table.releaseNames(by, change);
       }
@@ -224,8 +225,7 @@ final class ModelLeader {
               new Told(
                   entry.by(),
                   entry.entrant().touched().stream().map(Wanted::inode).toList(),
-                  world.index,
-                  false),
+                  world.index),
               world.now());
     }
     answer(entry.by(), outcome, leases, entry.reply());

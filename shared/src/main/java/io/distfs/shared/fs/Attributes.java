@@ -106,6 +106,12 @@ public record Attributes(
         inode, mode, nlink, uid, gid, rdev, size, content, others, version, bare, flags);
   }
 
+  /** The next version, with so many links and these times. */
+  public Attributes next(int links, Times others) {
+    return new Attributes(
+        inode, mode, links, uid, gid, rdev, size, content, others, version + 1, bare, flags);
+  }
+
   /** The file type in the mode. */
   public FileType type() {
     return FileType.ofMode(mode);

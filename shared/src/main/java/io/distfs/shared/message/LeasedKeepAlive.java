@@ -18,6 +18,8 @@ public record LeasedKeepAlive(SessionId session, Generation generation, long cle
    * @param alive as without leases
    * @param generation that counts from now on
    * @param believedMillis how long leases may be believed, counted from the sending of the request
+   * @param hasRoom whether the servers have room for changes that they cannot refuse any more
    */
-  public record Reply(KeepAlive.Reply alive, Generation generation, int believedMillis) {}
+  public record Reply(
+      KeepAlive.Reply alive, Generation generation, int believedMillis, boolean hasRoom) {}
 }

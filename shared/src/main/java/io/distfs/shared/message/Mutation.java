@@ -473,6 +473,8 @@ public sealed interface Mutation {
             Unlink _,
             RemoveDirectory _,
             Rename _,
+            Link _,
+            Claim _,
             SetAttributes _,
             WriteData _,
             AppendData _ ->
@@ -484,4 +486,12 @@ public sealed interface Mutation {
 
   /** By the leader: a session takes leases, so the leaders after this one have to ask it. None. */
   record TakeLeases(SessionId session) implements Mutation {}
+
+  /**
+   * As the only part of a {@link Together}: touches those that are unchanged, and no more. None.
+   */
+  record Claim(List<InodeVersion> inodes) implements Mutation {
+    /** Greatest number of inodes in one. */
+    public static final int INODES_MAX = 1024;
+  }
 }

@@ -54,6 +54,7 @@ public final class LeaseCodec {
           KeepAliveCodec.writeReply(writer, value.alive());
           write(writer, value.generation());
           writer.u31("believed milliseconds", value.believedMillis(), Integer.MAX_VALUE);
+          writer.flag(value.hasRoom());
         });
   }
 
@@ -69,7 +70,10 @@ public final class LeaseCodec {
   private static LeasedKeepAlive.Reply readKept(WireReader reader) {
     KeepAlive.Reply alive = KeepAliveCodec.readReply(reader);
     return new LeasedKeepAlive.Reply(
-        alive, readGeneration(reader), reader.u31("believed milliseconds", Integer.MAX_VALUE));
+        alive,
+        readGeneration(reader),
+        reader.u31("believed milliseconds", Integer.MAX_VALUE),
+        reader.flag("room"));
   }
 
   /** A question as a message. */

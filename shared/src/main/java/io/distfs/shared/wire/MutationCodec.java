@@ -49,6 +49,7 @@ public final class MutationCodec {
   private static final int MEMBERS = 55;
   private static final int TAKE_LEASES = 60;
   private static final int TOGETHER = 61;
+  private static final int CLAIM = 62;
 
   private MutationCodec() {}
 
@@ -93,6 +94,7 @@ public final class MutationCodec {
       case Mutation.Access access -> AccessCodec.write(writer, access.change());
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.Together together -> TogetherCodec.write(writer, together);
+      case Mutation.Claim claim -> TogetherCodec.write(writer, claim);
       case Mutation.Members members -> MemberCodec.write(writer, members.change());
     }
   }
@@ -153,6 +155,7 @@ public final class MutationCodec {
       case SEAT_SERVER -> new Mutation.SeatServer(IdCodec.readServer(reader));
       case ACCESS -> new Mutation.Access(AccessCodec.readChange(reader));
       case TOGETHER -> TogetherCodec.read(reader);
+      case CLAIM -> TogetherCodec.readClaim(reader);
       case TAKE_LEASES -> new Mutation.TakeLeases(IdCodec.readSession(reader));
       case MEMBERS -> new Mutation.Members(MemberCodec.readChange(reader));
       default -> throw reader.unknown("mutation", tag);
@@ -200,6 +203,7 @@ public final class MutationCodec {
       case Mutation.Access _ -> ACCESS;
       case Mutation.TakeLeases _ -> TAKE_LEASES;
       case Mutation.Together _ -> TOGETHER;
+      case Mutation.Claim _ -> CLAIM;
       case Mutation.Members _ -> MEMBERS;
     };
   }

@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.List;
@@ -35,6 +36,21 @@ final class TogetherCodec {
   private static Mutation.Together.Part readPart(WireReader reader) {
     var time = TimestampCodec.read(reader);
     return new Mutation.Together.Part(time, MutationCodec.readPart(reader));
+  }
+
+  static void write(WireWriter writer, Mutation.Claim claim) {
+    writer.count16("claimed inodes", claim.inodes().size(), Mutation.Claim.INODES_MAX);
+    for (InodeVersion one : claim.inodes()) {
+      IdCodec.write(writer, one.inode());
+      writer.u63("version", one.version());
+    }
+  }
+
+  static Mutation.Claim readClaim(WireReader reader) {
+    int count = reader.count16("claimed inodes", Mutation.Claim.INODES_MAX, 2 * Long.BYTES);
+    return new Mutation.Claim(
+        Decoding.readAll(
+            reader, count, each -> new InodeVersion(IdCodec.readInode(each), each.u63("version"))));
   }
 
   static void write(WireWriter writer, Result.Parts parts) {

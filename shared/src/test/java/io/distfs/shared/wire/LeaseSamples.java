@@ -38,7 +38,7 @@ final class LeaseSamples {
             LeaseCodec::decodeKeepAlive),
         new Sample<>(
             "lease/keep-alive-reply",
-            new LeasedKeepAlive.Reply(new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000),
+            new LeasedKeepAlive.Reply(new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true),
             LeaseCodec::encodeKept,
             LeaseCodec::decodeKept),
         new Sample<>(

@@ -21,10 +21,12 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
@@ -157,6 +159,7 @@ final class MutationSamples {
                     List.of(new ServerId(1), new ServerId(4)),
                     List.of(new ServerId(1), new ServerId(2))))));
     all.put("admit-server", new Mutation.AdmitServer(NONCE, new HostPort("127.0.0.1", 7403)));
+    all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put(
         "together",

@@ -10,6 +10,7 @@ import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.LinuxError;
 import io.distfs.integration.syscall.Names;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
 final class Changes {
   private static final int SIZE_MIN = 4096;
   private static final int MODES = 0777;
+  private static final long OPEN_NANOS_MAX = 30_000_000;
 
   private final String folder;
   private final Notes notes;
@@ -55,7 +57,8 @@ final class Changes {
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
     switch (random.nextInt(10)) {
-      case 0, 1 -> create(name);
+      case 0 -> create(name);
+      case 1 -> link(name);
       case 2 -> replace(name);
       case 3 -> remove(name);
       case 4 -> moveAway(name);
@@ -140,21 +143,31 @@ final class Changes {
         });
   }
 
-  /** Until the close: then it is to be seen everywhere. */
+  /** It is to be seen everywhere before the file is closed. */
   private void write(String file) {
     String text = ("%0" + Things.TEXT_BYTES + "d").formatted(numbers.incrementAndGet());
+    int fd = Descriptors.open(folder + file, O_WRONLY);
+    try {
+      notes.change("write", Things.text(file), text, () -> Data.pwrite(fd, text, 0));
+      LockSupport.parkNanos(random.nextLong(OPEN_NANOS_MAX));
+    } finally {
+      Descriptors.close(fd);
+    }
+  }
+
+  private void link(String name) {
+    String own = own();
+    String value = Things.inode(make(own));
     notes.change(
-        "write and close",
-        Things.text(file),
-        text,
+        "link",
+        name,
+        LinuxError.EEXIST,
+        Event.PRESENT,
         () -> {
-          int fd = Descriptors.open(folder + file, O_WRONLY);
-          try {
-            long _ = Data.pwrite(fd, text, 0);
-          } finally {
-            Descriptors.close(fd);
-          }
+          Names.link(own, folder + name);
+          return value;
         });
+    Names.unlink(own);
   }
 
   private void chmod(String file) {

@@ -20,7 +20,7 @@ final class CoherenceMain {
     Duration time = Duration.ofSeconds(Long.parseLong(arguments[0]));
     long seed = Long.parseLong(arguments[1]);
     List<Path> mounts = Stream.of(arguments).skip(2).map(Path::of).toList();
-    Verdict verdict = Crowd.run(mounts, seed, time);
+    Verdict verdict = Verdict.of(Crowd.run(mounts, seed, time));
     System.out.println(verdict);
     System.exit(verdict.old().isEmpty() && verdict.failures().isEmpty() ? 0 : 1);
   }

@@ -15,7 +15,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Some on each mount of one filesystem, who change the same few things and look at them. */
+/**
+ * Some on each mount of one filesystem, who change the same few things and look at them. With an
+ * even seed all do so at once, and leases are short or none; with an odd one the mounts take turns
+ * at changing, ahead of the servers, and the others look now and then.
+ */
 final class Crowd {
   private static final int ON_EACH_MOUNT = 4;
 
@@ -31,6 +35,15 @@ final class Crowd {
   /** For calls that are under way at the end. */
   private static final long REST_SECONDS = 120;
 
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** When somebody changes things: in one of so many turns, until the end. */
+  private record Shift(int turn, int turns, long endNanos) {
+    boolean isTurn() {
+      return Math.floorMod(System.nanoTime() / TURN_NANOS, turns) == turn;
+    }
+  }
+
   private Crowd() {}
 
   /**
@@ -38,7 +51,7 @@ final class Crowd {
    *
    * @param mounts a folder of the same filesystem as each of its mounts shows it
    */
-  static Verdict run(List<Path> mounts, long seed, Duration time)
+  static List<Notes> run(List<Path> mounts, long seed, Duration time)
       throws InterruptedException, ExecutionException, TimeoutException {
     String name = "/crowd" + seed;
     SplittableRandom random = new SplittableRandom(seed);
@@ -53,29 +66,32 @@ final class Crowd {
       List<Future<?>> working = new ArrayList<>();
       for (int mount = 0; mount < mounts.size(); mount++) {
         String folder = mounts.get(mount) + name + "/";
+        Shift shift = seed % 2 == 0 ? new Shift(0, 1, end) : new Shift(mount, mounts.size(), end);
         for (int i = 0; i < ON_EACH_MOUNT; i++) {
           Notes notes = new Notes("on mount " + (mount + 1));
           all.add(notes);
           SplittableRandom own = random.split();
-          working.add(threads.submit(() -> work(folder, notes, own, numbers, end)));
+          working.add(threads.submit(() -> work(folder, notes, own, numbers, shift)));
         }
       }
       for (Future<?> each : working) {
         each.get(time.toSeconds() + REST_SECONDS, TimeUnit.SECONDS);
       }
     }
-    return Verdict.of(all);
+    return all;
   }
 
   private static void work(
-      String folder, Notes notes, SplittableRandom random, AtomicLong numbers, long end) {
+      String folder, Notes notes, SplittableRandom random, AtomicLong numbers, Shift shift) {
     Changes changes = new Changes(folder, notes, random, numbers);
     try (Looks looks = new Looks(folder, notes, random)) {
-      while (System.nanoTime() < end && !notes.isGone()) {
-        if (random.nextInt(PAUSES) == 0) {
+      while (System.nanoTime() < shift.endNanos() && !notes.isGone()) {
+        if (!shift.isTurn()) {
+          LockSupport.parkNanos(random.nextLong(TURN_NANOS / 4));
+        } else if (random.nextInt(PAUSES) == 0) {
           LockSupport.parkNanos(random.nextLong(PAUSE_NANOS_MAX));
         }
-        if (random.nextInt(LOOKS) == 0) {
+        if (shift.isTurn() && random.nextInt(LOOKS) < shift.turns()) {
           notes.with("another call", changes::any);
         } else {
           notes.with("another call", looks::any);

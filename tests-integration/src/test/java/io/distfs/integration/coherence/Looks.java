@@ -79,7 +79,9 @@ final class Looks implements AutoCloseable {
             folder,
             fd ->
                 Listing.rest(fd).stream()
-                    .collect(Collectors.toMap(Listing.Entry::name, Listing.Entry::ino)));
+                    .collect(
+                        Collectors.toMap(
+                            Listing.Entry::name, Listing.Entry::ino, (_, madeAnew) -> madeAnew)));
     long ended = System.nanoTime();
     for (String name : Things.NAMES) {
       Long ino = found.get(name);

@@ -5,6 +5,7 @@ import io.distfs.integration.syscall.LinuxError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What one process did and saw. Confined to its thread; read when that has ended. */
 final class Notes {
@@ -37,6 +38,28 @@ final class Notes {
   /** Whether the mount that was called was killed. */
   boolean isGone() {
     return gone;
+  }
+
+  boolean isOf(String mount) {
+    return where.equals(mount);
+  }
+
+  /** Changes that returned in this time may be lost with their mount: they replace nothing. */
+  void mayHaveLost(long fromNanos, long toNanos) {
+    changes.replaceAll(
+        one ->
+            one.endedNanos() >= fromNanos && one.begunNanos() <= toNanos
+                ? new Event(one.thing(), one.value(), one.call(), one.begunNanos(), Event.NEVER)
+                : one);
+  }
+
+  /** How long the slowest call took that has returned. */
+  long slowestNanos() {
+    return Stream.concat(changes.stream(), looks.stream())
+        .filter(one -> one.endedNanos() != Event.NEVER)
+        .mapToLong(one -> one.endedNanos() - one.begunNanos())
+        .max()
+        .orElse(0);
   }
 
   /**

@@ -1,28 +1,34 @@
 package io.distfs.integration.coherence;
 
+import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
-import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.time.Duration;
 import java.util.List;
 
-/** What happens to servers and mounts while a crowd works. */
+/** What happens to the leader, or to one mount, while a crowd works. */
 enum Trouble {
-  NONE(0),
-  SERVER_KILLED(4),
-  MOUNT_KILLED(0),
-  PAUSED_SHORTLY(5),
+  NONE(0, 0),
+  LEADER_KILLED(4, 10),
+  MOUNT_KILLED(0, 20),
+  PAUSED_SHORTLY(5, 5),
   /** Its leases lapse meanwhile. */
-  PAUSED(15),
+  PAUSED(15, 15),
   /** Its session ends meanwhile. */
-  PAUSED_FOR_LONG(40);
+  PAUSED_FOR_LONG(40, 20),
+  CUT_OFF(12, 15),
+  CUT_OFF_FOR_LONG(25, 20),
+  LEADER_AND_MOUNT_KILLED(4, 23);
 
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  /** Of the process of the mount that it happens to. */
+  static final int GROUP = 4242;
 
   private final int seconds;
+  private final int waitSeconds;
 
-  Trouble(int seconds) {
+  Trouble(int seconds, int waitSeconds) {
     this.seconds = seconds;
+    this.waitSeconds = waitSeconds;
   }
 
   /** A round's, so that each has its turn. */
@@ -30,28 +36,53 @@ enum Trouble {
     return values()[(int) (round % values().length)];
   }
 
-  /** Whether calls on the mount that it happens to may fail. */
-  boolean fails() {
-    return this == MOUNT_KILLED || this == PAUSED_FOR_LONG;
+  /** How long other mounts may have to wait because of it. */
+  Duration waitMax() {
+    return Duration.ofSeconds(waitSeconds);
   }
 
-  /** Begins, and ends what begins again by itself. */
-  void happen(TestCluster cluster, TestMount mount, long round) throws InterruptedException {
-    switch (this) {
-      case NONE -> {}
-      case SERVER_KILLED -> {
-        var server = cluster.servers().get((int) (round / values().length) % 3);
-        server.kill();
-        Thread.sleep(Duration.ofSeconds(seconds));
-        server.start();
-      }
-      case MOUNT_KILLED -> Shell.run(LIMIT, List.of("kill", "-9", Long.toString(mount.pid())));
-      case PAUSED_SHORTLY, PAUSED, PAUSED_FOR_LONG -> {
-        signal("-STOP", mount);
-        Thread.sleep(Duration.ofSeconds(seconds));
-        signal("-CONT", mount);
-      }
+  boolean killsMount() {
+    return this == MOUNT_KILLED || this == LEADER_AND_MOUNT_KILLED;
+  }
+
+  /** Whether calls on the mount that it happens to may fail, and its last changes be lost. */
+  boolean endsSession() {
+    return killsMount() || this == PAUSED_FOR_LONG || this == CUT_OFF_FOR_LONG;
+  }
+
+  /** Whether others go on while nobody can take pages from the kernel of that mount. */
+  boolean leavesPages() {
+    return killsMount() || this == PAUSED || this == PAUSED_FOR_LONG;
+  }
+
+  /** Begins, and ends what begins again by itself. Needs a network that nobody else uses. */
+  void happen(ServerProcess leader, TestMount mount) throws InterruptedException {
+    if (killsMount()) {
+      signal("-KILL", mount);
     }
+    switch (this) {
+      case NONE, MOUNT_KILLED -> {}
+      case LEADER_KILLED, LEADER_AND_MOUNT_KILLED -> last(leader::kill, leader::start);
+      case PAUSED_SHORTLY, PAUSED, PAUSED_FOR_LONG ->
+          last(() -> signal("-STOP", mount), () -> signal("-CONT", mount));
+      case CUT_OFF, CUT_OFF_FOR_LONG ->
+          last(Trouble::cut, () -> Shell.ok(List.of("nft", "delete table inet cut")));
+    }
+  }
+
+  private void last(Runnable begin, Runnable end) throws InterruptedException {
+    begin.run();
+    Thread.sleep(Duration.ofSeconds(seconds));
+    end.run();
+  }
+
+  private static void cut() {
+    Shell.ok(
+        List.of(
+            "nft",
+            "add table inet cut;",
+            "add chain inet cut out { type filter hook output priority 0; };",
+            "add rule inet cut out meta skgid " + GROUP + " drop"));
   }
 
   private static void signal(String name, TestMount mount) {

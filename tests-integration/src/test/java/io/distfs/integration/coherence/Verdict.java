@@ -42,11 +42,6 @@ record Verdict(Map<String, List<Long>> looks, List<Values.Old> old, List<String>
         times, old, all.stream().flatMap(notes -> notes.failures().stream()).toList());
   }
 
-  /** Those that saw what had been replaced for longer than that. */
-  List<Values.Old> olderThan(long nanos) {
-    return old.stream().filter(each -> each.nanos() > nanos).toList();
-  }
-
   private static String kind(Event look) {
     return look.call().replaceFirst(" (on mount|at first).*", "") + ": " + look.thing();
   }

@@ -3,7 +3,6 @@ package io.distfs.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.SourceTree;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeaderKillIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration COPY_LIMIT = Duration.ofMinutes(4);
-  private static final Pattern LEADER = Pattern.compile("\"leaderAddress\"\\s*:\\s*\"([^\"]+)\"");
+
   private static final Pattern SUM = Pattern.compile("(?m)^(\\d+)\\s+/");
 
   /** Enough for a copy that takes longer than an election. */
@@ -49,30 +48,17 @@ final class LeaderKillIT {
       await()
           .atMost(COPY_LIMIT)
           .until(() -> tree.toFile().exists() && bytesIn(tree) > total * 0.22);
-      ServerProcess leader = leaderOf(cluster);
+      ServerProcess leader = cluster.leader();
       double progress = (double) bytesIn(tree) / total;
       assertThat(copy).as("the copy at %s of its bytes", progress).isNotDone();
       assertThat(progress).isBetween(EARLIEST, LATEST);
       leader.kill();
-      await().atMost(LIMIT).untilAsserted(() -> assertThat(leaderOf(cluster)).isNotSameAs(leader));
+      await().atMost(LIMIT).untilAsserted(() -> assertThat(cluster.leader()).isNotSameAs(leader));
       copy.get(4, TimeUnit.MINUTES);
       Trees.assertStillSame(source, tree);
       cluster.startAll();
       ClusterCheck.assertClean(cluster);
     }
-  }
-
-  private static ServerProcess leaderOf(TestCluster cluster) {
-    Shell.Output output =
-        Shell.run(
-            LIMIT,
-            List.of(Checkout.bin("distfs"), "status", "--json", "--servers", cluster.addresses()));
-    Matcher matcher = LEADER.matcher(output.text());
-    assertThat(matcher.find()).as("leader in: %s", output.text()).isTrue();
-    return cluster.servers().stream()
-        .filter(server -> server.address().equals(matcher.group(1)))
-        .findFirst()
-        .orElseThrow();
   }
 
   private static long bytesIn(Path tree) {

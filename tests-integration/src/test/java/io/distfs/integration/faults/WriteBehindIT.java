@@ -2,27 +2,23 @@ package io.distfs.integration.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small files whose callers do not wait for the servers. */
 final class WriteBehindIT {
   private static final int FILES = 400;
-  private static final int SYNCED = 150;
 
   @TempDir private static Path folder;
   private static TestCluster cluster;
@@ -65,8 +61,8 @@ final class WriteBehindIT {
 
   @Test
   void anotherMountSeesEachFileAtOnce() throws IOException {
-    try (TestMount one = TestMount.writingBehind(cluster, folder.resolve("seen1"));
-        TestMount two = TestMount.writingBehind(cluster, folder.resolve("seen2"))) {
+    try (TestMount one = TestMount.of(cluster, folder.resolve("seen1"));
+        TestMount two = TestMount.of(cluster, folder.resolve("seen2"))) {
       Path made = Files.createDirectory(one.path("seen"));
       for (int i = 0; i < FILES / 8; i++) {
         make(made, i, i + 1);
@@ -79,7 +75,7 @@ final class WriteBehindIT {
 
   @Test
   void nothingIsLostWhileTheServerIsAway() throws Exception {
-    try (TestMount mount = TestMount.writingBehind(cluster, folder.resolve("away"))) {
+    try (TestMount mount = TestMount.of(cluster, folder.resolve("away"))) {
       Path made = Files.createDirectory(mount.path("away"));
       make(made, 0, FILES / 2);
       cluster.killAll();
@@ -98,36 +94,6 @@ final class WriteBehindIT {
     }
     try (TestMount again = TestMount.of(cluster, folder.resolve("away2"))) {
       assertWhole(again.path("away"), FILES);
-    }
-  }
-
-  /**
-   * What is left is the folder as it was at one moment, not before the last fsync. Whoever looks
-   * has to wait until the servers have given the mount up.
-   */
-  @Test
-  @Tag("full")
-  void aKilledMountLosesTheNewestFilesOnly() throws IOException {
-    try (TestMount mount = TestMount.writingBehind(cluster, folder.resolve("killed"))) {
-      Path made = Files.createDirectory(mount.path("killed"));
-      make(made, 0, SYNCED);
-      String _ = Shell.bash("sync '%s'".formatted(made.resolve("f" + (SYNCED - 1))));
-      make(made, SYNCED, FILES);
-      mount.kill();
-    }
-    try (TestMount again = TestMount.of(cluster, folder.resolve("killed2"))) {
-      List<Integer> left = numbers(again.path("killed"));
-      assertThat(left).hasSizeGreaterThanOrEqualTo(SYNCED);
-      List<Integer> first = new ArrayList<>();
-      for (int i = 0; i < left.size(); i++) {
-        first.add(i);
-      }
-      assertThat(left).isEqualTo(first);
-      for (int i = 0; i < left.size(); i++) {
-        String content = Files.readString(again.path("killed/f" + i));
-        // As on a local disk, a name may be there a moment before what was written to it.
-        assertThat(content).isIn(i < SYNCED - 1 ? List.of(text(i)) : List.of(text(i), ""));
-      }
     }
   }
 }

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client and a server alone, without FUSE, beside ext4, by random system calls. */
 class VfsFuzzIT {
@@ -22,23 +23,31 @@ class VfsFuzzIT {
 
   @TempDir private Path folder;
 
-  @Test
-  void twentySecondsOfRandomCallsAgreeWithExt4() throws InterruptedException {
-    List<String> _ = agrees(Duration.ofSeconds(20), Duration.ZERO);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tenSecondsOfRandomCallsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
+    List<String> _ = agrees(writesBehind, Duration.ofSeconds(10), Duration.ZERO);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Tag("full")
-  void tenMinutesOfRandomCallsAgreeWithExt4() throws InterruptedException {
-    assertThat(agrees(TEN_MINUTES, TEN_MINUTES)).as("calls made too seldom").isEmpty();
+  void tenMinutesOfRandomCallsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
+    assertThat(agrees(writesBehind, TEN_MINUTES, TEN_MINUTES))
+        .as("calls made too seldom")
+        .isEmpty();
   }
 
-  private List<String> agrees(Duration time, Duration more) throws InterruptedException {
+  private List<String> agrees(boolean writesBehind, Duration time, Duration more)
+      throws InterruptedException {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         EmbeddedSystem system = EmbeddedSystem.start(folder)) {
       // A time of access is coarser on ext4 than the other times, which relatime compares it with.
       ext4.remountWith("noatime");
-      Vfs vfs = system.connect(AccessTimePolicy.NONE);
+      Vfs vfs =
+          writesBehind
+              ? system.connectLikeAMount(AccessTimePolicy.NONE)
+              : system.connect(AccessTimePolicy.NONE);
       try {
         return OwnThread.run(() -> compare(ext4.mountPoint(), vfs, time, more));
       } finally {

@@ -3,9 +3,11 @@ package io.distfs.integration.harness;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
+import io.distfs.client.vfs.InvalidationListener;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.id.InodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,23 @@ public final class EmbeddedSystem implements AutoCloseable {
   public Vfs connect(AccessTimePolicy accessTimes) {
     ClientSettings usual = ClientSettings.defaults(List.of(server.address()), "test");
     return DistfsClient.connect(usual.withAccessTimes(accessTimes));
+  }
+
+  /** As {@link #connect(AccessTimePolicy)}, with leases and write-behind as a mount has them. */
+  public Vfs connectLikeAMount(AccessTimePolicy accessTimes) {
+    ClientSettings usual = ClientSettings.defaults(List.of(server.address()), "test");
+    Vfs vfs = DistfsClient.connect(usual.withAccessTimes(accessTimes).withWriteBehind(true));
+    vfs.onInvalidate(
+        new InvalidationListener() {
+          @Override
+          public void invalidated(InodeId inode, boolean isLost) {}
+
+          @Override
+          public boolean takesRecalls() {
+            return true;
+          }
+        });
+    return vfs;
   }
 
   /** Ends a client. */

@@ -1,10 +1,13 @@
 package io.distfs.integration.harness;
 
+import static org.awaitility.Awaitility.await;
+
 import io.distfs.shared.cluster.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +47,15 @@ public final class ServerProcess {
   /** Its configuration file. */
   public Path config() {
     return folder.resolve("server.yaml");
+  }
+
+  /** Adds lines to its configuration file. */
+  void configure(List<String> lines) {
+    try {
+      Files.write(config(), lines, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** What it printed. */

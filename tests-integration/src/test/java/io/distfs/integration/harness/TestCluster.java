@@ -2,11 +2,14 @@ package io.distfs.integration.harness;
 
 import io.distfs.client.admin.AdminClient;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
@@ -34,18 +37,24 @@ public final class TestCluster implements AutoCloseable {
    * Formats and starts one server in each folder.
    *
    * @param prefix command the servers run under, such as strace; usually empty
+   * @param settings further lines of their configuration
    */
-  public static TestCluster start(List<Path> folders, String capacity, List<String> prefix) {
+  public static TestCluster start(
+      List<Path> folders, String capacity, List<String> prefix, String... settings) {
     List<HostPort> addresses =
         Ports.free(folders.size()).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
     TestCluster cluster = of(folders, addresses, capacity, prefix);
+    cluster.servers.forEach(server -> server.configure(List.of(settings)));
     cluster.format();
     cluster.servers.forEach(ServerProcess::start);
     cluster.awaitLeader();
     return cluster;
   }
 
-  /** As {@link #start(List, String, List)} at these addresses, neither formatted nor started. */
+  /**
+   * As {@link #start(List, String, List, String...)} at these addresses, neither formatted nor
+   * started.
+   */
   public static TestCluster of(
       List<Path> folders, List<HostPort> addresses, String capacity, List<String> prefix) {
     TestCluster cluster = new TestCluster();
@@ -77,13 +86,28 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns when a majority has a leader that answers. */
   public void awaitLeader() {
+    ClusterState _ = led();
+  }
+
+  /** The one that leads, when there is one. */
+  public ServerProcess leader() {
+    ClusterState state = led();
+    ServerInfo leading =
+        Objects.requireNonNull(state.map().server(Objects.requireNonNull(state.leader())));
+    return servers.stream()
+        .filter(server -> server.address().equals(leading.address().toString()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private ClusterState led() {
     List<HostPort> addresses =
         servers.stream().map(server -> HostPort.parse(server.address())).toList();
     try (AdminClient client = new AdminClient(addresses)) {
-      Awaitility.await()
+      return Awaitility.await()
           .atMost(LEADER_LIMIT)
           .ignoreExceptionsInstanceOf(FsException.class)
-          .until(() -> !client.clusterState().reports().isEmpty());
+          .until(client::clusterState, told -> !told.reports().isEmpty());
     }
   }
 

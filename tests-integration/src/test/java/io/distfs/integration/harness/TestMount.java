@@ -37,18 +37,13 @@ public final class TestMount implements AutoCloseable {
     return mount(folder, arguments);
   }
 
-  /** As {@link #of}, with leases, which mounts do not take by themselves yet. */
-  public static TestMount leased(TestCluster cluster, Path folder, String... more) {
+  /** As {@link #of}, by a process of that group, by which a firewall knows its packets. */
+  public static TestMount inGroup(int group, TestCluster cluster, Path folder) {
     cluster.awaitLeader();
-    String options = System.getenv().getOrDefault("DISTFS_JAVA_OPTS", "") + " -Ddistfs.leases=true";
-    List<String> arguments = new ArrayList<>(List.of("--servers", cluster.addresses()));
-    arguments.addAll(List.of(more));
-    return mount(List.of("env", "DISTFS_JAVA_OPTS=" + options.strip()), folder, arguments);
-  }
-
-  /** As {@link #leased}, where changes do not wait for the servers either. */
-  public static TestMount writingBehind(TestCluster cluster, Path folder) {
-    return leased(cluster, folder, "-o", "write-behind=true");
+    return mount(
+        List.of("setpriv", "--clear-groups", "--regid=" + group),
+        folder,
+        List.of("--servers", cluster.addresses()));
   }
 
   /** As {@link #of}, reading everything over the network, as from another machine. */
@@ -97,6 +92,7 @@ public final class TestMount implements AutoCloseable {
   }
 
   private static TestMount mount(List<String> prefix, Path folder, List<String> arguments) {
+
     TestMount mount = new TestMount(folder);
     try {
       Files.createDirectories(mount.point);

@@ -1,36 +1,37 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.adapter;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
-import java.time.Duration;
 
 /**
  * How long the kernel may answer by itself with what it is told: for its time-outs, and under
  * leases never for longer than the mount itself may. Thread-safe.
  */
-final class Beliefs {
+public final class Beliefs {
   private final Vfs vfs;
   private final long attributeNanos;
   private final long entryNanos;
+  private final boolean unshared;
   private final BelievedNames names;
   private final ToldNames told;
 
-  Beliefs(Vfs vfs, Duration attributes, Duration entries, BelievedNames names, ToldNames told) {
+  Beliefs(Vfs vfs, FuseSettings settings, BelievedNames names, ToldNames told) {
     this.vfs = vfs;
-    this.attributeNanos = attributes.toNanos();
-    this.entryNanos = entries.toNanos();
+    this.attributeNanos = settings.attributeTimeout().toNanos();
+    this.entryNanos = settings.entryTimeout().toNanos();
+    this.unshared = settings.unshared();
     this.names = names;
     this.told = told;
   }
 
   /** Attributes. */
-  long attributeNanos(Attributes attributes) {
-    return attributeNanos(vfs.believedNanos(attributes));
+  public long attributeNanos(Attributes attributes) {
+    return attributeNanos(believedNanos(attributes));
   }
 
   /** Attributes that may be believed for so long. */
-  long attributeNanos(long believedNanos) {
+  public long attributeNanos(long believedNanos) {
     return Math.min(attributeNanos, believedNanos);
   }
 
@@ -39,7 +40,7 @@ final class Beliefs {
    *
    * @param isListed whether it comes with others: who lists files asks for each of them next
    */
-  boolean isNamed(FileType type, boolean isListed) {
+  public boolean isNamed(FileType type, boolean isListed) {
     return (isListed || names.isBelieved(type) || vfs.hasLeases()) && told.isBelieved(type);
   }
 
@@ -47,22 +48,26 @@ final class Beliefs {
    * For how long attributes that come with a name may be believed, and the name if it may. Whoever
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
-  long nanosWithName(Attributes attributes, boolean isNamed) {
-    long believed = vfs.believedNanos(attributes);
+  public long nanosWithName(Attributes attributes, boolean isNamed) {
+    long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;
     }
     told.add(attributes.inode(), isNamed);
-    return vfs.believedNanos(attributes);
+    return believedNanos(attributes);
   }
 
   /** A name of what may be believed for so long. */
-  long entryNanos(long believedNanos) {
+  public long entryNanos(long believedNanos) {
     return Math.min(entryNanos, believedNanos);
   }
 
   /** That a name does not exist. */
-  long absenceNanos() {
-    return names.isAbsenceBelieved() && !vfs.hasLeases() ? entryNanos : 0;
+  public long absenceNanos() {
+    return names.isAbsenceBelieved() && (unshared || !vfs.hasLeases()) ? entryNanos : 0;
+  }
+
+  private long believedNanos(Attributes attributes) {
+    return unshared ? Long.MAX_VALUE : vfs.believedNanos(attributes);
   }
 }

@@ -1,4 +1,4 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileType;

@@ -1,4 +1,4 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Waiting;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * <p>What a listing has just brought is always believed: who lists files asks for each of them
  * next.
  */
-final class BelievedNames {
+public final class BelievedNames {
   /** Longer time-outs are those of a mount that no other shares its files with. */
   private static final Duration SHARED_TIMEOUT_MAX = Duration.ofSeconds(1);
 
@@ -42,7 +42,7 @@ final class BelievedNames {
    *
    * @param timeout how long the kernel believes a name
    */
-  BelievedNames(Duration timeout) {
+  public BelievedNames(Duration timeout) {
     this(timeout, System::nanoTime);
   }
 
@@ -63,7 +63,7 @@ final class BelievedNames {
   }
 
   /** Before a lock is asked for: returns when the kernel believes nothing it must not. */
-  void lockWanted() {
+  public void lockWanted() {
     if (!shared) {
       return;
     }

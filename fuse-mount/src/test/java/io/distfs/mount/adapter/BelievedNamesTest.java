@@ -1,4 +1,4 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,46 @@
+package io.distfs.client.behind;
+
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A change that the servers cannot but carry out, and what becomes of it. Immutable.
+ *
+ * @param after all inodes that it touches; first the one that it is about
+ * @param sinceNanos when it was acknowledged
+ */
+public record Foreseen(Mutation mutation, List<Attributes> after, long sinceNanos) {
+  /** What a change takes of the heap until it is committed, about; its command is shorter. */
+  private static final int OWN_BYTES = 1024;
+
+  /** In a command, with the block that it may name. */
+  private static final int SEGMENT_BYTES = 64;
+
+  /** The inode that it is about, after it. */
+  public Attributes subject() {
+    return after.getFirst();
+  }
+
+  List<InodeId> inodes() {
+    List<InodeId> inodes = new ArrayList<>(after.size());
+    after.forEach(one -> inodes.add(one.inode()));
+    return inodes;
+  }
+
+  int bytes() {
+    int bytes = OWN_BYTES;
+    if (mutation instanceof Mutation.WriteData write) {
+      for (Segment segment : write.segments()) {
+        bytes += SEGMENT_BYTES + (segment instanceof InlineSegment ? segment.length() : 0);
+      }
+    } else if (mutation instanceof Mutation.MakeNode make) {
+      bytes += make.target().length();
+    }
+    return bytes;
+  }
+}

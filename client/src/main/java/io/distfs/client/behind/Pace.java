@@ -1,0 +1,56 @@
+package io.distfs.client.behind;
+
+import io.distfs.client.clock.ClientClock;
+
+/**
+ * How old what is dirty may get. A burst runs at the speed of memory, a long load at that of the
+ * servers; and who had to wait for what others left dirty finds little of it the next time.
+ * Thread-safe.
+ */
+public final class Pace {
+  /** Soon, because sync(1) and umount(8) do not wait for it: the kernel does not pass them on. */
+  private static final long LEAVING_NANOS = 500_000_000L;
+
+  /** Long enough for a block to fill. */
+  private static final long BUFFERED_NANOS = 1_000_000_000L;
+
+  /** The two seconds that a crash may cost, less the time between two looks at the buffers. */
+  private static final long AGE_NANOS_MAX = 1_900_000_000L;
+
+  private static final long HURRY_NANOS = 10_000_000_000L;
+
+  /** In a hurry all ages are so many times shorter. */
+  private static final int HURRY = 10;
+
+  private final ClientClock clock;
+  private volatile long hurriedUntilNanos;
+
+  Pace(ClientClock clock) {
+    this.clock = clock;
+    this.hurriedUntilNanos = clock.nanos();
+  }
+
+  /** Somebody waits for much that is not their own. */
+  public void hurry() {
+    hurriedUntilNanos = clock.nanos() + HURRY_NANOS;
+  }
+
+  /** At this age changes are sent. */
+  long leavingNanos() {
+    return now(LEAVING_NANOS);
+  }
+
+  /** At this age written bytes leave their buffer. */
+  public long bufferedNanos() {
+    return now(BUFFERED_NANOS);
+  }
+
+  /** While something is older, no call returns that changes anything. */
+  public long ageNanosMax() {
+    return now(AGE_NANOS_MAX);
+  }
+
+  private long now(long usualNanos) {
+    return clock.nanos() - hurriedUntilNanos < 0 ? usualNanos / HURRY : usualNanos;
+  }
+}

@@ -1,0 +1,321 @@
+package io.distfs.client.behind;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
+import io.distfs.client.lease.Name;
+import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.loss.MountLosses;
+import io.distfs.client.meta.DirtyChange;
+import io.distfs.client.meta.DirtyQueue;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps all changes of this client in the order of their calls, whether these wait for the servers
+ * or not: what a crash leaves is the filesystem as it was at one moment. Thread-safe.
+ *
+ * <pre>
+ *   writes to one small file --> gather in its buffer --+ any other change comes
+ *                                                       v
+ *   a change that is certain, under write leases --> dirty queue --> servers
+ *   any other change: behind all these, and waited for ----------------^
+ * </pre>
+ */
+public final class WriteBehind {
+  private final MetadataClient metadata;
+  private final WriteLeases leases;
+  private final ClientClock clock;
+  private final boolean wanted;
+  private final Owner owner;
+  private final Pace pace;
+  private final Lock lock;
+
+  @GuardedBy("lock")
+  private @Nullable Gathering gathering;
+
+  private volatile @Nullable DirtyQueue lastUsed;
+
+  /** The rest of the client. */
+  public interface Owner {
+    /** Returns when nothing lies in a buffer for too long. ETIMEDOUT. */
+    void awaitBuffers();
+
+    /** Where losses are counted. */
+    MountLosses losses();
+
+    /** A change has its outcome; with an error it is lost. Must not block. */
+    void ended(Foreseen change, Outcome outcome);
+  }
+
+  /** A file whose newest bytes come after all dirty changes, and before the next. */
+  public interface Gathering {
+    /** Has them leave their buffer. Does not block. */
+    void flushSoon();
+  }
+
+  /**
+   * Nothing is dirty yet.
+   *
+   * @param wanted false if every change but a write is to wait for the servers
+   */
+  public WriteBehind(
+      MetadataClient metadata, WriteLeases leases, ClientClock clock, boolean wanted, Owner owner) {
+    this.metadata = metadata;
+    this.leases = leases;
+    this.clock = clock;
+    this.wanted = wanted;
+    this.owner = owner;
+    this.pace = new Pace(clock);
+    this.lock = leases.lock();
+  }
+
+  /** What may be changed here alone. */
+  public WriteLeases leases() {
+    return leases;
+  }
+
+  /** How old what is dirty may get. */
+  public Pace pace() {
+    return pace;
+  }
+
+  /** Whether changes go ahead at all on this client. */
+  public boolean isUsed() {
+    return wanted && leases.areRequired();
+  }
+
+  /** Whether they do now. */
+  public boolean isOn() {
+    return isUsed() && leases.haveRoom();
+  }
+
+  /** The time of a change that meets these: none of theirs goes back. */
+  public Timestamp now(Attributes... touched) {
+    Timestamp now = clock.now();
+    for (Attributes one : touched) {
+      now = Timestamp.max(now, one.times().ctime());
+    }
+    return now;
+  }
+
+  /** Returns when something more may be acknowledged. ETIMEDOUT. */
+  public void awaitRoom() {
+    DirtyQueue queue = wanted ? queue() : null;
+    if (queue == null) {
+      return;
+    }
+    owner.awaitBuffers();
+    if (!queue.hasRoom(pace.ageNanosMax())) {
+      queue.awaitRoom(pace.ageNanosMax(), Deadline.in(clock, metadata.patience()));
+    }
+  }
+
+  /**
+   * Changes something ahead, if that may be.
+   *
+   * @param judge looks at leases and caches, {@linkplain #add adds} the change and has the caches
+   *     know of it, briefly; null if the servers have to be asked
+   */
+  public <T> @Nullable T ahead(Supplier<@Nullable T> judge) {
+    if (!isOn()) {
+      return null;
+    }
+    awaitRoom();
+    lock.lock();
+    try {
+      endGathering();
+      return judge.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Takes a change while the leases are locked; false if their session is over. */
+  public boolean add(Foreseen change) {
+    DirtyQueue queue = queue();
+    Dirty dirty = new Dirty(change);
+    if (queue == null || !queue.add(dirty)) {
+      return false;
+    }
+    lastUsed = queue;
+    leases.dirtied(dirty.inodes, dirty.names);
+    return true;
+  }
+
+  /** As {@link #add} for a change that makes an inode of the given id; null if there is none. */
+  public @Nullable Foreseen make(Function<InodeId, Foreseen> make) {
+    DirtyQueue queue = queue();
+    Dirty dirty = queue == null ? null : queue.make(inode -> new Dirty(make.apply(inode)));
+    if (dirty == null) {
+      return null;
+    }
+    leases.born(dirty.change.subject().inode());
+    lastUsed = queue;
+    leases.dirtied(dirty.inodes, dirty.names);
+    return dirty.change;
+  }
+
+  /** Changes inodes by a command that is waited for, and has the caches know of its outcome. */
+  public <T> T waited(List<InodeId> inodes, Supplier<T> change) {
+    lock.lock();
+    try {
+      endGathering();
+      leases.beginWaited(inodes);
+    } finally {
+      lock.unlock();
+    }
+    boolean isKnown = false;
+    try {
+      T result = change.get();
+      isKnown = true;
+      return result;
+    } catch (FsException e) {
+      isKnown = MetadataClient.isRefusal(e);
+      throw e;
+    } finally {
+      leases.endWaited(inodes, isKnown);
+    }
+  }
+
+  /** As {@link #waited} without a result. */
+  public void waitFor(List<InodeId> inodes, Runnable change) {
+    boolean _ =
+        waited(
+            inodes,
+            () -> {
+              change.run();
+              return true;
+            });
+  }
+
+  /**
+   * A file was written to.
+   *
+   * @param isSmall whether its bytes keep their place in the order; those of a large file come when
+   *     they are on the servers
+   */
+  public void written(Gathering file, boolean isSmall) {
+    lock.lock();
+    try {
+      if (gathering != file) {
+        endGathering();
+      }
+      gathering = isSmall && isOn() ? file : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void endGathering() {
+    lock.lock();
+    try {
+      Gathering file = gathering;
+      gathering = null;
+      if (file != null) {
+        file.flushSoon();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Sends all; ends, never exceptionally, when that is committed or lost. */
+  public CompletableFuture<Void> push() {
+    DirtyQueue queue = queue();
+    return queue == null ? CompletableFuture.completedFuture(null) : queue.push();
+  }
+
+  /** Returns when the dirty changes of these inodes are committed or lost. ETIMEDOUT. */
+  public void commit(List<InodeId> inodes) {
+    if (leases.isAhead(inodes)) {
+      commit();
+    }
+  }
+
+  /**
+   * As {@link #commit(List)} of all. Not by {@link #push}: the session that has just ended may not
+   * have told of its losses yet.
+   */
+  public void commit() {
+    DirtyQueue queue = lastUsed;
+    if (queue == null) {
+      return;
+    }
+    if (queue.count() > Mutation.Together.PARTS_MAX) {
+      pace.hurry();
+    }
+    metadata.awaitDirty(queue.push(), "commit of earlier changes");
+  }
+
+  /** What is lost whose callers cannot be told any more. */
+  public MountLosses losses() {
+    return owner.losses();
+  }
+
+  /** Sends what is due. Does not block. */
+  public void tick() {
+    DirtyQueue queue = queue();
+    if (queue != null && queue.isDue(pace.leavingNanos())) {
+      endGathering(); // a new file leaves with its content
+      var _ = queue.push();
+    }
+  }
+
+  private @Nullable DirtyQueue queue() {
+    MetaSession session = metadata.sessionIfAlive();
+    return session != null && leases.areOf(session.id()) ? session.dirty() : null;
+  }
+
+  private final class Dirty implements DirtyChange {
+    final Foreseen change;
+    final List<InodeId> inodes;
+    final List<Name> names;
+
+    Dirty(Foreseen change) {
+      this.change = change;
+      this.inodes = change.inodes();
+      this.names = Name.changedBy(change.mutation());
+    }
+
+    @Override
+    public Mutation.Together.Part part() {
+      return new Mutation.Together.Part(change.subject().times().ctime(), change.mutation());
+    }
+
+    @Override
+    public int bytes() {
+      return change.bytes();
+    }
+
+    @Override
+    public long sinceNanos() {
+      return change.sinceNanos();
+    }
+
+    /** Under the lock: whoever made it may still be telling the caches. */
+    @Override
+    public void ended(Outcome outcome) {
+      lock.lock();
+      try {
+        leases.settled(inodes, names);
+
+        owner.ended(change, outcome);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}

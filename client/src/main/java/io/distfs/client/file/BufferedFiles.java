@@ -1,0 +1,95 @@
+package io.distfs.client.file;
+
+import io.distfs.client.behind.Pace;
+import io.distfs.client.content.FlushBatch;
+import io.distfs.shared.error.FsException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files with written bytes that have no place among the changes yet: has these leave in time,
+ * and holds everybody up while some are overdue. Thread-safe.
+ */
+final class BufferedFiles {
+  private final FileParts parts;
+  private final Pace pace;
+  private final ConcurrentHashMap.KeySetView<OpenInode, Boolean> files =
+      ConcurrentHashMap.newKeySet();
+  private volatile List<FlushBatch> overdue = List.of();
+
+  BufferedFiles(FileParts parts) {
+    this.parts = parts;
+    this.pace = parts.behind().pace();
+  }
+
+  /** A file has been written to. */
+  void add(OpenInode file) {
+    var _ = files.getMap().put(file, true); // add() would not wait for who is taking it out
+  }
+
+  /** Begins to flush what lies in buffers for long. Does not block. */
+  void tick() {
+    long now = parts.clock().nanos();
+    long age =
+        Math.min(
+            parts.settings().writebackAge().toNanos(),
+            parts.behind().leases().areRequired() ? pace.bufferedNanos() : Long.MAX_VALUE);
+    List<FlushBatch> late = new ArrayList<>();
+    for (OpenInode file : files) {
+      if (file.content().isOlderThan(age, now)) {
+        file.flushSoon();
+      }
+      FlushBatch first = file.content().firstBatch();
+      if (first != null
+          && first.isPatient()
+          && now - first.written().sinceNanos() > pace.ageNanosMax()) {
+        late.add(first);
+      }
+      forgetIfClean(file);
+    }
+    overdue = late;
+  }
+
+  private void forgetIfClean(OpenInode file) {
+    // In one step with a look at it: who writes meanwhile adds it again afterwards.
+    var _ = files.getMap().computeIfPresent(file, (_, yes) -> file.isBuffered() ? yes : null);
+  }
+
+  /** Returns when nothing is overdue. ETIMEDOUT. */
+  void awaitOverdue() {
+    overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
+  }
+
+  /** Begins to flush all of them. */
+  void flushSoon() {
+    files.forEach(OpenInode::flushSoon);
+  }
+
+  /**
+   * Returns when all that was written before has its place. ETIMEDOUT.
+   *
+   * @param own the file of whoever waits, if any
+   * @return the first loss that another file has met meanwhile, or null
+   */
+  @Nullable FsException empty(@Nullable OpenInode own) {
+    Map<OpenInode, Long> errorsBefore = new HashMap<>();
+    files.forEach(file -> errorsBefore.put(file, file.errors().now()));
+    for (OpenInode file : errorsBefore.keySet()) {
+      file.flushSoon();
+      if (file != own && file.isBuffered()) {
+        pace.hurry();
+      }
+    }
+    FsException lost = null;
+    for (Map.Entry<OpenInode, Long> one : errorsBefore.entrySet()) {
+      OpenInode file = one.getKey();
+      file.awaitBatches();
+      lost = lost != null || file == own ? lost : file.errors().newsSince(one.getValue()).error();
+    }
+    return lost;
+  }
+}

@@ -1,0 +1,143 @@
+package io.distfs.client.file;
+
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.content.FileContent;
+import io.distfs.client.content.FlushBatch;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.rules.NewAttributes;
+import io.distfs.shared.rules.NewContent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the content of files before the servers hear of it, where it is known what that replaces.
+ * From then on it counts as the file's here. Thread-safe; waits for no server.
+ */
+final class ContentAhead {
+  /** So many segments a change may cut however full its entry of the log is. */
+  private static final int CUTS_MAX = 64;
+
+  private final FileParts parts;
+  private final WriteBehind behind;
+
+  ContentAhead(FileParts parts) {
+    this.parts = parts;
+    this.behind = parts.behind();
+  }
+
+  /**
+   * Makes a dirty change of written bytes whose turn it is; false if they need a command that is
+   * waited for.
+   *
+   * @param blocks those that the segments name, which are on the servers
+   */
+  boolean write(
+      FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
+    Lock lock = behind.leases().lock();
+    lock.lock();
+    try {
+      FileContent.Told told = file.lastTold();
+      if (told == null
+          || !behind.isOn()
+          || !batch.session().alive()
+          || !behind.leases().mayFlush(file.inode())
+          || file.reservations().isPending()) {
+        return false;
+      }
+      Attributes last = told.attributes();
+      List<Segment> placed =
+          batch.isAppend() ? WriteCommands.placed(segments, last.size()) : segments;
+      return write(
+          file,
+          batch,
+          last,
+          new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean write(
+      FileContent file, FlushBatch batch, Attributes last, Mutation.WriteData write) {
+    long asked = parts.clock().nanos();
+    Attributes believed = parts.attributes().known(file.inode());
+    Attributes before = believed == null ? last : believed;
+    List<Segment> segments = write.segments();
+    List<Segment> old = replaced(file, segments);
+    if (old == null || before.content().version() != last.content().version()) {
+      return false;
+    }
+    Timestamp now = Timestamp.max(before.times().ctime(), file.writtenAt());
+    Attributes after = NewContent.written(before, old, segments, write.mtime(), now);
+    if (after.content().inlineBytes() > InlineSegment.BYTES_MAX
+        || !behind.add(new Foreseen(write, List.of(after), batch.written().sinceNanos()))) {
+      return false;
+    }
+    if (batch.isAppend()) {
+      file.flushing(queue -> queue.landed(batch, before.size()));
+    }
+    file.told(known -> known.committed(after, segments, write.blocks()));
+    if (believed == null || !believed.bare()) {
+      parts.attributes().invalidate(file.inode()); // only the content is certain
+    }
+    tell(after, asked);
+    return true;
+  }
+
+  /** Null if they are not known, or too many. */
+  private static @Nullable List<Segment> replaced(FileContent file, List<Segment> written) {
+    List<Segment> old = new ArrayList<>();
+    for (Segment segment : written) {
+      List<Segment> under =
+          file.ask(known -> known.segments(segment.offset(), segment.end())).orElse(null);
+      if (under == null || old.size() + under.size() > CUTS_MAX) {
+        return null;
+      }
+      for (Segment one : under) {
+        if (old.isEmpty() || old.getLast().offset() != one.offset()) {
+          old.add(one);
+        }
+      }
+    }
+    return old;
+  }
+
+  /** truncate(2) of a file with an empty buffer; null if the servers have to be asked. */
+  @Nullable Attributes resize(FileContent file, Mutation.SetAttributes wish, long size) {
+    long asked = parts.clock().nanos();
+    Attributes before = parts.attributes().known(file.inode());
+    if (before == null
+        || !behind.leases().mayChange(file.inode())
+        || !NewAttributes.isCertainCut(before, wish.change())
+        || before.size() > InlineSegment.BYTES_MAX
+        || before.content().allocatedBytes()
+            != before.content().inlineBytes()) { // else some is reserved, maybe
+      return null;
+    }
+    file.told(known -> known.learned(before));
+    List<Segment> old = file.ask(known -> known.segments(size, Long.MAX_VALUE)).orElse(null);
+    if (old == null || old.size() > CUTS_MAX) {
+      return null;
+    }
+    Attributes after = NewContent.resized(before, old, size, behind.now(before));
+    if (!behind.add(new Foreseen(wish, List.of(after), asked))) {
+      return null;
+    }
+    file.told(known -> known.cleared(after, size, Long.MAX_VALUE));
+    tell(after, asked);
+    return after;
+  }
+
+  private void tell(Attributes after, long askedNanos) {
+    parts.metadata().ownContents().made(after);
+    parts.attributes().learned(after, askedNanos);
+  }
+}

@@ -1,0 +1,132 @@
+package io.distfs.client.lease;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Recalled;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hears which leases the leader wants back, and gives them back. Thread-safe; does not block. */
+final class RecallLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(RecallLoop.class);
+
+  /** More than the leader holds such an answer back. */
+  private static final Duration AWAIT_LIMIT = Duration.ofMillis(AwaitRecall.MILLIS_MAX + 2000);
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** So one is at the leader while another is being carried out. */
+  private static final int WAITS = 2;
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final LeaseKeeper.Parts parts;
+
+  /** Numbers of those that are being carried out: the leader repeats what takes long. */
+  private final Set<Long> begun = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable Line line;
+
+  /** Questions for recalls to one leader: those that hang at an earlier one do not count. */
+  private record Line(HostPort leader, SessionId session, AtomicInteger waits) {}
+
+  RecallLoop(LeaseKeeper.Parts parts) {
+    this.parts = parts;
+  }
+
+  /** Asks this leader, unless that is being done. Called by one thread at a time. */
+  void listen(HostPort leader, SessionId session) {
+    Line now = line;
+    if (now == null || !now.leader.equals(leader) || !now.session.equals(session)) {
+      now = new Line(leader, session, new AtomicInteger());
+      line = now;
+    }
+    for (int missing = WAITS - now.waits.getAndSet(WAITS); missing > 0; missing--) {
+      await(now);
+    }
+  }
+
+  private void await(Line on) {
+    var _ =
+        parts
+            .calls()
+            .awaitRecall(on.leader, new AwaitRecall(on.session), AWAIT_LIMIT)
+            .whenComplete(
+                (reply, thrown) -> {
+                  if (thrown != null) {
+                    on.waits.decrementAndGet(); // the next tick asks again, whoever leads then
+                    parts.metadata().failed(on.leader, Waiting.failure(thrown));
+                    return;
+                  }
+                  if (on.equals(line)) {
+                    await(on);
+                  }
+                  begin(on, reply.recalls());
+                });
+  }
+
+  /** What needs no commit does not wait for one: that may wait for the very mount that asks. */
+  private void begin(Line on, List<AwaitRecall.Recall> all) {
+    List<AwaitRecall.Recall> recalls = all.stream().filter(one -> begun.add(one.number())).toList();
+    List<WriteLeases.Held> stopped =
+        parts.writes().stop(recalls.stream().map(AwaitRecall.Recall::inode).toList());
+    Set<InodeId> written = stopped.stream().map(lease -> lease.inode).collect(Collectors.toSet());
+    recalls.stream()
+        .collect(Collectors.groupingBy(one -> written.contains(one.inode())))
+        .forEach(
+            (isWritten, those) ->
+                parts
+                    .background()
+                    .execute(() -> giveBack(on, those, isWritten ? stopped : List.of())));
+  }
+
+  /** In this order: what is dirty, the client's caches, those of its front end, the answer. */
+  private void giveBack(Line on, List<AwaitRecall.Recall> recalls, List<WriteLeases.Held> stopped) {
+    try {
+      commit(stopped);
+      Recalled done = new Recalled(on.session, recalls.stream().map(this::forget).toList());
+      var _ =
+          parts
+              .calls()
+              .giveBack(on.leader, done, ANSWER_LIMIT)
+              .whenComplete(
+                  (_, thrown) -> {
+                    if (thrown != null) {
+                      parts.metadata().failed(on.leader, Waiting.failure(thrown));
+                    }
+                  });
+    } catch (FsException e) {
+      LOG.debug("leases not given back, the leader will ask again: {}", e.getMessage());
+    } finally {
+      recalls.forEach(one -> begun.remove(one.number()));
+    }
+  }
+
+  private void commit(List<WriteLeases.Held> stopped) {
+    List<InodeId> inodes = stopped.stream().map(lease -> lease.inode).toList();
+    parts.ahead().emptyBuffers(inodes);
+    parts.writes().close(stopped);
+    parts.ahead().commit(inodes);
+    parts.writes().giveUp(stopped);
+  }
+
+  private Recalled.Done forget(AwaitRecall.Recall recall) {
+    if (recall.kind() == AwaitRecall.Kind.SHARE) {
+      return new Recalled.Done(recall.number(), 0);
+    }
+    parts.held().drop(recall.inode());
+    long named = parts.frontEnd().forget(recall.inode());
+    return new Recalled.Done(recall.number(), (int) Math.ceilDiv(named, NANOS_PER_MILLI));
+  }
+}

@@ -1,0 +1,19 @@
+package io.distfs.client.meta;
+
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+
+/** A change whose caller was told that it is done, and that is not committed yet. */
+public interface DirtyChange {
+  /** What is sent. */
+  Mutation.Together.Part part();
+
+  /** About how long that is. */
+  int bytes();
+
+  /** Since when its caller knows, by the client's clock. */
+  long sinceNanos();
+
+  /** It has its outcome, or is lost with its session: EIO. Called once; must not block. */
+  void ended(Outcome outcome);
+}

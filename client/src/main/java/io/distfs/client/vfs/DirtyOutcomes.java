@@ -1,0 +1,130 @@
+package io.distfs.client.vfs;
+
+import io.distfs.client.access.AccessTimes;
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.file.Files;
+import io.distfs.client.lease.Name;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes note of what became of changes whose callers did not wait. They are lost only with a
+ * session that the leader has ended, or by a defect: then nothing of them is believed any more, and
+ * the log names them. Thread-safe.
+ */
+final class DirtyOutcomes {
+  private static final Logger LOG = LoggerFactory.getLogger(DirtyOutcomes.class);
+
+  /** So many are named at a time. */
+  private static final int NAMED_MAX = 1000;
+
+  private final MetadataClient metadata;
+  private final NameSpace space;
+  private final Files files;
+  private final DoubtfulChanges doubtful;
+  private final Executor background;
+  private final Queue<Foreseen> lost = new ConcurrentLinkedQueue<>();
+
+  DirtyOutcomes(
+      MetadataClient metadata,
+      NameSpace space,
+      Files files,
+      DoubtfulChanges doubtful,
+      Executor background) {
+    this.metadata = metadata;
+    this.space = space;
+    this.files = files;
+    this.doubtful = doubtful;
+    this.background = background;
+  }
+
+  /** See {@link WriteBehind.Owner#ended}. */
+  void ended(Foreseen change, Outcome outcome) {
+    if (outcome.errno() != Errno.OK) {
+      if (outcome.errno() != Errno.EIO) {
+        LOG.error("refused with {}, though it was acknowledged: {}", outcome.errno(), change);
+      }
+      lose(change);
+      return;
+    }
+    boolean isAsTold = isAsTold(outcome.result(), change.subject());
+    for (Attributes one : change.after()) {
+      if (!isAsTold) {
+        space.invalidate(one.inode());
+      }
+      if (one.nlink() == 0 && !(change.mutation() instanceof Mutation.WriteData)) {
+        metadata.unlinked(one.inode());
+        files.removed();
+      }
+    }
+  }
+
+  /** Not where space was reserved or this clock is far off; a second answer tells nothing. */
+  private static boolean isAsTold(Result result, Attributes told) {
+    Attributes real =
+        switch (result) {
+          case Result.Node node -> node.attributes();
+          case Result.Changed changed -> changed.attributes();
+          case Result.Removed removed -> removed.removed();
+          case Result.Renamed renamed -> renamed.moved();
+          default -> null;
+        };
+    return real != null && AccessTimes.withAccessTime(real, told.times().atime()).equals(told);
+  }
+
+  private void lose(Foreseen change) {
+    Name.changedBy(change.mutation()).forEach(name -> space.doubt(name.directory(), name.name()));
+    change.after().forEach(one -> space.forget(one.inode()));
+    files.lost(change.after(), new FsException(Errno.EIO, "a change did not reach the servers"));
+    lost.add(change);
+  }
+
+  /** Tells the log and the front end what was lost since the last call. */
+  void report() {
+    List<Foreseen> all = new ArrayList<>();
+    for (Foreseen next = lost.poll(); next != null; next = lost.poll()) {
+      all.add(next);
+    }
+    if (all.isEmpty()) {
+      return;
+    }
+    LOG.error("{} acknowledged changes may not have reached the servers", all.size());
+    Function<InodeId, String> paths = space.paths();
+    files.nameLost(all.stream().limit(NAMED_MAX).map(change -> line(change, paths)).toList());
+    background.execute(() -> all.forEach(change -> doubtful.add(change.mutation())));
+  }
+
+  private static String line(Foreseen change, Function<InodeId, String> paths) {
+    String names =
+        Name.changedBy(change.mutation()).stream()
+            .map(name -> paths.apply(name.directory()) + "/" + name.name())
+            .collect(Collectors.joining(" to "));
+    String what =
+        switch (change.mutation()) {
+          case Mutation.MakeNode _, Mutation.Link _ -> "creation";
+          case Mutation.Unlink _, Mutation.RemoveDirectory _ -> "removal";
+          case Mutation.Rename _ -> "renaming";
+          case Mutation.WriteData _ -> "content";
+          default -> "attributes";
+        };
+    return what
+        + " of "
+        + (names.isEmpty() ? paths.apply(change.subject().inode()) : names)
+        + " not saved";
+  }
+}

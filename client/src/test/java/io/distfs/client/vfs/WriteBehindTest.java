@@ -1,0 +1,197 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Mutation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client with write leases: what it waits for, and what becomes of the rest. */
+class WriteBehindTest {
+  private static final byte[] SMALL = TestClient.random(1, 3000);
+  private static final byte[] LARGE = TestClient.random(2, 200_000);
+  private static final Timestamp THEN = new Timestamp(12345, 6);
+  private static final Credentials WHO = Credentials.ROOT;
+
+  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final HurriedClock clock = new HurriedClock();
+  private final TestClient client = new TestClient(cluster, clock, 8 << 20);
+  private final Vfs vfs = client.vfs;
+
+  /** The top folder is leased and all known, and so is that there is room. */
+  @BeforeEach
+  void lease() {
+    cluster.letsWrite = true;
+    cluster.spareBytes(1L << 40);
+    client.takeLeases(_ -> {});
+    InodeId _ = put("old", LARGE);
+    assertThat(names()).containsExactly("old");
+  }
+
+  @AfterEach
+  void close() {
+    clock.run(1);
+    holdUp(Void.class);
+    client.close();
+  }
+
+  private InodeId put(String name, byte[] bytes) {
+    Vfs.OpenFile file = client.create(name);
+    client.write(file, 0, bytes);
+    vfs.flush(file);
+    vfs.release(file);
+    return file.inode();
+  }
+
+  private List<String> names() {
+    List<String> names = new ArrayList<>();
+    Vfs.OpenDirectory top = vfs.openDirectory(InodeId.ROOT);
+    vfs.readDirectory(top, 0, (name, _, _) -> names.add(new String(name, StandardCharsets.UTF_8)));
+    vfs.releaseDirectory(top);
+    return names.subList(2, names.size());
+  }
+
+  private void rename(String from, String to, int flags) {
+    vfs.rename(InodeId.ROOT, FileName.of(from), InodeId.ROOT, FileName.of(to), flags, WHO);
+  }
+
+  private void holdUp(Class<?> kind) {
+    cluster.faults =
+        message ->
+            kind.isInstance(message) ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+  }
+
+  private void commit() {
+    holdUp(Void.class);
+    vfs.syncDirectory(InodeId.ROOT);
+  }
+
+  @Test
+  void smallChangesWaitForNoServerAndBecomeWhatTheirCallersWereTold() {
+    holdUp(Command.class);
+    InodeId inode = put("a", SMALL);
+    vfs.setAttributes(inode, AttributeChange.ofMode(0600), WHO);
+    vfs.link(inode, InodeId.ROOT, FileName.of("b"), WHO);
+    rename("a", "c", 0);
+    vfs.unlink(InodeId.ROOT, FileName.of("b"), WHO);
+    Attributes told = client.lookup("c");
+    commit();
+    assertThat(cluster.attributes(inode)).isEqualTo(told);
+    TestClient.assertReadElsewhere(cluster, "c", SMALL);
+  }
+
+  @Test
+  void aLargeFileIsClosedBeforeItsBlockIsThereAndKeepsTheTimeItWasGiven() {
+    holdUp(BlockPiece.class);
+    InodeId inode = put("large", LARGE);
+    vfs.setAttributes(
+        inode, AttributeChange.ofTimes(null, new AttributeChange.TimeChange.At(THEN)), WHO);
+    commit();
+    assertThat(cluster.attributes(inode).times().mtime()).isEqualTo(THEN);
+    TestClient.assertReadElsewhere(cluster, "large", LARGE);
+  }
+
+  @Test
+  void aSyncOfOneFileBringsWhatWasWrittenToOthersBefore() {
+    client.write(client.create("data"), 0, LARGE);
+    vfs.sync(client.create("mark"), false);
+    TestClient.assertReadElsewhere(cluster, "data", LARGE);
+  }
+
+  @Test
+  void anOutageOfAnyLengthLosesNothing() {
+    cluster.kill(1);
+    InodeId _ = put("small", SMALL);
+    InodeId _ = put("large", LARGE);
+    long end = clock.nanos() + 2 * FakeCluster.SESSION.toNanos();
+    clock.run(100);
+    await().until(() -> clock.nanos() - end > 0);
+    clock.run(1);
+    cluster.revive(1);
+    await().ignoreException(FsException.class).untilAsserted(this::commit);
+    TestClient.assertReadElsewhere(cluster, "small", SMALL);
+    TestClient.assertReadElsewhere(cluster, "large", LARGE);
+    assertThat(vfs.unsavedFiles()).isEmpty();
+  }
+
+  @Test
+  void aLossIsToldOnceToAllThatWasOpenAndNothingOfItIsBelieved() {
+    Vfs.OpenFile open = client.open("old");
+    Vfs.OpenDirectory _ = vfs.openDirectory(InodeId.ROOT);
+    int mode = client.lookup("old").mode();
+    holdUp(Command.class);
+    InodeId _ = put("lost", SMALL);
+    vfs.setAttributes(open.inode(), AttributeChange.ofMode(0400), WHO);
+    cluster.forgetSessions();
+    holdUp(Void.class);
+    TestClient.assertErrno(Errno.EIO, () -> vfs.sync(open, false));
+    TestClient.assertErrno(Errno.EIO, this::commit);
+    vfs.sync(open, false);
+    commit();
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(vfs.unsavedFiles())
+                    .contains("creation of ./lost not saved", "attributes of ./old not saved"));
+    assertThat(names()).containsExactly("old");
+    assertThat(client.lookup("old").mode()).isEqualTo(mode);
+  }
+
+  @Test
+  void whatFollowsLostChangesIsNotCarriedOutInTheNextSession() {
+    Vfs.OpenFile next = client.create("next");
+    commit();
+    client.write(next, 0, SMALL);
+    vfs.flush(next);
+    cluster.forgetSessions();
+    TestClient.assertErrno(Errno.EIO, () -> rename("next", "old", Mutation.Rename.EXCHANGE));
+    TestClient.assertReadElsewhere(cluster, "old", LARGE);
+  }
+
+  @Test
+  void withoutRoomEachCallWaits() {
+    cluster.hasRoom = false;
+    AtomicInteger number = new AtomicInteger();
+    await()
+        .ignoreExceptions()
+        .until(
+            () ->
+                cluster.attributes(put("f" + number.incrementAndGet(), SMALL)).size()
+                    == SMALL.length);
+  }
+
+  @Test
+  void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
+
+    IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
+    cluster.lapses = 1;
+    await().until(() -> names().size() > 300);
+    int commands = cluster.mutations.get();
+    int questions = cluster.queries.get();
+    names().forEach(name -> vfs.unlink(InodeId.ROOT, FileName.of(name), WHO));
+    assertThat(names()).isEmpty();
+    commit();
+    assertThat(cluster.mutations.get() - commands).isLessThan(30);
+    assertThat(cluster.queries.get() - questions).isLessThan(5);
+  }
+}

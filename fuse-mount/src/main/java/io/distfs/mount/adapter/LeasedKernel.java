@@ -1,0 +1,148 @@
+package io.distfs.mount.adapter;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps what the kernel has cached within the leases of its mount. Thread-safe.
+ *
+ * <p>Pages are dropped by threads of their own: that waits for whoever has one locked, which may be
+ * a read that a worker is to answer.
+ */
+public final class LeasedKernel implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasedKernel.class);
+
+  /** The kernel counts in ticks, from when it has the answer; callers may run late. */
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** Between two tries where an inode is on its way into the kernel. */
+  private static final Duration ARRIVAL_PAUSE = Duration.ofMillis(1);
+
+  /** So long a read asks for a lease of a file that others change without a pause. */
+  private static final long LEASE_NANOS_MAX = 2_000_000_000L;
+
+  private final Vfs vfs;
+  private final FuseSettings settings;
+  private final Invalidation kernel;
+  private final ToldNames told;
+  private final RecalledPages pages = new RecalledPages(this::dropSoon);
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-recall").factory());
+
+  /** FUSE_NOTIFY_INVAL_INODE. */
+  public interface Invalidation {
+    /**
+     * Drops attributes and a range of pages, with a length of 0 all; false if the kernel does not
+     * know the inode.
+     */
+    boolean send(InodeId inode, long offset, long length);
+  }
+
+  /** Of one mount. */
+  public LeasedKernel(Vfs vfs, FuseSettings settings, Invalidation kernel) {
+    this.vfs = vfs;
+    this.settings = settings;
+    this.kernel = kernel;
+    this.told = new ToldNames(settings.entryTimeout().plus(TICK).toNanos(), System::nanoTime);
+  }
+
+  /** How long the kernel may believe what it is told. */
+  public Beliefs beliefs(BelievedNames withoutLeases) {
+    return new Beliefs(vfs, settings, withoutLeases, told);
+  }
+
+  /**
+   * As {@link io.distfs.client.vfs.InvalidationListener#recalled}. ETIMEDOUT if the kernel may
+   * still have old pages.
+   */
+  long recalled(InodeId inode) {
+    pages.drop(inode);
+    return told.waitNanos(inode);
+  }
+
+  /**
+   * Answers a read of pages under a lease, or within a recall: others who wait for the same pages
+   * may have come after a change that the bytes are older than.
+   *
+   * @param reply sends so many bytes of the room
+   */
+  public void read(Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
+    InodeId inode = file.inode();
+    long first = System.nanoTime();
+    while (true) {
+      long begun = System.nanoTime();
+      try (RecalledPages.Request recall = pages.join(inode)) {
+        int count = vfs.read(file, offset, room.duplicate());
+        boolean isLeased = vfs.mayKeepContent(inode, begun);
+        if (isLeased || recall != null || begun - first > LEASE_NANOS_MAX) {
+          reply.accept(count);
+          if (!isLeased) {
+            drop(inode, offset, room.remaining());
+          }
+          return;
+        }
+      }
+      Waiting.pause(Duration.ofNanos((System.nanoTime() - first) / 2));
+    }
+  }
+
+  /**
+   * Carries out a write that has gone through pages.
+   *
+   * @param write answers it too: until then the kernel may have the last of them locked
+   * @param isDoubtful asked afterwards: whether they are to go though there is a lease
+   */
+  public void write(
+      InodeId inode, long offset, int length, Runnable write, BooleanSupplier isDoubtful) {
+    long begun = System.nanoTime();
+    try (var _ = pages.writing(inode, offset, length)) {
+      write.run();
+    }
+    if (isDoubtful.getAsBoolean() || !vfs.mayKeepContent(inode, begun)) {
+      drop(inode, offset, length);
+    }
+  }
+
+  private void drop(InodeId inode, long offset, long length) {
+    Void _ =
+        Waiting.on(
+            dropSoon(inode, offset, length),
+            RecalledPages.DROPPED_MAX,
+            "dropping pages of inode " + inode);
+  }
+
+  /** One that the kernel does not know may be about to get there, by an answer not read yet. */
+  private CompletableFuture<Void> dropSoon(InodeId inode, long offset, long length) {
+    try {
+      return CompletableFuture.runAsync(
+          () -> {
+            while (!kernel.send(inode, offset, length)
+                && told.isFresh(inode)
+                && !threads.isShutdown()) {
+              Waiting.pause(ARRIVAL_PAUSE);
+            }
+          },
+          threads);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the mount is ending", e);
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  /** After the unmount: returns when the kernel is told nothing any more. */
+  @Override
+  public void close() {
+    threads.close();
+  }
+}
