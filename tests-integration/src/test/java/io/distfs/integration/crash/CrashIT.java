@@ -1,0 +1,144 @@
+package io.distfs.integration.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.faults.ClusterCheck;
+import io.distfs.integration.harness.LoopDevice;
+import io.distfs.integration.harness.ServerProcess;
+import io.distfs.integration.harness.TestCluster;
+import io.distfs.integration.harness.TestMount;
+import io.distfs.integration.syscall.FailedCall;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a crash leaves is the tree as it was at one moment, at most two seconds back. */
+final class CrashIT {
+  private static final int DEVICE_MEBIBYTES = 2048;
+  private static final int WORK_MILLIS_MAX = 4000;
+
+  /** Rounds are judged together: who looks has to wait for the session of a killed mount to end. */
+  private static final int JUDGED_TOGETHER = 20;
+
+  private enum Crash {
+    MOUNT,
+    POWER,
+    LEADER,
+    MOUNT_AND_LEADER,
+    EVERYTHING;
+
+    static Crash of(int round) {
+      return values()[round % values().length];
+    }
+  }
+
+  private final List<LoopDevice> disks = new ArrayList<>();
+
+  @TempDir private Path folder;
+
+  @AfterEach
+  void removeDisks() {
+    disks.forEach(LoopDevice::close);
+  }
+
+  @Test
+  void aKilledMountLeavesOneMoment() throws Exception {
+    play(1, 1);
+  }
+
+  @Test
+  @Tag("full")
+  void aHundredCrashesLeaveOneMomentEach() throws Exception {
+    play(3, 100);
+  }
+
+  private void play(int servers, int rounds) throws Exception {
+    for (int i = 1; i <= servers; i++) {
+      disks.add(LoopDevice.xfs(folder.resolve("disk" + i), DEVICE_MEBIBYTES));
+    }
+    List<Path> folders = disks.stream().map(LoopDevice::mountPoint).toList();
+    try (TestCluster cluster =
+            TestCluster.start(folders, "700MiB", List.of(), "session-timeout: 10s");
+        TestMount witness = TestMount.of(cluster, folder.resolve("witness"), "-o", "dirsync")) {
+      for (int round = 0; round < rounds; round++) {
+        Files.createDirectory(witness.path("round" + round));
+      }
+      for (int first = 0; first < rounds; first += JUDGED_TOGETHER) {
+        Map<Integer, Recorder> records = new TreeMap<>();
+        for (int round = first; round < Math.min(rounds, first + JUDGED_TOGETHER); round++) {
+          records.put(round, round(cluster, round));
+        }
+        for (Map.Entry<Integer, Recorder> one : records.entrySet()) {
+          Crash crash = Crash.of(one.getKey());
+          Tree found = Tree.read(witness.path("round" + one.getKey()));
+          System.out.printf(
+              "round %d, %s: %s%n",
+              one.getKey(), crash, one.getValue().judge(found, crash != Crash.LEADER));
+        }
+      }
+      ClusterCheck.assertClean(cluster);
+    }
+  }
+
+  private Recorder round(TestCluster cluster, int round) throws Exception {
+    ServerProcess leader = cluster.leader();
+    try (TestMount mount = TestMount.of(cluster, folder.resolve("mount" + round))) {
+      Recorder recorder = new Recorder(mount.path("round" + round), round);
+      recorder.step(); // a new leader may still be waiting for the mount before
+      AtomicBoolean over = new AtomicBoolean();
+      CompletableFuture<Void> work =
+          CompletableFuture.runAsync(
+              () -> {
+                while (!over.get()) {
+                  recorder.step();
+                }
+              });
+      Thread.sleep(new SplittableRandom(round).nextInt(WORK_MILLIS_MAX / 8, WORK_MILLIS_MAX));
+      assertThat(work).isNotDone();
+      Crash crash = Crash.of(round);
+      crash(crash, cluster, leader, mount);
+      if (crash == Crash.LEADER) {
+        over.set(true);
+        work.get(1, TimeUnit.MINUTES);
+      } else {
+        assertThat(work)
+            .failsWithin(Duration.ofMinutes(1))
+            .withThrowableThat()
+            .withCauseInstanceOf(FailedCall.class);
+      }
+      return recorder;
+    }
+  }
+
+  private void crash(Crash crash, TestCluster cluster, ServerProcess leader, TestMount mount) {
+    switch (crash) {
+      case MOUNT -> {}
+      case LEADER, MOUNT_AND_LEADER -> leader.kill();
+      case EVERYTHING -> cluster.killAll();
+      case POWER -> {
+        disks.parallelStream().forEach(LoopDevice::cutPower);
+        cluster.killAll();
+      }
+    }
+    if (crash != Crash.LEADER) {
+      mount.kill();
+    }
+    if (crash == Crash.POWER) {
+      disks.forEach(LoopDevice::remount);
+    }
+    cluster.startAll();
+    cluster.awaitLeader();
+  }
+}
