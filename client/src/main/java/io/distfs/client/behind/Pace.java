@@ -8,7 +8,7 @@ import io.distfs.client.clock.ClientClock;
  * Thread-safe.
  */
 public final class Pace {
-  /** Soon, because sync(1) and umount(8) do not wait for it: the kernel does not pass them on. */
+  /** Soon, because sync(1) does not wait for it: the kernel does not pass that on. */
   private static final long LEAVING_NANOS = 500_000_000L;
 
   /** Long enough for a block to fill. */

@@ -64,6 +64,11 @@ final class BufferedFiles {
     overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
   }
 
+  /** Returns when all has its place that a close has not waited for. ETIMEDOUT. */
+  void awaitClosed() {
+    files.stream().filter(OpenInode::wasClosedAhead).toList().forEach(OpenInode::awaitBatches);
+  }
+
   /** Begins to flush all of them. */
   void flushSoon() {
     files.forEach(OpenInode::flushSoon);

@@ -206,6 +206,12 @@ public final class Files {
     }
   }
 
+  /** As {@link #syncNames}, without cutting up what is still being written. */
+  public void syncClosed() {
+    buffered.awaitClosed();
+    behind.commit();
+  }
+
   /** Whether anything written here may not be durable: not yet, or lost. */
   public boolean hasWritten() {
     return pool.usedBytes() > 0 || open.haveLost();

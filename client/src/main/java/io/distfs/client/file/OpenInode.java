@@ -221,6 +221,11 @@ final class OpenInode implements WriteBehind.Gathering {
     flushSoon();
   }
 
+  /** Whether a close has not waited for its blocks. */
+  boolean wasClosedAhead() {
+    return closedAhead;
+  }
+
   /**
    * Returns when all written or reserved before has its place among the changes, or has failed.
    * ETIMEDOUT where it goes on waiting for servers.

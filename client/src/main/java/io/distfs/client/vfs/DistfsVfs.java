@@ -450,6 +450,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public FilesystemStatistics statistics() {
+    files.syncClosed();
     return statistics.get();
   }
 

@@ -340,7 +340,10 @@ public interface Vfs extends AutoCloseable {
   /** removexattr(2). ENODATA. */
   void removeXattr(InodeId inode, ByteString name, Credentials credentials);
 
-  /** statfs(2). */
+  /**
+   * statfs(2). Commits the changes of names and of closed files first: they are to count, and
+   * umount(8) asks this before it unmounts, which by itself waits for nothing.
+   */
   FilesystemStatistics statistics();
 
   /**

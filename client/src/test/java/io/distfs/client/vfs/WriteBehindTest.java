@@ -119,6 +119,17 @@ class WriteBehindTest {
   }
 
   @Test
+  void whoAsksForTheSpaceFindsClosedFilesCommitted() {
+    InodeId _ = put("large", LARGE);
+    InodeId _ = put("small", SMALL);
+
+    var _ = vfs.statistics();
+
+    TestClient.assertReadElsewhere(cluster, "small", SMALL);
+    TestClient.assertReadElsewhere(cluster, "large", LARGE);
+  }
+
+  @Test
   void anOutageOfAnyLengthLosesNothing() {
     cluster.kill(1);
     InodeId _ = put("small", SMALL);

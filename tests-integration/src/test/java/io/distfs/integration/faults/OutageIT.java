@@ -34,7 +34,9 @@ final class OutageIT {
         TestMount mount = shortDeadlineMount(cluster)) {
       Shell.bash("echo before > '%1$s/f'; sync '%1$s/f'".formatted(mount.point()));
       cluster.killAll();
-      Shell.Output output = Shell.run(BOUND, List.of("mkdir", mount.path("during").toString()));
+      Shell.Output output =
+          Shell.run(
+              BOUND, List.of("sh", "-c", "mkdir $0 && sync $0", mount.path("during").toString()));
       assertThat(output.status()).isNotZero();
       assertThat(output.text())
           .containsAnyOf("Input/output error", "Connection timed out", "Host is down");

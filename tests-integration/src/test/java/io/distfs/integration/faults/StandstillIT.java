@@ -53,13 +53,11 @@ final class StandstillIT {
             .formatted(mount.point(), USE, numbers));
   }
 
-  /** The mount cannot know that its lock is given to nobody else. */
   @Test
-  void removedFilesStayWhenTheOnlyServerStoodStill() {
+  void nothingIsLostWhereTheOnlyServerStoodStill() {
     try (TestCluster cluster = TestCluster.start(folder, 1);
         TestMount mount = TestMount.of(cluster, folder)) {
-      assertThat(use(mount, cluster.servers().getFirst().pid()))
-          .isEqualTo("kept\nInput/output error\n");
+      assertThat(use(mount, cluster.servers().getFirst().pid())).isEqualTo("kept\nwritten\n");
     }
   }
 
