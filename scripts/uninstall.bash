@@ -3,17 +3,21 @@
 
 uninstall() {
   local helper=/sbin/mount.fuse.distfs packages=$state_home/quickstart.packages
-  local -a all=() kept=()
+  local -a all=() kept=() absent=()
   [[ ! -e $(instances_file) ]] || mapfile -t all <"$(instances_file)"
   for data in ${all[@]+"${all[@]}"}; do
-    kept+=("$data") # also where its disk is not mounted now
-    read_state || continue
+    if ! read_state; then
+      absent+=("$data") # stays on the list: its disk may only not be mounted
+      continue
+    fi
     stop_instance
     [[ $mount_point != "$MOUNT_POINT_DEFAULT" ]] || rmdir "$mount_point" 2>/dev/null || true
-    [[ $wipe == yes ]] || continue
-    wipe_instance
-    forget_instance
-    unset 'kept[-1]'
+    if [[ $wipe == yes ]]; then
+      wipe_instance
+      forget_instance
+    else
+      kept+=("$data")
+    fi
   done
   if ((EUID == 0)) && [[ $(readlink "$helper") == "$root/bin/mount.fuse.distfs" ]]; then rm "$helper"; fi
   if [[ -e $root/target && ! -w $root/target ]]; then
@@ -23,9 +27,12 @@ uninstall() {
     say "DistFS is stopped, and what was built in $root is removed."
   fi
   ((${#kept[@]} == 0)) || say "Its data stays (--uninstall --wipe removes it too): ${kept[*]@Q}"
+  for data in ${absent[@]+"${absent[@]}"}; do
+    say "No data is in $data, where an instance was: it was removed, or its disk is not mounted."
+  done
   [[ ! -s $packages ]] ||
     say "These packages were installed for it: apt-get remove $(sort -u "$packages" | tr '\n' ' ')"
-  if ((${#kept[@]} == 0)); then
+  if ((${#kept[@]} + ${#absent[@]} == 0)); then
     rm -f "$packages" "$(instances_file)" "$state_home/quickstart.lock"
     rmdir "$state_home" 2>/dev/null || true # others' files are there
   fi

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code ./quickstart} in a checkout of its own, in a folder with blanks: what it refuses before it
@@ -109,6 +111,26 @@ class QuickstartChecksIT {
     assertThat(quickstart("--uninstall", "--wipe").status()).isZero();
     assertThat(data).doesNotExist();
     assertThat(folder.resolve("state")).doesNotExist();
+  }
+
+  /** Removed by hand, or on a disk that is not mounted: nobody can tell which. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void uninstallDoesNotSayThatDataStaysWhichIsNotThere(boolean startedLast) throws IOException {
+    Path gone = checkout.resolve("data");
+    Path data = Files.createDirectory(folder.resolve("my data"));
+    Files.writeString(
+        data.resolve("quickstart.state"),
+        "mode=embedded\nport=%d\nmount_point=%s\n".formatted(port, mountPoint));
+    Path instances = Files.createDirectory(folder.resolve("state")).resolve("quickstart.last");
+    Files.writeString(instances, (startedLast ? data + "\n" + gone : gone + "\n" + data) + "\n");
+
+    Shell.Output ended = quickstart("--uninstall", "--wipe");
+
+    assertThat(ended.status()).as(ended.text()).isZero();
+    assertThat(ended.text()).doesNotContain("data stays").contains("No data is in " + gone);
+    assertThat(data).doesNotExist();
+    assertThat(instances).hasContent(gone.toString());
   }
 
   private void refuses(String reason) {
