@@ -1,16 +1,23 @@
 package io.distfs.server.setup;
 
+import io.distfs.shared.config.TypedYaml;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Completes a configuration file: what people wrote there stays as it is. Stateless. */
 public final class SettingsFile {
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+  private static final Pattern KEY = Pattern.compile("[\"']?([\\w-]+)");
+
   private SettingsFile() {}
 
   /**
@@ -25,13 +32,13 @@ public final class SettingsFile {
     }
     try {
       boolean isThere = Files.exists(file);
-      String before = isThere ? Files.readString(file, StandardCharsets.UTF_8) : "";
+      byte[] before = isThere ? Files.readAllBytes(file) : new byte[0];
       Path folder = file.toAbsolutePath().getParent();
       if (folder != null) {
         Files.createDirectories(folder);
       }
       var mode = isThere ? Files.getPosixFilePermissions(file) : null;
-      DurableFile.replace(file, completed(before, wanted).getBytes(StandardCharsets.UTF_8));
+      DurableFile.replace(file, completed(before, wanted));
       if (mode != null) {
         Files.setPosixFilePermissions(file, mode);
       }
@@ -41,14 +48,31 @@ public final class SettingsFile {
     }
   }
 
+  /** In the file's own encoding; what is added is ASCII. */
+  private static byte[] completed(byte[] before, Map<String, String> wanted) {
+    Charset found = TypedYaml.encoding(before);
+    // As Latin-1 every byte stays what it is, also those of a comment that are no UTF-8.
+    Charset lossless = found.equals(StandardCharsets.UTF_8) ? StandardCharsets.ISO_8859_1 : found;
+    String text = new String(before, lossless);
+    String mark = new String(BYTE_ORDER_MARK.getBytes(found), lossless);
+    String start = text.startsWith(mark) ? mark : "";
+    return (start + completed(text.substring(start.length()), wanted)).getBytes(lossless);
+  }
+
   static String completed(String before, Map<String, String> wanted) {
     StringBuilder text = new StringBuilder();
     before
         .lines()
-        .filter(line -> wanted.keySet().stream().noneMatch(key -> line.startsWith(key + ":")))
+        .filter(line -> !wanted.containsKey(keyOf(line)))
         .forEach(line -> text.append(line).append('\n'));
     text.append(text.isEmpty() ? "" : "\n").append("# Written by 'distfs-server'.\n");
     wanted.forEach((key, value) -> text.append(key).append(": ").append(value).append('\n'));
     return text.toString();
+  }
+
+  /** Empty for a line without one. */
+  private static String keyOf(String line) {
+    Matcher key = KEY.matcher(line);
+    return key.lookingAt() ? key.group(1) : "";
   }
 }

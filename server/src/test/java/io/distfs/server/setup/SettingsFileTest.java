@@ -2,10 +2,39 @@ package io.distfs.server.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsFileTest {
+  private static final Map<String, String> WANTED = Map.of("address", "b:7400");
+  private static final String ADDED = "\n# Written by 'distfs-server'.\naddress: b:7400\n";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM"})
+  void fileKeepsItsEncoding(Charset encoding) throws IOException {
+    String kept = "# Jürgen Åberg\ndata: /srv\n";
+    Path file = Files.write(folder.resolve("yaml"), ("address: a\n" + kept).getBytes(encoding));
+    SettingsFile.complete(file, WANTED);
+    assertThat(file).hasBinaryContent((kept + ADDED).getBytes(encoding));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"address = a", "address : a", "\"address\": a", "\ufeffaddress: a"})
+  void keyIsReplacedHoweverItWasTyped(String line) throws IOException {
+    Path file = Files.writeString(folder.resolve("yaml"), line + "\ndata: /srv\n");
+    SettingsFile.complete(file, WANTED);
+    assertThat(Files.readString(file).replace("\ufeff", "")).isEqualTo("data: /srv\n" + ADDED);
+  }
+
   @Test
   void whatPeopleWroteStaysAndOnlyTheNamedKeyGetsAnotherValue() {
     String before =

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Makes YAML of what people, editors and Windows save as {@code key: value}. Every line stays where
  * it is. Stateless.
  */
-final class TypedYaml {
+public final class TypedYaml {
   /** Stands where a byte is no letter of the file's encoding; harmless in a comment. */
   static final char UNREADABLE = '\ufffd';
 
@@ -48,8 +48,11 @@ final class TypedYaml {
                         + (found.group(3) == null ? "" : found.group(3))));
   }
 
-  /** By the byte order mark or, without one, by where the zeros of Latin letters are. */
-  private static Charset encoding(byte[] bytes) {
+  /**
+   * That of a file: by the byte order mark or, without one, by where the zeros of Latin letters
+   * are.
+   */
+  public static Charset encoding(byte[] bytes) {
     int first = bytes.length < 2 ? 1 : bytes[0] & 0xff;
     int second = bytes.length < 2 ? 1 : bytes[1] & 0xff;
     if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
