@@ -4,11 +4,13 @@ import io.distfs.shared.config.TypedYaml;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,15 +39,24 @@ public final class SettingsFile {
       if (folder != null) {
         Files.createDirectories(folder);
       }
-      var mode = isThere ? Files.getPosixFilePermissions(file) : null;
+      var rights = isThere ? Files.readAttributes(file, PosixFileAttributes.class) : null;
       DurableFile.replace(file, completed(before, wanted));
-      if (mode != null) {
-        Files.setPosixFilePermissions(file, mode);
+      if (rights != null) {
+        restore(file, rights);
       }
       return true;
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "cannot write " + file + ": " + e, e);
     }
+  }
+
+  /** The service may read the file by its owner or group only. Nobody but root gives files away. */
+  private static void restore(Path file, PosixFileAttributes rights) throws IOException {
+    if (Accounts.own() == Accounts.ROOT) {
+      Files.setOwner(file, rights.owner());
+      Files.setAttribute(file, "posix:group", rights.group());
+    }
+    Files.setPosixFilePermissions(file, rights.permissions());
   }
 
   /** In the file's own encoding; what is added is ASCII. */

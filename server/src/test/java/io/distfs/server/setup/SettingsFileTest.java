@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,17 @@ class SettingsFileTest {
     Path file = Files.writeString(folder.resolve("yaml"), line + "\ndata: /srv\n");
     SettingsFile.complete(file, WANTED);
     assertThat(Files.readString(file).replace("\ufeff", "")).isEqualTo("data: /srv\n" + ADDED);
+  }
+
+  /** Root completes it, and the service may read it by its group only. */
+  @Test
+  @Tag("root")
+  void fileKeepsItsOwnerAndGroup() throws IOException {
+    Path file = Files.writeString(folder.resolve("yaml"), "data: /srv\n");
+    Files.setAttribute(file, "unix:uid", 33);
+    Files.setAttribute(file, "unix:gid", 34);
+    SettingsFile.complete(file, WANTED);
+    assertThat(Files.readAttributes(file, "unix:uid,gid")).isEqualTo(Map.of("uid", 33, "gid", 34));
   }
 
   @Test
