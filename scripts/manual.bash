@@ -2,32 +2,20 @@
 # Man pages, out of what the programs and the configuration files say themselves. Sourced by ./package.
 
 make_manual() { # FOLDER
-  local folder=$1 subcommand
+  local folder=$1
   mkdir -p "$folder"/{man1,man5,man8}
   command_page "$folder" 1 distfs
-  for subcommand in status servers copies info stat verify upgrade token keys; do
-    command_page "$folder" 1 distfs "$subcommand"
-  done
-  for subcommand in mount server list revoke; do
-    command_page "$folder" 1 distfs token "$subcommand"
-  done
-  command_page "$folder" 1 distfs keys remove
-  command_page "$folder" 1 distfs servers pair
   command_page "$folder" 8 distfs-mount
   command_page "$folder" 8 distfs-server
-  command_page "$folder" 8 distfs-server init
-  command_page "$folder" 8 distfs-server join
-  command_page "$folder" 8 distfs-server format
-  command_page "$folder" 8 distfs-server recover
   command_page "$folder" 8 mount.fuse.distfs
   configuration_page distfs-mount mount.yaml >"$folder/man5/distfs-mount.yaml.5"
   configuration_page distfs-server server.yaml >"$folder/man5/distfs-server.yaml.5"
 }
 
-# Writes the page of a program, or of a subcommand, from its --help. help2man calls a program, so it is
-# given one that tells what was said, in lines that are not broken.
-command_page() { # FOLDER SECTION PROGRAM [SUBCOMMAND]
-  local folder=$1 section=$2 name summary scratch
+# Writes the page of a program, or of a subcommand, from its --help, and those of the subcommands named
+# there. help2man calls a program, so it is given one that tells what was said, in lines that are not broken.
+command_page() { # FOLDER SECTION PROGRAM [SUBCOMMAND...]
+  local folder=$1 section=$2 name summary scratch subcommand
   shift 2
   name=$(IFS=- && printf '%s' "$*")
   scratch=$(mktemp -d)
@@ -39,6 +27,10 @@ command_page() { # FOLDER SECTION PROGRAM [SUBCOMMAND]
   help2man --no-info --section="$section" --name="$summary" --version-string="$(product_version)" \
     --source="DistFS $(product_version)" --manual=DistFS --include=<(see_also) \
     --output="$folder/man$section/$name.$section" "$scratch/$name"
+  while read -r subcommand; do
+    case $subcommand in help | generate-completion) continue ;; esac # picocli's own
+    command_page "$folder" "$section" "$@" "$subcommand" </dev/null
+  done < <(sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p' "$scratch/help")
   rm -r "$scratch"
 }
 

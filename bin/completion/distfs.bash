@@ -20,7 +20,7 @@ _distfs() {
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
-    _distfs_words "pair --servers --json --help"
+    _distfs_words "pair remove --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == copies ]]; then
     _distfs_words "auto --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then

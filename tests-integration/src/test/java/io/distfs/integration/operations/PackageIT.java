@@ -15,12 +15,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Debian package holds all it should and runs by itself; unpacked here, not installed. */
 class PackageIT {
   private static final long MIB = 1L << 20;
-  private static final Pattern OPTION = Pattern.compile("--[a-z][a-z-]+");
+
+  /** In a man page: at the head of its paragraph, not where a text names another command's. */
+  private static final Pattern OPTION = Pattern.compile("(?m)^(?:\\S+, )?\\\\fB(--[a-z][a-z-]+)");
+
+  private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^\\.TP\n([a-z][a-z-]+)$");
 
   @TempDir static Path folder;
 
@@ -58,26 +62,46 @@ class PackageIT {
     assertThat(manPage("distfs-mount.yaml")).contains("write\\-buffer");
   }
 
-  /** What --help tells is in the man pages, so this holds completion to the programs. */
+  /** What --help tells is in the man pages, so this holds both to the programs. */
   @ParameterizedTest
-  @CsvSource({
-    "distfs-mount, distfs-mount",
-    "distfs-server, distfs-server",
-    "distfs, distfs-info",
-    "distfs, distfs-upgrade",
-    "distfs, distfs-token-mount",
-    "distfs, distfs-keys-remove"
-  })
-  void completionKnowsEveryOption(String command, String page) throws IOException {
-    String bash =
-        Files.readString(root.resolve("usr/share/bash-completion/completions/" + command));
+  @ValueSource(strings = {"distfs", "distfs-mount", "distfs-server"})
+  void everySubcommandHasAManPageAndAllIsCompleted(String command) throws IOException {
+    String page = manPage(command.replace(' ', '-')).replace("\\-", "-");
+    List<String> options = found(OPTION, page);
+    List<String> subcommands = found(SUBCOMMAND, page);
+    assertThat(options).contains("--help");
+    assertThat(completedByBash(command, "-")).as(command).containsAll(options);
+    assertThat(subcommands).as(command).isSubsetOf(completedByBash(command, ""));
     String zsh = Files.readString(root.resolve("usr/share/zsh/vendor-completions/_distfs"));
-    List<String> options =
-        OPTION.matcher(manPage(page).replace("\\-", "-")).results().map(m -> m.group()).toList();
-    assertThat(options)
-        .contains("--help")
-        .allSatisfy(option -> assertThat(bash).contains(option))
-        .allSatisfy(option -> assertThat(zsh).contains(option));
+    assertThat(zsh).contains(options);
+    for (String subcommand : subcommands) {
+      assertThat(zsh).contains(subcommand + "\\:");
+      everySubcommandHasAManPageAndAllIsCompleted(command + " " + subcommand);
+    }
+  }
+
+  /** Without what picocli adds by itself, and nobody needs to be told of. */
+  private static List<String> found(Pattern pattern, String page) {
+    return pattern
+        .matcher(page)
+        .results()
+        .map(match -> match.group(1))
+        .filter(word -> !List.of("help", "generate-completion", "--version").contains(word))
+        .toList();
+  }
+
+  private static List<String> completedByBash(String command, String begun) {
+    return Shell.bash(
+            """
+            COMP_WORDS=(%s '%s')
+            COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+            source '%s/usr/share/bash-completion/completions/'"$COMP_WORDS"
+            "_${COMP_WORDS/-/_}"
+            printf '%%s\\n' "${COMPREPLY[@]}"
+            """
+                .formatted(command, begun, root))
+        .lines()
+        .toList();
   }
 
   @Test
