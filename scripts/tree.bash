@@ -50,9 +50,9 @@ keep_natives_of() { # TREE ARCHITECTURE
   zip -qd "$tree"/lib/jffi-*-native.jar 'jni/*' -x "jni/$jffi/*"
 }
 
-# A Java runtime of only what is used, out of the JDK that builds.
+# A Java runtime of only what is used, out of the JDK that builds. Debian's has 700 MiB of debugging symbols.
 make_runtime() { # FOLDER
   "$JAVA_HOME/bin/jlink" --add-modules "$RUNTIME_MODULES" --no-header-files --no-man-pages \
-    --generate-cds-archive --output "$1" >/dev/null
+    --exclude-files='**.debuginfo' --generate-cds-archive --output "$1" >/dev/null
   rm "$1/lib/server/classes_nocoops.jsa" # for heaps above 32 GiB
 }

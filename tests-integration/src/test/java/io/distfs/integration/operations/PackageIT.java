@@ -129,6 +129,13 @@ class PackageIT {
     assertThat(Long.parseLong(Shell.bash(command).strip())).isLessThan(100 * MIB);
   }
 
+  /** Whichever JDK builds: Debian's comes with 700 MiB of debugging symbols. */
+  @Test
+  void javaTakesLessThan128Mib() {
+    String command = "du -s -B1 '%s/usr/lib/distfs/runtime' | cut -f1".formatted(root);
+    assertThat(Long.parseLong(Shell.bash(command).strip())).isLessThan(128 * MIB);
+  }
+
   /**
    * An upgrade takes away the jars of what goes on running. They stay open, since something looks
    * through all of them at each start; the second time, Java has its classes from an archive.
