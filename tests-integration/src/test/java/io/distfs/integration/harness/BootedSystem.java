@@ -33,7 +33,7 @@ public final class BootedSystem implements AutoCloseable {
 
   /** Installs a release of Debian into a folder, and boots it. */
   public static BootedSystem of(String release, Path root) throws IOException {
-    install(release, root, "systemd-sysv,dbus");
+    install(release, root, "systemd-sysv,dbus,iproute2");
     BootedSystem system = new BootedSystem(root);
     try {
       system.boot();

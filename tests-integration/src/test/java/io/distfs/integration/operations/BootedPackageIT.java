@@ -52,6 +52,7 @@ class BootedPackageIT {
       system.run(SAME + "/srv/boot/doc");
 
       upgrade(system);
+      openToOthers(system);
 
       system.run("apt-get remove -y distfs");
       system.run("! mountpoint -q /mnt/distfs && ! mountpoint -q /srv/boot");
@@ -81,6 +82,16 @@ class BootedPackageIT {
     system.run(SAME + "/mnt/distfs/doc");
     system.run("cp -a /etc /mnt/distfs/ && diff -r --no-dereference /etc /srv/boot/etc");
     system.run("systemctl restart distfs-mount@mnt-distfs && " + SAME + "/mnt/distfs/doc");
+  }
+
+  /** The service starts anew to listen everywhere, with its files, and without a warning. */
+  private static void openToOthers(BootedSystem system) {
+    system.run("chgrp distfs /etc/distfs/server.yaml && chmod 640 /etc/distfs/server.yaml");
+    system.run("ip link add near type veth && ip address add 10.9.0.1/24 dev near");
+    assertThat(system.run("distfs-server init --address 10.9.0.1"))
+        .contains("Server 1 answers at 10.9.0.1:7400");
+    system.run(": </dev/tcp/10.9.0.1/7400 && " + SAME + "/mnt/distfs/doc");
+    assertThat(system.run("journalctl --quiet -p warning -t distfs-server")).isEmpty();
   }
 
   /** Its C library is of 2020. */
