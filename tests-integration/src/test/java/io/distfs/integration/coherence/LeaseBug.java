@@ -1,0 +1,136 @@
+package io.distfs.integration.coherence;
+
+import io.distfs.integration.harness.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A rule of leases that is taken out of the product's source, and the scene that shows it. */
+enum LeaseBug {
+  /** A question is answered though somebody has dirty what it reads. */
+  NOFLUSH(Scene.LOOK_AT_DIRTY),
+  /** The leader reads anew only once. */
+  ONCE(Scene.LOOK_THROUGH_TWO_WRITERS),
+  /** A change leaves another's write lease. */
+  NOGIVE(Scene.NEW_LEADER_AND_DIRTY),
+  /** A change leaves others' read leases. */
+  NOREAD(Scene.CHANGE_OF_LEASED),
+  /** The file that loses its name is not checked. */
+  VICTIM(Scene.UNLINK_OF_LEASED),
+  /** A lease of what has changed since the snapshot: no message lies between the two. */
+  SNAPSHOT(null),
+  /** A lease, to read or to write, while another's change is on its way. */
+  FLIGHT(Scene.LOOK_DURING_COMMIT),
+  /** A lease while a recall of the same session is not answered. */
+  PENDING(Scene.LOOK_DURING_RECALL),
+  /** An answer is kept that a recall has overtaken. */
+  OVERTAKE(Scene.ANSWER_AFTER_RECALL),
+  /** An answer is kept that an own change has overtaken. */
+  OWN(Scene.ANSWER_AFTER_OWN_CHANGE),
+  /** An answer of another generation is kept; it is known by its number and by its time. */
+  LATE(Scene.ANSWER_OF_OLD_LEADER),
+  /** Lapsed leases are believed again; both sides guard against it. */
+  REVIVE(Scene.END_OF_SILENCE),
+  /** Memory is believed for twice as long without a leader. */
+  TRUST(Scene.SILENCE),
+  /** A new leader does not wait for the sessions. */
+  GRACE(Scene.NEW_LEADER_UNHEARD),
+  /** A session says that it began anew before its kernel has forgotten names. */
+  HASTY(Scene.NEW_LEADER_AND_BELIEVED_NAME),
+  /** Nobody waits for the names that another kernel believes. */
+  NAME(Scene.UNLINK_OF_BELIEVED_NAME),
+  /** An unlink is dirty while another kernel believes the name. */
+  HELD(Scene.UNLINK_UNDER_WRITE_LEASES),
+  /** Clean, though a command is not answered. */
+  MARK(Scene.OUTCOME_AFTER_KEEP_ALIVE),
+  /** Clean, though something is dirty. */
+  DIRTYMARK(Scene.LOOK_AT_LONG_DIRTY),
+  /** What one writer gives up counts for another with a lower number. */
+  WHOSE(Scene.NEW_LEADER_AND_TWO_WRITERS);
+
+  /** Null where it takes the model of the server's tests. */
+  final @Nullable Scene scene;
+
+  LeaseBug(@Nullable Scene scene) {
+    this.scene = scene;
+  }
+
+  /** Replaces a text wherever it is in the source of a class, given by its path below io/distfs. */
+  private record Edit(String type, String text, String by) {}
+
+  private List<Edit> edits() {
+    String table = "server/lease/LeaseTable";
+    String service = "server/metadata/MetadataService";
+    String reads = "client/lease/HeldLeases";
+    String writes = "client/lease/WriteLeases";
+    String keeper = "client/lease/LeaseKeeper";
+    return switch (this) {
+      case NOFLUSH -> List.of(new Edit(service, "rounds == 0 ||", "true ||"));
+      case ONCE -> List.of(new Edit(service, "steps + 1", "1"));
+      case NOGIVE -> List.of(new Edit(table, "|| writers.other(by, one.inode()) != null", ""));
+      case NOREAD -> List.of(new Edit(table, "others(by, one.inode()) != 0", "false"));
+      case VICTIM ->
+          List.of(
+              new Edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
+      case SNAPSHOT -> List.of(new Edit("server/lease/RecentChanges", "others <= index", "true"));
+      case FLIGHT -> List.of(new Edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
+      case PENDING -> List.of(new Edit(table, "|| session.recalls.isAsked(inode)", ""));
+      case OVERTAKE ->
+          List.of(new Edit(reads, "givenUpNanos.set(place(inode), clock.nanos());", ""));
+      case OWN ->
+          List.of(
+              new Edit(
+                  "client/cache/AttributeCache",
+                  "known.attributes.version() > attributes.version()",
+                  "false"));
+      case LATE ->
+          List.of(
+              new Edit(reads, "&& generation.equals(now.generation)", ""),
+              new Edit(reads, "&& askedNanos - now.sinceNanos >= 0", ""));
+      case REVIVE ->
+          List.of(
+              new Edit(keeper, "held.lapsed()", "false"), new Edit(table, "session.lapses++;", ""));
+      case TRUST ->
+          List.of(new Edit(reads, "sentNanos + believedNanos", "sentNanos + 2 * believedNanos"));
+      case GRACE -> List.of(new Edit(table, "new HashSet<>(before)", "new HashSet<>()"));
+      case HASTY ->
+          List.of(
+              new Edit(reads, "|| clock.nanos() - now.sinceNanos <= FRONT_END_NANOS", ""),
+              new Edit(keeper, "HeldLeases.FRONT_END_NANOS + 1", "0"));
+      case NAME -> List.of(new Edit(table, "one.losesName()", "false"));
+      case HELD -> List.of(new Edit(writes, "&& clock.nanos() - known.namedUntilNanos >= 0", ""));
+      case MARK -> List.of(new Edit(writes, "oldest = lowestOpen;", "oldest = lowestOpen + 1;"));
+      case DIRTYMARK -> List.of(new Edit(writes, "&& !dirty.has(known.inode)", ""));
+      case WHOSE ->
+          List.of(
+              new Edit(
+                  "server/lease/Writers",
+                  "sessions.remove(by) != null",
+                  "sessions.get(by) instanceof Long own"
+                      + " && sessions.values().removeIf(n -> n <= own)"));
+    };
+  }
+
+  /**
+   * Writes the sources that have this bug into an empty folder; fails where a text is not there.
+   */
+  Set<Path> plant(Path folder) throws IOException {
+    Set<Path> planted = new LinkedHashSet<>();
+    for (Edit edit : edits()) {
+      String module = edit.type.substring(0, edit.type.indexOf('/'));
+      Path original = Checkout.file(module + "/src/main/java/io/distfs/" + edit.type + ".java");
+      Path copy = folder.resolve(original.getFileName());
+      String source = Files.readString(planted.add(copy) ? original : copy);
+      if (!source.contains(edit.text)) {
+        throw new AssertionError(
+            this + " cannot be planted: no '" + edit.text + "' in " + original);
+      }
+      Files.writeString(copy, source.replace(edit.text, edit.by));
+    }
+    return planted;
+  }
+}
