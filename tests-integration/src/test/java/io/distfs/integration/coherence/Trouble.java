@@ -4,7 +4,6 @@ import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestMount;
 import java.time.Duration;
-import java.util.List;
 
 /** What happens to the leader, or to one mount, while a crowd works. */
 enum Trouble {
@@ -22,6 +21,14 @@ enum Trouble {
 
   /** Of the process of the mount that it happens to. */
   static final int GROUP = 4242;
+
+  private static final String CUT =
+      """
+      nft 'add table inet cut
+      add chain inet cut out { type filter hook output priority 0; }
+      add rule inet cut out meta skgid %d drop'\
+      """
+          .formatted(GROUP);
 
   private final int seconds;
   private final int waitSeconds;
@@ -58,34 +65,23 @@ enum Trouble {
   /** Begins, and ends what begins again by itself. Needs a network that nobody else uses. */
   void happen(ServerProcess leader, TestMount mount) throws InterruptedException {
     if (killsMount()) {
-      signal("-KILL", mount);
+      Shell.bash("kill -KILL " + mount.pid());
     }
     switch (this) {
       case NONE, MOUNT_KILLED -> {}
-      case LEADER_KILLED, LEADER_AND_MOUNT_KILLED -> last(leader::kill, leader::start);
+      case LEADER_KILLED, LEADER_AND_MOUNT_KILLED -> {
+        leader.kill();
+        Thread.sleep(Duration.ofSeconds(seconds));
+        leader.start();
+      }
       case PAUSED_SHORTLY, PAUSED, PAUSED_FOR_LONG ->
-          last(() -> signal("-STOP", mount), () -> signal("-CONT", mount));
-      case CUT_OFF, CUT_OFF_FOR_LONG ->
-          last(Trouble::cut, () -> Shell.ok(List.of("nft", "delete table inet cut")));
+          last("kill -STOP " + mount.pid(), "kill -CONT " + mount.pid());
+      case CUT_OFF, CUT_OFF_FOR_LONG -> last(CUT, "nft delete table inet cut");
     }
   }
 
-  private void last(Runnable begin, Runnable end) throws InterruptedException {
-    begin.run();
-    Thread.sleep(Duration.ofSeconds(seconds));
-    end.run();
-  }
-
-  private static void cut() {
-    Shell.ok(
-        List.of(
-            "nft",
-            "add table inet cut;",
-            "add chain inet cut out { type filter hook output priority 0; };",
-            "add rule inet cut out meta skgid " + GROUP + " drop"));
-  }
-
-  private static void signal(String name, TestMount mount) {
-    Shell.ok(List.of("kill", name, Long.toString(mount.pid())));
+  /** By one process: a new one closes the crowd's files first, and would wait for the mount. */
+  private void last(String begin, String end) {
+    Shell.bash("%s; sleep %d; %s".formatted(begin, seconds, end));
   }
 }
