@@ -210,7 +210,7 @@ public final class WriteBehind {
   public void written(Gathering file, boolean isSmall) {
     lock.lock();
     try {
-      if (gathering != file) {
+      if (!file.equals(gathering)) {
         endGathering();
       }
       gathering = isSmall && isOn() ? file : null;

@@ -35,7 +35,8 @@ final class KernelReadahead {
       Path file = Path.of("/sys/class/bdi", device, "read_ahead_kb");
       Files.writeString(file, Integer.toString(kibibytes));
     } catch (IOException e) {
-      LOG.warn("the kernel's readahead stays at its default: {}", e.toString());
+      // As in every container, whose /sys is read-only.
+      LOG.info("the kernel's readahead stays at its default: {}", e.toString());
     }
   }
 }

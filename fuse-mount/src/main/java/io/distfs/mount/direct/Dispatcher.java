@@ -43,7 +43,7 @@ final class Dispatcher implements Workers.Dispatch {
    * @param waits callers waiting for locks
    * @param users who may use the mount
    * @param notifications what the kernel is told unasked
-   * @param told names that the kernel was told under leases
+   * @param leased what it has cached under leases
    * @param pageCache when it may keep the pages of files
    */
   record Parts(
