@@ -235,7 +235,8 @@ public final class MountAssembly {
     }
   }
 
-  private static String names(List<HostPort> servers) {
+  /** Servers as the table of mounts shows them. */
+  public static String names(List<HostPort> servers) {
     return servers.stream().map(HostPort::toString).collect(Collectors.joining(","));
   }
 }

@@ -5,6 +5,7 @@ import io.distfs.mount.assembly.MountAssembly;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.option.MountOptions;
+import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
@@ -140,6 +141,10 @@ final class MountCommand implements Callable<Integer> {
       System.err.println(Journal.error("distfs-mount: " + MountMain.words(e)));
       return ExitCodes.USAGE; // whatever is wrong with what was given, a missing file too
     }
+    if (isDone(settings)) {
+      System.out.println(settings.mountPoint() + " is mounted already.");
+      return ExitCodes.OK;
+    }
     TokenSource tokens = new TokenSource(tokenFile == null ? null : tokenPath(tokenFile));
     Machine machine = MountAssembly.machine(settings);
     boolean isNew = tokens.letIn(machine, settings.config(), launchedFrom != null);
@@ -153,6 +158,19 @@ final class MountCommand implements Callable<Integer> {
       return new MountRun(settings, machine, this::configuration, log).inForeground();
     }
     return Background.launch(settings.mountPoint(), isNew ? everyBoot(settings) : "");
+  }
+
+  /**
+   * Whether this command has run before, as tools that set machines up have it. Not with options,
+   * which the mount that is there may lack, nor where somebody counts on a process.
+   */
+  private boolean isDone(MountSettings settings) {
+    boolean isPlain = options.isEmpty() && config == null && embedded == null && source == null;
+    boolean wantsProcess = foreground || pidFile != null;
+    return isPlain
+        && !wantsProcess
+        && MountPoint.isServedFrom(
+            settings.mountPoint(), MountAssembly.names(settings.config().get(MountKeys.SERVERS)));
   }
 
   /** What to do next, for who mounts on a machine for the first time. */

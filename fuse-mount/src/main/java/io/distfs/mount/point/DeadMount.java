@@ -33,6 +33,15 @@ final class DeadMount {
 
   /** Whether what is mounted there has lost its process. Returns within about a second. */
   static boolean isAt(Path point) {
+    return errnoSoon(point) == ENOTCONN;
+  }
+
+  /** Whether what is mounted there works. Returns within about a second. */
+  static boolean answers(Path point) {
+    return errnoSoon(point) == 0;
+  }
+
+  private static int errnoSoon(Path point) {
     AtomicInteger errno = new AtomicInteger(NO_ANSWER);
     Thread asking =
         Thread.ofPlatform()
@@ -44,7 +53,7 @@ final class DeadMount {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return errno.get() == ENOTCONN;
+    return errno.get();
   }
 
   /** The errno of statfs(2) on a path; 0 if it succeeds. */

@@ -67,6 +67,20 @@ public final class MountPoint {
     return path;
   }
 
+  /** Whether a mount of ours from that source is there, for writing, and works. */
+  public static boolean isServedFrom(Path point, String source) {
+    try {
+      return MountTable.read()
+              .on(point)
+              .filter(mounted -> mounted.isOurs() && mounted.source().equals(source))
+              .filter(mounted -> mounted.options().startsWith("rw"))
+              .isPresent()
+          && DeadMount.answers(point);
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "the table of mounts cannot be read: " + reason(e), e);
+    }
+  }
+
   /** Removes a mount of ours that has lost its process, if there is one. */
   public static void removeDead(Path point) {
     try {
