@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.cluster.Formatter;
+import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.raft.Voters;
 import io.distfs.server.setup.Entry;
 import io.distfs.server.setup.Joining;
 import io.distfs.server.setup.ServerBeside;
@@ -28,12 +30,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +53,15 @@ class JoiningTest {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final List<Path> former = new ArrayList<>();
   private final TestClient client = new TestClient(List.of(first));
+  private final List<RaftEngine> engines = new CopyOnWriteArrayList<>();
+  private final ServerParts watching =
+      new ServerParts() {
+        @Override
+        public RaftEngine engine(RaftEngine usual) {
+          engines.add(usual);
+          return usual;
+        }
+      };
 
   @BeforeEach
   void begin() {
@@ -68,7 +83,7 @@ class JoiningTest {
 
   private ServerAssembly start(int number, HostPort address) {
     ServerAssembly started =
-        ServerAssembly.start(ServerSettings.of(data(number), address), failure::complete);
+        ServerAssembly.start(ServerSettings.of(data(number), address), watching, failure::complete);
     running.add(started);
     return started;
   }
@@ -116,6 +131,41 @@ class JoiningTest {
     assertThatThrownBy(
             () -> joining(5, FreePort.next(), new ServerId(9)).by(Entry.by(token), former::add))
         .hasMessageContaining("there is no server 9");
+  }
+
+  @Test
+  @Tag("full")
+  void serverWhoseVoteWentToANewcomerThatWasRemovedVotesAgain() {
+    Entry entry = Entry.by(token(Token.Role.SERVER));
+    HostPort second = FreePort.next();
+    HostPort third = FreePort.next();
+    joining(2, second, null).by(entry, former::add);
+    ServerAssembly other = start(2, second);
+    joining(3, third, null).by(entry, former::add);
+    ServerAssembly away = start(3, third);
+    await(state -> state.map().servers().size() == 3);
+    away.close();
+    // What the removal leaves. A real newcomer is in the map moments after it has its vote.
+    leader().changeVoters(Set.of(new ServerId(1), new ServerId(2))).join();
+
+    start(3, third);
+    Awaitility.await().atMost(SOON).until(() -> leader().voters().size() == 3);
+    Awaitility.await("the end of that change: until then the next is refused")
+        .atMost(SOON)
+        .ignoreExceptions()
+        .untilAsserted(() -> leader().changeVoters(leader().voters()).join());
+    other.close();
+    assertThat(administrator().ask(new AdminRequest.ChangeMembers(new MemberChange.SetCopies(2))))
+        .isEqualTo(new AdminAnswer.Done());
+  }
+
+  private Voters leader() {
+    return (Voters)
+        Awaitility.await()
+            .atMost(SOON)
+            .until(
+                () -> engines.stream().filter(RaftEngine::isLeader).findAny(), Optional::isPresent)
+            .orElseThrow();
   }
 
   @Test

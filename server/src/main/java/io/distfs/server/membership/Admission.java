@@ -19,6 +19,7 @@ import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.MemberCodec;
@@ -115,7 +116,7 @@ public final class Admission {
     if (!parts.raft().isLeader() || parts.state().level() < Level.MEMBERS) {
       return;
     }
-    List<Members.Waiting> waiting = inTurn(parts.state().members().waiting());
+    List<Members.Waiting> waiting = inTurn(candidates());
     if (!underWay.compareAndSet(false, true)) {
       return;
     }
@@ -129,6 +130,15 @@ public final class Admission {
                     LOG.debug("no step for the servers that wait: {}", error.toString());
                   }
                 });
+  }
+
+  private List<Members.Waiting> candidates() {
+    try {
+      return Membership.candidates(
+          parts.state().clusterMap(), parts.state().members(), parts.voters().voters());
+    } catch (NotLeaderException _) { // since a moment: they are the next leader's
+      return List.of();
+    }
   }
 
   /** Servers lost before a recovery may stay away for ever: the group is not to wait for them. */

@@ -35,9 +35,26 @@ final class Membership {
   }
 
   /**
+   * Who may be in need of a step: those that wait, and servers of the map whose vote went to a
+   * newcomer that was removed since. These come back to their own place.
+   *
+   * @param group who votes now
+   */
+  static List<Members.Waiting> candidates(ClusterMap map, Members members, Set<ServerId> group) {
+    List<Members.Waiting> waiting = members.waiting();
+    Stream<Members.Waiting> withoutVote =
+        map.servers().stream()
+            .filter(server -> !group.contains(server.id()))
+            .filter(
+                server -> waiting.stream().noneMatch(each -> server.id().equals(each.replaces())))
+            .map(server -> new Members.Waiting(server, server.id()));
+    return Stream.concat(withoutVote, waiting.stream()).toList();
+  }
+
+  /**
    * The next step, or null if nobody's turn has come.
    *
-   * @param answering who waits and answers; the first one's turn it is
+   * @param answering those of the {@link #candidates} that answer; the first one's turn it is
    * @param group who votes now
    */
   static @Nullable Step next(

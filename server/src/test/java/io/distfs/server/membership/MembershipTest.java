@@ -177,6 +177,23 @@ class MembershipTest {
   }
 
   @Test
+  void voteOfARemovedNewcomerGoesBackOnceTheServerItWasToReplaceAnswers() {
+    ServerId four = new ServerId(4);
+    ClusterMap map = of(ONE, TWO, THREE);
+    Set<ServerId> group = Set.of(ONE, TWO, four);
+    Members replacing = new Members(4, List.of(new Members.Waiting(server(four), THREE)), false, 0);
+    assertThat(Membership.candidates(map, replacing, group)).isEqualTo(replacing.waiting());
+
+    Members removed = new Members(4, List.of(), false, 0);
+    assertThat(Membership.next(map, removed, List.of(), group))
+        .as("while it is silent")
+        .isEqualTo(new Step.Vote(Set.of(), Set.of(ONE, TWO)));
+    assertThat(Membership.next(map, removed, Membership.candidates(map, removed, group), group))
+        .isEqualTo(new Step.Vote(Set.of(THREE), Set.of(ONE, TWO, THREE)));
+    assertThat(Membership.candidates(map, removed, Set.of(ONE, TWO, THREE))).isEmpty();
+  }
+
+  @Test
   void pairGoesOnAsTwoAndMoreComeOneByOne() {
     assertThat(next(of(ONE), true, waiting(TWO), ONE))
         .isEqualTo(new Step.Vote(Set.of(TWO), Set.of(ONE, TWO)));
