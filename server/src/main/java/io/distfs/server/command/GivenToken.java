@@ -25,7 +25,7 @@ final class GivenToken {
 
   /** What is in the file, if there is one; nobody is asked. */
   @Nullable Token atHand() {
-    return file != null && !file.equals(STANDARD_INPUT) && Files.exists(file) ? get() : null;
+    return file != null && !file.equals(STANDARD_INPUT) && isWritten(file) ? get() : null;
   }
 
   /**
@@ -34,10 +34,15 @@ final class GivenToken {
    * @param untilNanos by {@link System#nanoTime}
    */
   Token await(long untilNanos) throws InterruptedException {
-    while (file != null && !Files.exists(file) && System.nanoTime() - untilNanos < 0) {
+    while (file != null && !isWritten(file) && System.nanoTime() - untilNanos < 0) {
       Thread.sleep(PAUSE_MILLIS);
     }
     return get();
+  }
+
+  /** A shell makes the file before the command that fills it has begun. A pipe has no length. */
+  private static boolean isWritten(Path file) {
+    return Files.isRegularFile(file) ? file.toFile().length() > 0 : Files.exists(file);
   }
 
   private Token get() {
