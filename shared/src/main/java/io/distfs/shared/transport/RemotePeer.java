@@ -74,7 +74,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
     KeyHolder found = key == null ? null : known.holder(key);
     if (found != null && (said == null || KeyRules.agrees(found, said))) {
       holder = found;
-      place.leave();
+      place.leaveAsKnown();
     }
   }
 

@@ -1,8 +1,11 @@
 package io.distfs.shared.transport;
 
 import java.net.InetAddress;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -10,18 +13,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places for connections whose key the cluster does not know, or not yet: few, so that they cost a
- * bounded amount of memory, and none that a server of the cluster needs. Thread-safe.
+ * bounded amount of memory, and none that a server of the cluster needs, or a machine that has
+ * proved its key before. Thread-safe.
  */
 final class Strangers {
   /** From one address. */
   static final int FROM_ONE_MAX = 16;
 
-  /** In all, without those from addresses of servers. */
+  /** In all, of each {@link Origin}. */
   static final int MAX = 1_024;
+
+  /** Addresses that are remembered, those that proved a key last. */
+  static final int FAMILIAR_MAX = 16_384;
+
+  /** What is known of an address; none takes the places of another. */
+  private enum Origin {
+    SERVER,
+    FAMILIAR,
+    UNKNOWN
+  }
 
   private final Supplier<Set<InetAddress>> servers;
   private final Map<InetAddress, Integer> taken = new HashMap<>();
-  private int others;
+  private final Map<Origin, Integer> takenInAll = new EnumMap<>(Origin.class);
+  private final SequencedSet<InetAddress> familiar = new LinkedHashSet<>();
 
   /**
    * @param servers where the cluster's servers are
@@ -34,36 +49,51 @@ final class Strangers {
   @Nullable Place enter(InetAddress from) {
     boolean isServers = servers.get().contains(from);
     synchronized (this) {
+      Origin origin =
+          isServers ? Origin.SERVER : familiar.contains(from) ? Origin.FAMILIAR : Origin.UNKNOWN;
       int before = taken.getOrDefault(from, 0);
-      if (before >= FROM_ONE_MAX || (!isServers && others >= MAX)) {
+      if (before >= FROM_ONE_MAX || takenInAll.getOrDefault(origin, 0) >= MAX) {
         return null;
       }
       taken.put(from, before + 1);
-      others += isServers ? 0 : 1;
+      takenInAll.merge(origin, 1, Integer::sum);
+      return new Place(from, origin);
     }
-    return new Place(from, isServers);
   }
 
-  private synchronized void leave(InetAddress from, boolean isServers) {
+  private synchronized void leave(InetAddress from, Origin origin) {
     taken.computeIfPresent(from, (address, places) -> places == 1 ? null : places - 1);
-    others -= isServers ? 0 : 1;
+    takenInAll.merge(origin, -1, Integer::sum);
+  }
+
+  private synchronized void remember(InetAddress from) {
+    familiar.addLast(from);
+    if (familiar.size() > FAMILIAR_MAX) {
+      familiar.removeFirst();
+    }
   }
 
   /** One connection's. Thread-safe. */
   final class Place {
     private final InetAddress from;
-    private final boolean isServers;
+    private final Origin origin;
     private final AtomicBoolean left = new AtomicBoolean();
 
-    private Place(InetAddress from, boolean isServers) {
+    private Place(InetAddress from, Origin origin) {
       this.from = from;
-      this.isServers = isServers;
+      this.origin = origin;
+    }
+
+    /** Gives it back, as the cluster knows the connection's key. */
+    void leaveAsKnown() {
+      remember(from);
+      leave();
     }
 
     /** Gives it back, once. */
     void leave() {
       if (left.compareAndSet(false, true)) {
-        Strangers.this.leave(from, isServers);
+        Strangers.this.leave(from, origin);
       }
     }
   }

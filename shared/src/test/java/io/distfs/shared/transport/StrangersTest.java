@@ -54,4 +54,24 @@ class StrangersTest {
     taken.forEach(Strangers.Place::leave);
     assertThat(strangers.enter(address(3, 1))).isNotNull();
   }
+
+  @Test
+  void strangersFromEverywhereDoNotKeepOutAMachineThatHasProvedItsKeyLately() {
+    InetAddress longAgo = address(3, 1);
+    InetAddress mount = address(3, 2);
+    prove(longAgo);
+    prove(mount);
+    for (int other = 1; other < Strangers.FAMILIAR_MAX; other++) {
+      prove(address(10 + other / 256, other % 256));
+    }
+    for (int host = 1; host <= Strangers.MAX / Strangers.FROM_ONE_MAX; host++) {
+      fill(address(2, host));
+    }
+    assertThat(strangers.enter(mount)).isNotNull();
+    assertThat(strangers.enter(longAgo)).isNull();
+  }
+
+  private void prove(InetAddress from) {
+    Objects.requireNonNull(strangers.enter(from)).leaveAsKnown();
+  }
 }
