@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A state that carries out other commands than stand in the log, as one with a fault would. */
-public final class RewrittenLog implements ReplicatedState {
+public class RewrittenLog implements ReplicatedState {
   private final ReplicatedState inner;
   private final UnaryOperator<Command> change;
 

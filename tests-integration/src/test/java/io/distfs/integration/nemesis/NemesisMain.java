@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * A program that plays rounds of seeds in a row, and ends with 1 if in any something was wrong;
- * after the first one where a bug is planted. Needs root, and network and mounts that nobody else
- * uses.
+ * after the first one that shows the bug, where one is planted. Needs root, and network and mounts
+ * that nobody else uses.
  */
 final class NemesisMain {
   private static final int SERVERS = 3;
@@ -32,9 +32,10 @@ final class NemesisMain {
     try (Series series = new Series(folder, bug)) {
       for (long seed = first; seed < first + rounds; seed++) {
         Scenario scenario = bug == null ? Scenario.of(seed, SERVERS) : bug.scenario(seed);
-        if (!isClean(series, scenario, bug == null ? "seed" : bug + "-")) {
+        List<String> found = play(series, scenario, bug == null ? "seed" : bug + "-");
+        if (!found.isEmpty()) {
           wrong.add(seed);
-          if (bug != null) {
+          if (bug != null && bug.isShownBy(found)) {
             break;
           }
         }
@@ -44,7 +45,7 @@ final class NemesisMain {
     System.exit(wrong.isEmpty() ? 0 : 1); // whatever threads a client has left
   }
 
-  private static boolean isClean(Series series, Scenario scenario, String name)
+  private static List<String> play(Series series, Scenario scenario, String name)
       throws IOException, InterruptedException {
     System.out.println(scenario);
     Path kept = Checkout.file("tests-integration/target/nemesis").resolve(name + scenario.seed());
@@ -55,7 +56,7 @@ final class NemesisMain {
     if (!wrong.isEmpty()) {
       System.out.println(String.join("\n\n", wrong) + "\nhistory and logs are in " + kept);
     }
-    return wrong.isEmpty();
+    return wrong;
   }
 
   private static String load() throws IOException {

@@ -66,8 +66,8 @@ enum PlantedBug {
 
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final int FIRST_MILLIS = 2000;
-  private static final int LONG_MILLIS = 3000;
-  private static final int PERIOD_MILLIS = 6000;
+  private static final int LONG_MILLIS = 5000;
+  private static final int PERIOD_MILLIS = 8000;
 
   private final Making parts;
 
@@ -93,6 +93,16 @@ enum PlantedBug {
 
   String sign() {
     return sign.words;
+  }
+
+  /** Whether what was wrong in a round is this bug's doing, and not just a busy machine's. */
+  boolean isShownBy(List<String> wrong) {
+    return wrong.stream().anyMatch(text -> text.contains(sign()));
+  }
+
+  /** Whether it takes {@code distfs verify} to see it, as clients notice nothing. */
+  boolean needsVerify() {
+    return sign == Sign.UNSOUND;
   }
 
   /** Makes the parts of one server. */

@@ -47,6 +47,15 @@ final class PlantedParts {
 
   /** Whoever is asked answers from what it knows, without asking whether it still leads. */
   static final class NoBarrier implements ServerParts {
+    /** Nor does it hear that it leads no more: without a table of leases it would not answer. */
+    @Override
+    public ReplicatedState state(ReplicatedState usual) {
+      return new RewrittenLog(usual, command -> command) {
+        @Override
+        public void leadershipEnded() {}
+      };
+    }
+
     @Override
     public RaftEngine engine(RaftEngine usual) {
       return new Forwarding(usual) {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** One scenario on a cluster, with clients that record what they are answered. */
 final class Round {
@@ -33,17 +34,17 @@ final class Round {
 
   private final Scenario scenario;
   private final Ensemble ensemble;
-  private final boolean keepPromises;
+  private final @Nullable PlantedBug bug;
   private final Transcript record;
 
   /**
    * @param ensemble which is well, or has not started yet
-   * @param keepPromises whether the servers are the product's: others never get well
+   * @param bug with which the servers may never get well; null for the product's
    */
-  Round(Scenario scenario, Ensemble ensemble, boolean keepPromises) {
+  Round(Scenario scenario, Ensemble ensemble, @Nullable PlantedBug bug) {
     this.scenario = scenario;
     this.ensemble = ensemble;
-    this.keepPromises = keepPromises;
+    this.bug = bug;
     this.record = new Transcript(scenario.excused());
   }
 
@@ -58,7 +59,9 @@ final class Round {
     try {
       ensemble.start();
       play();
-      ensemble.awaitSound();
+      if (bug == null || bug.needsVerify()) {
+        ensemble.awaitSound();
+      }
     } catch (AssertionError
         | ConditionTimeoutException
         | FsException
@@ -140,7 +143,7 @@ final class Round {
   }
 
   private void begin(Fault fault) {
-    if (keepPromises && scenario.leavesMajority()) {
+    if (bug == null && scenario.leavesMajority()) {
       ensemble.awaitAllBack();
     }
     ensemble.begin(fault);

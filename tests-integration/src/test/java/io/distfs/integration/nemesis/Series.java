@@ -41,7 +41,7 @@ final class Series implements AutoCloseable {
       running = begin(scenario);
       ensemble = running;
     }
-    List<String> wrong = new Round(scenario, running, bug == null).run(kept);
+    List<String> wrong = new Round(scenario, running, bug).run(kept);
     if (!wrong.isEmpty() || scenario.losesDisk()) {
       close();
     }
