@@ -62,7 +62,8 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** One more server, by a token that another one makes; in an empty folder on any machine. */
   public Server join(Server other, int host, String... more) {
-    List<String> words = new ArrayList<>(List.of("join", "--token-file", token(other).toString()));
+    List<String> words =
+        new ArrayList<>(List.of("join", "--token-file", token(other, "server").toString()));
     words.addAll(List.of(more));
     Server server = made(host, words.toArray(String[]::new));
     server.process().start();
@@ -75,7 +76,7 @@ public final class JoinedCluster implements AutoCloseable {
         new ServerProcess(
             folder.resolve("server" + all.size()),
             new HostPort("0.0.0.0", HostPort.DEFAULT_PORT),
-            "1GiB",
+            "4GiB",
             machine.command(List.of()));
     Server server = new Server(machine, process);
     all.add(server);
@@ -86,15 +87,14 @@ public final class JoinedCluster implements AutoCloseable {
     return server;
   }
 
-  private List<String> tokenCommand(Server server) {
-    return command(server.host(), "token", "server", "--servers", HERE);
-  }
-
-  private Path token(Server server) {
-    Path file = folder.resolve("token");
-    await().atMost(LIMIT).until(() -> Shell.run(LIMIT, tokenCommand(server)).status() == 0);
+  private Path token(Server server, String role) {
+    List<String> command = command(server.host(), "token", role, "--servers", HERE);
+    Shell.Output made =
+        await()
+            .atMost(LIMIT)
+            .until(() -> Shell.run(LIMIT, command), output -> output.status() == 0);
     try {
-      return Files.writeString(file, Shell.ok(tokenCommand(server)));
+      return Files.writeString(folder.resolve("token"), made.text());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -105,6 +105,11 @@ public final class JoinedCluster implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--servers", HERE));
     return Shell.ok(command(server.host(), all.toArray(String[]::new)));
+  }
+
+  /** What {@code distfs status} says there, whether all is well or not. */
+  public String status(Server server) {
+    return Shell.run(LIMIT, command(server.host(), "status", "--servers", HERE)).text();
   }
 
   /** With a folder for the machine's key: the real one is that of the machine that tests. */
@@ -134,25 +139,34 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** Mounts on a machine of a server, by way of that server alone. */
   public Path mount(Server server) {
+    return mountOn(server.host(), "--servers", HERE);
+  }
+
+  /** Mounts on a machine without a server, by the address of one; the first time with a token. */
+  public Path mount(Server server, int host) {
+    Host machine = hosts.host(host);
+    String address = server.host().address();
+    return Files.exists(key(machine))
+        ? mountOn(machine, "--servers", address)
+        : mountOn(machine, "--servers", address, "--token-file", token(server, "mount").toString());
+  }
+
+  /** The key file of a machine's mounts. */
+  public Path key(Host host) {
+    return folder.resolve("mount-" + host.address() + ".p12");
+  }
+
+  private Path mountOn(Host host, String... options) {
     Path point = folder.resolve("mount" + mounts.size());
     try {
       Files.createDirectory(point);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Shell.ok(
-        server
-            .host()
-            .command(
-                List.of(
-                    Checkout.bin("distfs-mount"),
-                    point.toString(),
-                    "--servers",
-                    HERE,
-                    "-o",
-                    "key=" + folder.resolve("mount-" + server.host().address() + ".p12"),
-                    "--log-file",
-                    point + ".log")));
+    List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-mount"), point.toString()));
+    words.addAll(List.of("-o", "key=" + key(host), "--log-file", point + ".log"));
+    words.addAll(List.of(options));
+    Shell.ok(host.command(words));
     mounts.add(point);
     return point;
   }
