@@ -1,5 +1,8 @@
 package io.distfs.shared.transport;
 
+import static io.distfs.shared.transport.RawTls.context;
+import static io.distfs.shared.transport.RawTls.hello;
+import static io.distfs.shared.transport.RawTls.readToEnd;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,17 +16,11 @@ import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +37,6 @@ class StrangerTest {
   private static final int READ_MILLIS_MAX = 10_000;
   private static final int CONNECTIONS = 3_000;
   private static final long GROWTH_MAX = 8L << 20;
-  private static final char[] NO_PASSWORD = {};
 
   private final KeyedServer server = new KeyedServer(SERVER);
   private final HostPort address = server.address();
@@ -81,33 +77,8 @@ class StrangerTest {
     return socket;
   }
 
-  private static SSLContext context(NodeKey key) throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry("own", key.key(), NO_PASSWORD, new Certificate[] {key.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, NO_PASSWORD);
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(keys.getKeyManagers(), new TrustManager[] {new AnyCertificate()}, null);
-    return context;
-  }
-
   private Socket connect(SSLContext context) throws IOException {
     return context.getSocketFactory().createSocket(connect(), address.host(), address.port(), true);
-  }
-
-  private static byte[] hello() {
-    ByteBuffer hello = Hello.of(Identity.client()).encode();
-    return RawFrames.of(FrameType.REQUEST, MessageKind.HELLO, 0, hello, 0);
-  }
-
-  /** What is read until the other end closes. */
-  private static int readToEnd(Socket socket) throws IOException {
-    try {
-      return socket.getInputStream().readAllBytes().length;
-    } catch (SocketException e) { // closed with bytes of ours unread
-      return 0;
-    }
   }
 
   @Test
@@ -140,10 +111,7 @@ class StrangerTest {
   void halfAFrameDoesNotBuyTime() throws Exception {
     start(SslProvider.OPENSSL);
     try (Socket socket = connect(context(OTHER))) {
-      socket.getOutputStream().write(hello());
-      ByteBuffer token = ByteBuffer.allocate(1_000);
-      byte[] enroll = RawFrames.of(FrameType.REQUEST, MessageKind.ENROLL, 1, token, 0);
-      socket.getOutputStream().write(enroll, 0, enroll.length / 2);
+      RawTls.sendHalfAFrame(socket);
       assertThat(readToEnd(socket)).isEqualTo(FrameLayout.FIXED_BYTES + Hello.BYTES);
     }
     assertThat(server.rejected(RejectReason.KEY)).isEqualTo(1);

@@ -2,6 +2,7 @@ package io.distfs.integration.harness;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Machines of a test: each has a network of its own with one address, and a cable to one switch.
@@ -10,6 +11,7 @@ import java.util.List;
 public final class TestHosts implements AutoCloseable {
   private static final String NETWORK = "10.77.0.";
   private static final int FIRST = 11;
+  private static final int FIRST_ADDED = 100;
   private static final String SWITCH = "switch";
 
   private final String name;
@@ -73,6 +75,16 @@ public final class TestHosts implements AutoCloseable {
     Shell.bash(
         "nsenter --net='/run/netns/%s%s' bash -euc '%s'"
             .formatted(name, namespace, script.replace("'", "'\\''")));
+  }
+
+  /** Gives the machine of that index so many more addresses, 150 at most. For one machine only. */
+  public List<String> addAddresses(int index, int count) {
+    List<String> more =
+        IntStream.range(0, count).mapToObj(i -> NETWORK + (FIRST_ADDED + i)).toList();
+    in(
+        "host" + index,
+        "for each in %s; do ip addr add $each/24 dev eth0; done".formatted(String.join(" ", more)));
+    return more;
   }
 
   /** The machine of that index, from 0. */
