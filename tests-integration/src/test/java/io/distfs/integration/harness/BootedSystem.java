@@ -8,12 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal Debian with systemd, booted in a container that has no network but its own loopback and
- * no Java. Used by one thread.
+ * A minimal Debian with systemd, booted in a container that has no Java, and no network but its own
+ * loopback or that of a test's host. Used by one thread.
  */
 public final class BootedSystem implements AutoCloseable {
   private static final Duration INSTALL_MAX = Duration.ofMinutes(20);
@@ -22,11 +23,16 @@ public final class BootedSystem implements AutoCloseable {
   /** What is mounted may have something to flush. */
   private static final Duration STOP_MAX = Duration.ofMinutes(3);
 
+  private static final String NO_NETWORK = "--private-network";
+
   private final Path root;
+  private final String network;
+  private final OwnControlGroup group = new OwnControlGroup("distfs-" + UUID.randomUUID());
   private final Path console;
   private @Nullable Process container;
 
-  private BootedSystem(Path root) {
+  private BootedSystem(Path root, String network) {
+    this.network = network;
     this.root = root;
     this.console = root.resolveSibling(root.getFileName() + ".console");
   }
@@ -34,7 +40,22 @@ public final class BootedSystem implements AutoCloseable {
   /** Installs a release of Debian into a folder, and boots it. */
   public static BootedSystem of(String release, Path root) throws IOException {
     install(release, root, "systemd-sysv,dbus,iproute2");
-    BootedSystem system = new BootedSystem(root);
+    return booted(root, NO_NETWORK);
+  }
+
+  /** Boots a copy of what was installed, on a host; it is called as its folder is. */
+  public static BootedSystem copyOf(Path image, Path root, TestHosts.Host host) throws IOException {
+    Shell.bash(
+        """
+        cp -a '%1$s' '%2$s' && cp -a '%1$s.fuse' '%2$s.fuse'
+        cd '%2$s' && basename "$PWD" >etc/hostname && : >etc/machine-id && rm -f var/lib/dbus/machine-id
+        """
+            .formatted(image, root));
+    return booted(root, "--network-namespace-path=/run/netns/" + host.namespace());
+  }
+
+  private static BootedSystem booted(Path root, String network) throws IOException {
+    BootedSystem system = new BootedSystem(root, network);
     try {
       system.boot();
       return system;
@@ -63,16 +84,16 @@ public final class BootedSystem implements AutoCloseable {
   public static String runAsUser(Path root, String script) throws IOException {
     Files.writeString(root.resolve("srv/script"), script);
     Shell.ok(List.of("chroot", root.toString(), "useradd", "--create-home", "someone"));
-    List<String> command = container(root);
+    List<String> command = container(root, NO_NETWORK);
     command.addAll(List.of("--pipe", "runuser", "-l", "someone", "-c"));
     command.add("bash -euo pipefail /srv/script");
     return Shell.ok(command);
   }
 
-  private static List<String> container(Path root) {
+  private static List<String> container(Path root, String network) {
     List<String> command = new ArrayList<>(List.of("systemd-nspawn", "--quiet"));
     command.addAll(List.of("--directory=" + root, "--bind=" + root + ".fuse:/dev/fuse"));
-    command.addAll(List.of("--private-network", "--register=no"));
+    command.addAll(List.of(network, "--register=no"));
     if (!Files.exists(Path.of("/run/systemd/system"))) {
       command.add("--keep-unit"); // nobody here could make one for it
     }
@@ -97,10 +118,10 @@ public final class BootedSystem implements AutoCloseable {
   }
 
   private void boot() throws IOException {
-    List<String> command = container(root);
+    List<String> command = container(root, network);
     command.addAll(List.of("--boot", "--console=read-only"));
     container =
-        new ProcessBuilder(command)
+        new ProcessBuilder(group.command(command))
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)
             .redirectOutput(console.toFile())
@@ -148,6 +169,7 @@ public final class BootedSystem implements AutoCloseable {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly().onExit().join();
     }
+    group.remove();
     remove(root);
   }
 
