@@ -72,28 +72,35 @@ public final class LeasedKernel implements AutoCloseable {
   }
 
   /**
-   * Answers a read of pages under a lease, or within a recall: others who wait for the same pages
-   * may have come after a change that the bytes are older than.
+   * Answers a read of pages under a lease: others who wait for the same pages may have come after a
+   * change that the bytes are older than.
    *
    * @param reply sends so many bytes of the room
    */
   public void read(Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
     InodeId inode = file.inode();
+    int length = room.remaining();
     long first = System.nanoTime();
-    while (true) {
-      long begun = System.nanoTime();
-      try (RecalledPages.Request recall = pages.join(inode)) {
-        int count = vfs.read(file, offset, room.duplicate());
-        boolean isLeased = vfs.mayKeepContent(inode, begun);
-        if (isLeased || recall != null || begun - first > LEASE_NANOS_MAX) {
-          reply.accept(count);
-          if (!isLeased) {
-            drop(inode, offset, room.remaining());
-          }
-          return;
+    for (Duration pause = Duration.ZERO;
+        ;
+        pause = Duration.ofNanos((System.nanoTime() - first) / 4)) {
+      long begun;
+      int count;
+      try (var _ = pages.locked(inode, offset, length)) {
+        if (pause.isPositive()) {
+          Waiting.pause(pause);
         }
+        begun = System.nanoTime();
+        count = vfs.read(file, offset, room.duplicate());
       }
-      Waiting.pause(Duration.ofNanos((System.nanoTime() - first) / 2));
+      boolean isLeased = vfs.mayKeepContent(inode, begun);
+      if (isLeased || begun - first > LEASE_NANOS_MAX) {
+        reply.accept(count);
+        if (!isLeased) {
+          pages.drop(inode, offset, offset + length);
+        }
+        return;
+      }
     }
   }
 
@@ -106,20 +113,12 @@ public final class LeasedKernel implements AutoCloseable {
   public void write(
       InodeId inode, long offset, int length, Runnable write, BooleanSupplier isDoubtful) {
     long begun = System.nanoTime();
-    try (var _ = pages.writing(inode, offset, length)) {
+    try (var _ = pages.locked(inode, offset, length)) {
       write.run();
     }
     if (isDoubtful.getAsBoolean() || !vfs.mayKeepContent(inode, begun)) {
-      drop(inode, offset, length);
+      pages.drop(inode, offset, offset + length);
     }
-  }
-
-  private void drop(InodeId inode, long offset, long length) {
-    Void _ =
-        Waiting.on(
-            dropSoon(inode, offset, length),
-            RecalledPages.DROPPED_MAX,
-            "dropping pages of inode " + inode);
   }
 
   /** One that the kernel does not know may be about to get there, by an answer not read yet. */

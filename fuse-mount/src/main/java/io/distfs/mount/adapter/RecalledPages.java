@@ -14,30 +14,24 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Has the kernel give up the pages of a file whose lease is recalled. That waits for every page
- * that is locked, for a read or a write which may in turn wait for the recall. Thread-safe.
- *
- * <ul>
- *   <li>A page that is being written is left out after a moment. Nobody can read it while it is
- *       locked, and it goes as soon as it is free.
- *   <li>A read gets no lease while the recall lasts, and needs none: nobody changes the file before
- *       it is over. It joins the recall, which then lasts until the read has dropped its own pages.
- * </ul>
+ * Has the kernel give up pages of a file. That waits for every page that is locked, for a read or a
+ * write which may in turn wait for a recall to end. So such pages are left out after a moment:
+ * nobody can read one while it is locked, and whoever has it sees to what is in it afterwards.
+ * Thread-safe.
  */
 final class RecalledPages {
-  /** So long pages are waited for before it is looked whether a write holds one. */
-  private static final Duration WRITTEN_MAX = Duration.ofMillis(20);
+  /** So long pages are waited for before it is looked whether a request holds one. */
+  private static final Duration LOCKED_MAX = Duration.ofMillis(5);
 
   /** Longer than a read usually takes that holds a page. */
-  static final Duration DROPPED_MAX = Duration.ofSeconds(60);
+  private static final Duration DROPPED_MAX = Duration.ofSeconds(60);
+
+  private static final long END = Long.MAX_VALUE;
 
   private final Kernel kernel;
-  private final Set<Write> writes = ConcurrentHashMap.newKeySet();
-  private final Set<Recall> recalls = ConcurrentHashMap.newKeySet();
+  private final Set<Locked> locked = ConcurrentHashMap.newKeySet();
 
   /** How the kernel is told. */
   interface Kernel {
@@ -45,18 +39,13 @@ final class RecalledPages {
     CompletableFuture<Void> drop(InodeId inode, long offset, long length);
   }
 
-  /** A read or a write, until it is closed. */
-  interface Request extends AutoCloseable {
-    @Override
-    void close();
-  }
+  /** Pages that are left out, until this is closed. */
+  final class Locked implements AutoCloseable {
+    private final InodeId inode;
+    private final long from;
+    private final long to;
 
-  private final class Write implements Request {
-    final InodeId inode;
-    final long from;
-    final long to;
-
-    Write(InodeId inode, long from, long to) {
+    private Locked(InodeId inode, long from, long to) {
       this.inode = inode;
       this.from = from;
       this.to = to;
@@ -64,26 +53,7 @@ final class RecalledPages {
 
     @Override
     public void close() {
-      writes.remove(this);
-    }
-  }
-
-  private static final class Recall {
-    final InodeId inode;
-
-    /** The recall itself, and the reads that have joined it; none joins at 0. */
-    final AtomicInteger parties = new AtomicInteger(1);
-
-    final CompletableFuture<Void> over = new CompletableFuture<>();
-
-    Recall(InodeId inode) {
-      this.inode = inode;
-    }
-
-    void leave() {
-      if (parties.decrementAndGet() == 0) {
-        over.complete(null);
-      }
+      locked.remove(this);
     }
   }
 
@@ -91,75 +61,60 @@ final class RecalledPages {
     this.kernel = kernel;
   }
 
-  /** A write through the page cache has come; to be closed when it is answered. */
-  Request writing(InodeId inode, long offset, int length) {
+  /** A request has pages locked; after closing the result it has to look at its lease. */
+  Locked locked(InodeId inode, long offset, int length) {
     long page = RawFile.pageBytes();
-    Write write =
-        new Write(inode, offset / page * page, Math.ceilDiv(offset + length, page) * page);
-    writes.add(write);
-    return write;
-  }
-
-  /** Keeps a recall of the file from ending until the result is closed; null if there is none. */
-  @Nullable Request join(InodeId inode) {
-    for (Recall recall : recalls) {
-      if (recall.inode.equals(inode)
-          && recall.parties.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0) {
-        return recall::leave;
-      }
-    }
-    return null;
+    long last = (offset + length - 1) | (page - 1);
+    Locked pages = new Locked(inode, offset / page * page, last == END ? END : last + 1);
+    locked.add(pages);
+    return pages;
   }
 
   /** Returns when the kernel answers no read of the file by itself any more. ETIMEDOUT. */
   void drop(InodeId inode) {
-    Recall recall = new Recall(inode);
-    recalls.add(recall);
-    try {
-      dropPages(inode);
-    } finally {
-      recalls.remove(recall);
-      recall.leave();
-    }
-    Void _ = Waiting.on(recall.over, DROPPED_MAX, "reads of inode " + inode);
+    drop(inode, 0, END);
   }
 
-  private void dropPages(InodeId inode) {
+  /** As {@link #drop(InodeId)} of a range. */
+  void drop(InodeId inode, long from, long to) {
     Deadline end = Deadline.in(ClientClock.system(), DROPPED_MAX);
-    CompletableFuture<?> dropped = kernel.drop(inode, 0, 0);
-    List<Write> leftOut = List.of();
+    List<Locked> leftOut = List.of();
+    CompletableFuture<?> dropped = dropAround(inode, from, to, leftOut);
     while (!isDoneSoon(dropped)) {
       if (end.passed()) {
         throw new FsException(Errno.ETIMEDOUT, "the kernel does not drop inode " + inode);
       }
-      List<Write> now =
-          writes.stream()
-              .filter(write -> write.inode.equals(inode))
-              .sorted(Comparator.comparingLong(write -> write.from))
+      List<Locked> now =
+          locked.stream()
+              .filter(pages -> pages.inode.equals(inode) && pages.from < to)
+              .sorted(Comparator.comparingLong(pages -> pages.from))
               .toList();
       if (!leftOut.containsAll(now)) {
         leftOut = now;
-        dropped = CompletableFuture.anyOf(dropped, dropAround(inode, now));
+        dropped = CompletableFuture.anyOf(dropped, dropAround(inode, from, to, now));
       }
     }
   }
 
-  private CompletableFuture<Void> dropAround(InodeId inode, List<Write> sorted) {
+  private CompletableFuture<Void> dropAround(
+      InodeId inode, long from, long to, List<Locked> sorted) {
     List<CompletableFuture<Void>> parts = new ArrayList<>();
-    long at = 0;
-    for (Write write : sorted) {
-      if (write.from > at) {
-        parts.add(kernel.drop(inode, at, write.from - at));
+    long at = from;
+    for (Locked pages : sorted) {
+      if (pages.from > at) {
+        parts.add(kernel.drop(inode, at, pages.from - at));
       }
-      at = Math.max(at, write.to);
+      at = Math.max(at, pages.to);
     }
-    parts.add(kernel.drop(inode, at, 0));
+    if (at < to) {
+      parts.add(kernel.drop(inode, at, to == END ? 0 : to - at));
+    }
     return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new));
   }
 
   private static boolean isDoneSoon(CompletableFuture<?> dropped) {
     try {
-      var _ = Waiting.on(dropped, WRITTEN_MAX, "dropping pages");
+      var _ = Waiting.on(dropped, LOCKED_MAX, "dropping pages");
       return true;
     } catch (FsException e) {
       if (e.errno() != Errno.ETIMEDOUT) {
