@@ -118,23 +118,36 @@ public final class OpenFiles {
     return described(file, attributes);
   }
 
+  /** To be read before the lookup of what is then {@linkplain #holdForAMoment held}. */
+  public long stamp() {
+    return inodes.looks();
+  }
+
   /**
    * Counts a file as open for a moment, though nobody has it open: somebody is about to. ESTALE if
-   * it has no name any more.
+   * it may have been given up.
+   *
+   * @param stamp from before the lookup that found it
    */
-  public void holdForAMoment(InodeId inode) {
+  public void holdForAMoment(InodeId inode, long stamp) {
     OpenInode _ = inodes.acquire(inode);
     try {
-      // Asked only now, as by an open: a file removed before this may be deleted at any time.
-      Answer answer = parts.metadata().query(new Query.GetAttributes(inode));
-      if (!(answer instanceof Answer.Node node)
-          || !inodes.validate(inode, node.attributes().nlink())) {
+      // Under leases it had a name during the lookup. Another question would come too late where
+      // somebody replaces it at the speed of memory.
+      boolean isKept = parts.behind().leases().areRequired() && stamp == stamp();
+      if (!inodes.validate(inode, isKept ? 1 : askLinks(inode))) {
         throw new FsException(Errno.ESTALE, "inode " + inode + " has no name any more");
       }
     } finally {
       CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, parts.background())
           .execute(() -> letGo(inode));
     }
+  }
+
+  private int askLinks(InodeId inode) {
+    return parts.metadata().query(new Query.GetAttributes(inode)) instanceof Answer.Node node
+        ? node.attributes().nlink()
+        : 0;
   }
 
   /** Ends a registration or an open through which nothing was written. */

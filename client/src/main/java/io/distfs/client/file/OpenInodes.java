@@ -7,6 +7,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class OpenInodes implements HeldInodes {
   private final BiFunction<InodeId, WriteErrors, OpenInode> make;
   private final KeptErrors kept = new KeptErrors();
   private final ClosedFiles closed = new ClosedFiles();
+  private final AtomicLong looks = new AtomicLong();
 
   private record Held(OpenInode file, int opens, boolean validated) {}
 
@@ -31,7 +33,13 @@ final class OpenInodes implements HeldInodes {
 
   @Override
   public boolean holds(InodeId inode) {
+    looks.incrementAndGet();
     return held.containsKey(inode);
+  }
+
+  /** Grows before a removed file is given up as not being held. */
+  long looks() {
+    return looks.get();
   }
 
   /** Registers an open. */

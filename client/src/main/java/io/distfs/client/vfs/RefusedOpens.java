@@ -17,11 +17,11 @@ import io.distfs.shared.id.InodeId;
  * opened. Thread-safe.
  */
 final class RefusedOpens {
-  /** Within this time the kernel has looked again. */
-  private static final long RECENT_NANOS = 100_000_000;
+  /** Within this time the kernel has looked again, also where a folder on the way is recalled. */
+  private static final long RECENT_NANOS = 1_000_000_000;
 
   /** How often a name is looked up anew because what it led to is gone already. */
-  private static final int LOOKUPS_MAX = 3;
+  private static final int LOOKUPS_MAX = 5;
 
   private final NameSpace space;
   private final Files files;
@@ -43,21 +43,21 @@ final class RefusedOpens {
 
   /** As {@link NameSpace#lookup}; what it gives can be opened though it is replaced meanwhile. */
   Attributes lookup(InodeId parent, FileName name) {
-    Attributes found = space.lookup(parent, name);
-    for (int i = 1; i < LOOKUPS_MAX && isToBeHeld(found) && !hold(found.inode()); i++) {
-      found = space.lookup(parent, name);
+    boolean isRecent = clock.nanos() - lastNanos < RECENT_NANOS;
+    for (int i = 1; isRecent && i < LOOKUPS_MAX; i++) {
+      long stamp = files.opens().stamp();
+      Attributes found = space.lookup(parent, name);
+      if (found.type() != FileType.REGULAR || hold(found.inode(), stamp)) {
+        return found;
+      }
     }
-    return found;
-  }
-
-  private boolean isToBeHeld(Attributes found) {
-    return found.type() == FileType.REGULAR && clock.nanos() - lastNanos < RECENT_NANOS;
+    return space.lookup(parent, name);
   }
 
   /** False if the file is gone. */
-  private boolean hold(InodeId inode) {
+  private boolean hold(InodeId inode, long stamp) {
     try {
-      files.opens().holdForAMoment(inode);
+      files.opens().holdForAMoment(inode, stamp);
       return true;
     } catch (FsException e) {
       if (e.errno() != Errno.ESTALE) {
