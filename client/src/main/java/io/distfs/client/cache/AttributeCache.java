@@ -6,6 +6,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class AttributeCache {
   /** Greatest number of inodes remembered. */
   public static final int ENTRIES_MAX = 1 << 17;
+
+  /** No lease covers the time of access, by which programs tell what is still used elsewhere. */
+  private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private static final int PLACES = 1 << 12;
 
@@ -126,7 +130,10 @@ public final class AttributeCache {
   private @Nullable Entry believed(InodeId inode) {
     Entry entry = entries.get(inode);
     boolean isBelieved =
-        entry != null && entry.isBelieved && validity.holds(inode, entry.askedNanos);
+        entry != null
+            && entry.isBelieved
+            && clock.nanos() - entry.askedNanos < AGE_NANOS_MAX
+            && validity.holds(inode, entry.askedNanos);
     return isBelieved ? entry : null;
   }
 
