@@ -118,19 +118,22 @@ class ExactlyOnceTest {
     try (TestClient client = TestClient.alone(cluster, Duration.ofSeconds(2))) {
       client.vfs.release(client.create("removed"));
       client.vfs.release(client.create("kept"));
-      cluster.faults =
-          message ->
-              message instanceof Command ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+      Trouble trouble = new Trouble(cluster);
+      trouble.loseCommands();
       FileName removed = FileName.of("removed");
       assertThatThrownBy(() -> client.create("made")).hasMessageContaining("ETIMEDOUT");
-      assertThatThrownBy(() -> client.vfs.unlink(InodeId.ROOT, removed, Credentials.ROOT))
-          .hasMessageContaining("ETIMEDOUT");
       assertThatThrownBy(() -> client.lookup("made")).hasMessageContaining("ENOENT");
-      assertThat(client.lookup("removed").nlink()).isEqualTo(1);
-      cluster.faults = _ -> FakeCluster.Fault.NONE;
+      trouble.end();
       await()
           .ignoreException(FsException.class) // ENOENT until it has happened
           .untilAsserted(() -> assertThat(client.lookup("made").nlink()).isEqualTo(1));
+
+      // One after the other: what waits behind a lost command is never sent.
+      trouble.loseCommands();
+      assertThatThrownBy(() -> client.vfs.unlink(InodeId.ROOT, removed, Credentials.ROOT))
+          .hasMessageContaining("ETIMEDOUT");
+      assertThat(client.lookup("removed").nlink()).isEqualTo(1);
+      trouble.end();
       await()
           .untilAsserted(
               () ->
