@@ -110,6 +110,11 @@ public final class StateFacts {
     return records.counters().blocks;
   }
 
+  /** Sessions that are open. */
+  public long sessionCount() {
+    return records.counters().sessions;
+  }
+
   /** Whether the session lives. */
   public boolean hasSession(SessionId session) {
     return records.session(session) != null;

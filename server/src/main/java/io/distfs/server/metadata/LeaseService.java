@@ -95,7 +95,9 @@ public final class LeaseService {
   private void keep(LeasedKeepAlive sign, MetaStore.Snapshot snapshot, Responder responder) {
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
-    boolean hasRoom = !metadata.room().isScarce() && facts.hasInlineRoom();
+    boolean hasRoom =
+        facts.hasInlineRoom()
+            && metadata.room().isAmple(metadata.space(snapshot), facts.sessionCount());
     if (facts.takesLeases(sign.session())) {
       reply(sign, alive, hasRoom, responder);
       return;

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.namespace.Space;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
@@ -15,11 +16,22 @@ import org.jspecify.annotations.Nullable;
  * and they do without. Thread-safe.
  */
 final class MetadataRoom {
+  /** What small files take of a disk, with their log, until all mounts have heard to stop. */
+  private static final long UNHEARD_BYTES = 512L << 20;
+
+  /** What one session may have dirty then, once in the log and once in the metadata. */
+  private static final long SESSION_BYTES = 64L << 20;
+
   private volatile boolean scarce;
 
   /** Whether metadata must not grow now. */
   boolean isScarce() {
     return scarce;
+  }
+
+  /** Whether so many sessions may acknowledge changes that the servers cannot refuse any more. */
+  boolean isAmple(Space space, long sessions) {
+    return !scarce && space.freeBytes() > UNHEARD_BYTES + sessions * SESSION_BYTES;
   }
 
   /** Nothing is known any more: another leadership has begun. */

@@ -278,7 +278,7 @@ public final class MetadataService {
     return new Answer.Room(left, need.newBytes());
   }
 
-  private Space space(MetaStore.Snapshot snapshot) {
+  Space space(MetaStore.Snapshot snapshot) {
     return board.space(new StateFacts(snapshot).clusterMap().replicas());
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a crash leaves is the tree as it was at one moment, at most two seconds back. */
 final class CrashIT {
-  private static final int DEVICE_MEBIBYTES = 2048;
+  private static final int DEVICE_MEBIBYTES = 4096;
   private static final int WORK_MILLIS_MAX = 4000;
 
   /** Rounds are judged together: who looks has to wait for the session of a killed mount to end. */
@@ -70,7 +70,7 @@ final class CrashIT {
     }
     List<Path> folders = disks.stream().map(LoopDevice::mountPoint).toList();
     try (TestCluster cluster =
-            TestCluster.start(folders, "700MiB", List.of(), "session-timeout: 10s");
+            TestCluster.start(folders, "2GiB", List.of(), "session-timeout: 10s");
         TestMount witness = TestMount.of(cluster, folder.resolve("witness"), "-o", "dirsync")) {
       for (int round = 0; round < rounds; round++) {
         Files.createDirectory(witness.path("round" + round));
