@@ -76,6 +76,9 @@ public final class LeaseKeeper {
      * unknown to the servers.
      */
     void forgetContent();
+
+    /** Returns, in a moment, when those are done who are just using the lease of an inode. */
+    void awaitUsers(InodeId inode);
   }
 
   /** What this client has changed, and the servers may not have heard of. Thread-safe. */

@@ -120,7 +120,12 @@ public final class LeasedCalls implements MetaCalls {
     return orPlain(
         leased.query(to, new LeasedQuery(session, query), deadline),
         reply -> {
-          held.answered(reply.generation(), reply.leases(), Told.by(query, reply.answer()), asked);
+          // What only this client may change stays true, also while it is wanted back.
+          List<InodeId> told =
+              Told.by(query, reply.answer()).stream()
+                  .filter(inode -> !writes.isHeldSince(inode, asked))
+                  .toList();
+          held.answered(reply.generation(), reply.leases(), told, asked);
 
           return reply.answer();
         },

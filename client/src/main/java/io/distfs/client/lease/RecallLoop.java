@@ -32,6 +32,7 @@ final class RecallLoop {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final LeaseKeeper.Parts parts;
+  private final Turns turns;
 
   /** Numbers of those that are being carried out: the leader repeats what takes long. */
   private final Set<Long> begun = ConcurrentHashMap.newKeySet();
@@ -43,6 +44,7 @@ final class RecallLoop {
 
   RecallLoop(LeaseKeeper.Parts parts) {
     this.parts = parts;
+    this.turns = new Turns(parts.writes(), parts.clock());
   }
 
   /** Asks this leader, unless that is being done. Called by one thread at a time. */
@@ -72,13 +74,28 @@ final class RecallLoop {
                   if (on.equals(line)) {
                     await(on);
                   }
-                  begin(on, reply.recalls());
+                  heard(on, reply.recalls());
                 });
   }
 
-  /** What needs no commit does not wait for one: that may wait for the very mount that asks. */
-  private void begin(Line on, List<AwaitRecall.Recall> all) {
+  private void heard(Line on, List<AwaitRecall.Recall> all) {
     List<AwaitRecall.Recall> recalls = all.stream().filter(one -> begun.add(one.number())).toList();
+    List<AwaitRecall.Recall> inTurn = recalls.stream().filter(turns::isOwn).toList();
+    if (inTurn.isEmpty()) {
+      begin(on, recalls);
+      return;
+    }
+    parts
+        .background()
+        .execute(
+            () -> {
+              inTurn.forEach(turns::awaitEnd);
+              begin(on, recalls);
+            });
+  }
+
+  /** What needs no commit does not wait for one: that may wait for the very mount that asks. */
+  private void begin(Line on, List<AwaitRecall.Recall> recalls) {
     List<WriteLeases.Held> stopped =
         parts.writes().stop(recalls.stream().map(AwaitRecall.Recall::inode).toList());
     Set<InodeId> written = stopped.stream().map(lease -> lease.inode).collect(Collectors.toSet());
@@ -125,6 +142,7 @@ final class RecallLoop {
     if (recall.kind() == AwaitRecall.Kind.SHARE) {
       return new Recalled.Done(recall.number(), 0);
     }
+    parts.frontEnd().awaitUsers(recall.inode());
     parts.held().drop(recall.inode());
     long named = parts.frontEnd().forget(recall.inode());
     return new Recalled.Done(recall.number(), (int) Math.ceilDiv(named, NANOS_PER_MILLI));

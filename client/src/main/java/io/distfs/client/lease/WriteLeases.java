@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which inodes this client may change before the servers hear of it, and which it has. Thread-safe;
@@ -76,6 +77,7 @@ public final class WriteLeases {
     /** Until then the kernel of another mount may believe a name of it. */
     private final long namedUntilNanos;
 
+    private final long grantedNanos;
     private State state = State.HELD;
     private long sequence;
     private long changedNanos;
@@ -83,10 +85,14 @@ public final class WriteLeases {
     private Held(InodeId inode, long sequence, long nowNanos, long namedNanos) {
       this.inode = inode;
       this.sequence = sequence;
+      this.grantedNanos = nowNanos;
       this.changedNanos = nowNanos;
       this.namedUntilNanos = nowNanos + namedNanos;
     }
   }
+
+  /** When a lease came, and when something was last changed under it. */
+  record Use(long firstNanos, long lastNanos) {}
 
   /** None yet; they count while leases to read do. */
   public WriteLeases(HeldLeases reads, ClientClock clock) {
@@ -184,6 +190,33 @@ public final class WriteLeases {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Whether a change of an inode is waited for. */
+  boolean isWaited(InodeId inode) {
+    lock.lock();
+    try {
+      return waited.has(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Null without a lease. */
+  @Nullable Use use(InodeId inode) {
+    lock.lock();
+    try {
+      Held known = held.get(inode);
+      return known == null ? null : new Use(known.grantedNanos, known.changedNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #isHeld} for all the time since then. */
+  boolean isHeldSince(InodeId inode, long sinceNanos) {
+    Use use = isHeld(inode) ? use(inode) : null;
+    return use != null && sinceNanos - use.firstNanos >= 0;
   }
 
   /** An inode was made ahead: nobody else knows it. */

@@ -37,6 +37,11 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
   }
 
   @Override
+  public void awaitUsers(InodeId inode) {
+    invalidations.beforeRecall(inode);
+  }
+
+  @Override
   public void forgetContent() {
     Queue<InodeId> left = new ConcurrentLinkedQueue<>(openFiles.get());
     int threads = Math.min(FORGOTTEN_AT_ONCE, left.size());

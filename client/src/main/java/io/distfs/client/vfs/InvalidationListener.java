@@ -23,6 +23,11 @@ public interface InvalidationListener {
   }
 
   /**
+   * A lease is wanted back, and still counts: may wait a moment for those who are just using it.
+   */
+  default void beforeRecall(InodeId inode) {}
+
+  /**
    * Somebody else is about to change this inode: nothing of it is to be answered any more without
    * asking.
    *

@@ -5,10 +5,13 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -29,16 +32,22 @@ public final class LeasedKernel implements AutoCloseable {
   /** Between two tries where an inode is on its way into the kernel. */
   private static final Duration ARRIVAL_PAUSE = Duration.ofMillis(1);
 
-  /** So long a read asks for a lease of a file that others change without a pause. */
-  private static final long LEASE_NANOS_MAX = 2_000_000_000L;
+  /** So often a read asks for a lease; the pauses between add up to two seconds. */
+  private static final int TRIES_MAX = 64;
+
+  /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
+  private static final long READ_MILLIS_MAX = 30;
 
   private final Vfs vfs;
   private final FuseSettings settings;
   private final Invalidation kernel;
   private final ToldNames told;
+  private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-recall").factory());
+
+  private record Attempt(InodeId inode, CompletableFuture<Void> over) {}
 
   /** FUSE_NOTIFY_INVAL_INODE. */
   public interface Invalidation {
@@ -71,6 +80,18 @@ public final class LeasedKernel implements AutoCloseable {
     return told.waitNanos(inode);
   }
 
+  /** Returns when the reads are answered that are under way, or after a moment. */
+  void awaitReads(InodeId inode) {
+    CompletableFuture<?>[] ends =
+        attempts.stream()
+            .filter(attempt -> attempt.inode.equals(inode))
+            .map(Attempt::over)
+            .toArray(CompletableFuture<?>[]::new);
+    Waiting.until(
+        CompletableFuture.allOf(ends)
+            .completeOnTimeout(null, READ_MILLIS_MAX, TimeUnit.MILLISECONDS));
+  }
+
   /**
    * Answers a read of pages under a lease: others who wait for the same pages may have come after a
    * change that the bytes are older than.
@@ -80,27 +101,36 @@ public final class LeasedKernel implements AutoCloseable {
   public void read(Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
     InodeId inode = file.inode();
     int length = room.remaining();
-    long first = System.nanoTime();
-    for (Duration pause = Duration.ZERO;
-        ;
-        pause = Duration.ofNanos((System.nanoTime() - first) / 4)) {
-      long begun;
-      int count;
-      try (var _ = pages.locked(inode, offset, length)) {
-        if (pause.isPositive()) {
-          Waiting.pause(pause);
-        }
-        begun = System.nanoTime();
-        count = vfs.read(file, offset, room.duplicate());
-      }
-      boolean isLeased = vfs.mayKeepContent(inode, begun);
-      if (isLeased || begun - first > LEASE_NANOS_MAX) {
-        reply.accept(count);
-        if (!isLeased) {
-          pages.drop(inode, offset, offset + length);
-        }
+    for (int tries = 0; tries < TRIES_MAX; tries++) {
+      if (readsUnderLease(file, offset, room.duplicate(), reply)) {
         return;
       }
+      try (var _ = pages.locked(inode, offset, length)) {
+        Waiting.pause(Duration.ofMillis(tries));
+      }
+    }
+    reply.accept(vfs.read(file, offset, room));
+    pages.drop(inode, offset, offset + length);
+  }
+
+  private boolean readsUnderLease(
+      Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
+    long begun = System.nanoTime();
+    Attempt attempt = new Attempt(file.inode(), new CompletableFuture<>());
+    attempts.add(attempt);
+    try {
+      int count;
+      try (var _ = pages.locked(file.inode(), offset, room.remaining())) {
+        count = vfs.read(file, offset, room);
+      }
+      boolean isLeased = vfs.mayKeepContent(file.inode(), begun);
+      if (isLeased) {
+        reply.accept(count);
+      }
+      return isLeased;
+    } finally {
+      attempts.remove(attempt);
+      attempt.over.complete(null);
     }
   }
 

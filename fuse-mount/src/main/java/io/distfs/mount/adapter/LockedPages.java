@@ -55,6 +55,11 @@ public final class LockedPages implements InvalidationListener {
   }
 
   @Override
+  public void beforeRecall(InodeId inode) {
+    leased.awaitReads(inode);
+  }
+
+  @Override
   public long recalled(InodeId inode) {
     return leased.recalled(inode);
   }

@@ -37,6 +37,9 @@ public final class LeaseTable {
   /** Who was told that nobody has leases any more has so long to send the change. */
   private static final long WANTED_NANOS = 2_000_000_000L;
 
+  /** By then a question has its answer, after the writer has told. */
+  private static final long ASKED_NANOS = 50_000_000L;
+
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final long term;
@@ -53,9 +56,12 @@ public final class LeaseTable {
   private final RecentChanges recent;
   private final UnderWay underWay = new UnderWay();
   private final Believed believed = new Believed();
-  private final ChangesOfHands turns = new ChangesOfHands();
+
   private final Writers writers = new Writers();
   private final Map<InodeId, Wish> wishes = new HashMap<>();
+
+  /** Who waits for a writer to tell what it has changed. */
+  private final Map<InodeId, Wish> askers = new HashMap<>();
 
   /** Sessions that are to be told what to give back. */
   private final Set<SessionId> due = new LinkedHashSet<>();
@@ -151,6 +157,7 @@ public final class LeaseTable {
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         shared = false;
+        askers.put(inode, new Wish(by, nowNanos));
         recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
     }
@@ -223,8 +230,9 @@ public final class LeaseTable {
     }
     underWay.tick(nowNanos);
     believed.tick(nowNanos);
-    turns.tick(nowNanos);
+
     wishes.values().removeIf(wish -> nowNanos - wish.sinceNanos() > WANTED_NANOS);
+    askers.values().removeIf(asker -> nowNanos - asker.sinceNanos() > ASKED_NANOS);
     if (holders.size() > leasesMax / 8 * 7) {
       swept =
           holders.forSome(
@@ -249,9 +257,9 @@ public final class LeaseTable {
     }
     List<Lease> leases = new ArrayList<>(told.inodes().size());
     for (InodeId inode : told.inodes()) {
-      if (!isOvertaken(session, inode, told.index())
-          && !turns.isRestless(inode)
-          && holders.size() < leasesMax) {
+      fulfil(askers, inode, session.id);
+      if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
+
         holders.add(inode, session.holder);
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
@@ -260,11 +268,10 @@ public final class LeaseTable {
   }
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
-    Wish wish = wishes.get(inode);
     return !recent.isAsOf(inode, session.id, index)
         || !underWay.isAlone(session.id, inode)
         || writers.other(session.id, inode) != null
-        || (wish != null && !wish.session().equals(session.id))
+        || isOthers(wishes.get(inode), session.id)
         || session.recalls.isAsked(inode);
   }
 
@@ -280,7 +287,9 @@ public final class LeaseTable {
     List<InodeId> writable = new ArrayList<>();
     for (Lease lease : given) {
       InodeId inode = lease.inode();
-      if (remembered.contains(inode) && others(by, inode) == 0) {
+      if (remembered.contains(inode)
+          && others(by, inode) == 0
+          && !isOthers(askers.get(inode), by)) {
         long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
         leases.add(new Lease(inode, Lease.Kind.WRITE, Math.toIntExact(namedMillis)));
         writable.add(inode);
@@ -300,6 +309,25 @@ public final class LeaseTable {
   /** The change does not come now. */
   public void releaseNames(SessionId by, Change change) {
     underWay.releaseNames(by, change);
+  }
+
+  /** Whether somebody else came first, to change one of these or to look at it. */
+  public boolean isOthersTurn(SessionId by, List<Wanted> wanted) {
+    return wanted.stream()
+        .map(Wanted::inode)
+        .anyMatch(
+            inode ->
+                !underWay.isAlone(by, inode)
+                    || isOthers(wishes.get(inode), by)
+                    || isOthers(askers.get(inode), by));
+  }
+
+  private static boolean isOthers(@Nullable Wish wish, SessionId by) {
+    return wish != null && !wish.session().equals(by);
+  }
+
+  private static void fulfil(Map<InodeId, Wish> all, InodeId inode, SessionId by) {
+    all.computeIfPresent(inode, (_, wish) -> isOthers(wish, by) ? wish : null);
   }
 
   /** Whether nobody else believes anything of these inodes. */
@@ -361,9 +389,8 @@ public final class LeaseTable {
   }
 
   /** A change goes into the log; its names were taken, and {@link #isFree} was so just now. */
-  public void begin(Entrant entrant, long nowNanos) {
+  public void begin(Entrant entrant) {
     underWay.begin(entrant);
-    entrant.change().names().forEach(name -> turns.note(name.directory(), entrant.by(), nowNanos));
   }
 
   /** A change certainly is not in the log. */
@@ -385,8 +412,7 @@ public final class LeaseTable {
     underWay.end(entrant);
     for (Wanted one : entrant.touched()) {
       recent.changed(one.inode(), entrant.by(), index);
-      wishes.computeIfPresent(
-          one.inode(), (_, wish) -> wish.session().equals(entrant.by()) ? null : wish);
+      fulfil(wishes, one.inode(), entrant.by());
     }
   }
 

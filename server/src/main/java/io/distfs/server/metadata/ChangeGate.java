@@ -157,6 +157,9 @@ final class ChangeGate {
     SessionId by = arrival.by();
     List<Wanted> touched = touched(arrival.change());
     long now = nanoClock.getAsLong();
+    if (givesWay(arrival, now) && table.isOthersTurn(by, touched)) {
+      return false;
+    }
     if (!table.takeNames(by, arrival.change())) {
       arrival.waitsForTheLog(now);
       return false;
@@ -167,13 +170,20 @@ final class ChangeGate {
       return false;
     }
     Entrant entrant = new Entrant(by, arrival.change(), touched);
-    table.begin(entrant, now);
+    table.begin(entrant);
     arrival.letIn(table, entrant);
     if (!arrival.change().losing().isEmpty()) {
       arrival.countIn(leases.countMisled());
     }
     batcher.submit(arrival.bytes(), arrival.cuts(), arrival);
     return true;
+  }
+
+  /** Who is overtaken gets no lease: beside a busy writer that would be so time after time. */
+  private static boolean givesWay(Arrival arrival, long nowNanos) {
+    return arrival.isLeased()
+        && !arrival.change().isFlush()
+        && nowNanos - arrival.sinceNanos() < PATIENCE_NANOS / 2;
   }
 
   /** All inodes that a change touches; nobody else is changing the names that are looked up. */
@@ -187,6 +197,11 @@ final class ChangeGate {
       }
     }
     return touched;
+  }
+
+  /** Whether nothing is held up. */
+  boolean isIdle() {
+    return idle;
   }
 
   /** Looks at what is held up again: something was given back, or time has passed. One thread. */

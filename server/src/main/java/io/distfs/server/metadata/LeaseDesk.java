@@ -139,6 +139,9 @@ final class LeaseDesk {
                 new ChangeGate.Granted(
                     table.generation(told.session()),
                     leases.look(table, told, nanoClock.getAsLong())));
+    if (!gate.isIdle()) {
+      lookSoon(); // a change may have given way to this
+    }
     return granted == null ? ChangeGate.Granted.NOTHING : granted;
   }
 

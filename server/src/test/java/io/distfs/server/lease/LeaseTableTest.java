@@ -3,7 +3,6 @@ package io.distfs.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.namespace.Written;
-import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
@@ -98,22 +97,16 @@ class LeaseTableTest {
   }
 
   @Test
-  void whatChangesHandsAgainAndAgainBringsNothingForAWhile() {
+  void aWriterGivesWayToWhoHasAskedUntilThatHasItsLease() {
     table.heard(READER, Generation.NONE, 0);
-    Change make =
-        new Change(List.of(INODE), List.of(new Change.Name(INODE, FileName.of("n"))), List.of());
-    for (SessionId by : List.of(READER, WRITER, READER, WRITER, READER)) {
-      Entrant entrant = new Entrant(by, make, CHANGED);
-      assertThat(table.takeNames(by, make)).isTrue();
-      table.begin(entrant, 0);
-      table.landed(entrant, 100);
-    }
-    assertThat(look(0)).isEmpty();
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
-    assertThat(table.isFree(WRITER, List.of(new Wanted(INODE, true)), 0)).isTrue();
-    table.heard(READER, Generation.NONE, 9 * SECOND);
-    table.tick(11 * SECOND);
-    assertThat(look(11 * SECOND)).containsExactly(new Lease(INODE, Lease.Kind.READ));
+    table.heard(WRITER, Generation.NONE, 0);
+    table.written(WRITER, 7, List.of(INODE));
+    assertThat(table.isShared(READER, List.of(INODE), 0)).isFalse();
+    table.clean(WRITER, 7);
+
+    assertThat(table.isOthersTurn(WRITER, CHANGED)).isTrue();
+    assertThat(look(0)).containsExactly(new Lease(INODE, Lease.Kind.READ));
+    assertThat(table.isOthersTurn(WRITER, CHANGED)).isFalse();
   }
 
   @Test

@@ -161,7 +161,7 @@ final class ModelLeader {
       List<Wanted> touched = touched(change);
       if (table.isFree(by, touched, world.now())) {
         entrant = new Entrant(by, change, touched);
-        table.begin(entrant, world.now());
+        table.begin(entrant);
       } else {
         table.releaseNames(by, change);
       }
