@@ -91,9 +91,10 @@ start_only=(
 )
 
 # What server and mount have in common. Huge pages, where the kernel gives them to who asks: under a
-# hypervisor each miss of the address cache costs twice (docs/decisions/figures.md).
+# hypervisor each miss of the address cache costs twice (docs/decisions/figures.md). Regions so large
+# that a command of 512 KiB is an ordinary object: each would start a marking of the heap.
 # shellcheck disable=SC2034 # for the programs that read this file
-staying=(-XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)
+staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)
 
 # launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
@@ -130,6 +131,8 @@ launch() {
   for methods in "${start_only[@]}"; do
     options+=("-XX:CompileCommand=CompileThresholdScaling,$methods,10.0")
   done
+  # Less inlining: a third of the time spent on compiling, which a young process takes from its work.
+  options+=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
   # What the JVM's compiler is known to get wrong is left out:
   # - Java 25 to 27 now and then take an object made in a loop for null (JDK-8385993). On a busy database
   #   that failed a read with EIO, about once in an hour.
