@@ -132,7 +132,8 @@ public final class MetaSession {
    * EIO when the session ended, outcome unknown both times.
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
-    return send(() -> mutation, clock.nanos() + deadline.toNanos());
+    boolean isInOrder = !(mutation instanceof Mutation.Claim);
+    return send(pipeline.add(() -> mutation, clock.nanos() + deadline.toNanos(), isInOrder));
   }
 
   /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
@@ -248,7 +249,10 @@ public final class MetaSession {
 
   private CompletableFuture<Outcome> send(
       Supplier<@Nullable Mutation> supplier, long deadlineNanos) {
-    PendingMutation entry = pipeline.add(supplier, deadlineNanos);
+    return send(pipeline.add(supplier, deadlineNanos));
+  }
+
+  private CompletableFuture<Outcome> send(PendingMutation entry) {
     sendAll();
     return entry.outcome;
   }

@@ -84,13 +84,20 @@ final class MutationPipeline {
    * @throws FsException ETIMEDOUT if there was no room in time; what the session ended with
    */
   PendingMutation add(Supplier<@Nullable Mutation> supplier, long end) {
+    return add(supplier, end, true);
+  }
+
+  /** As {@link #add(Supplier, long)}; what changes no file need not wait behind what is dirty. */
+  PendingMutation add(Supplier<@Nullable Mutation> supplier, long end, boolean isInOrder) {
     lock.lock();
     try {
       while (true) {
         if (ended != null) {
           throw new FsException(ended.errno(), "session ended", ended);
         }
-        numberAhead(); // what was changed before goes before
+        if (isInOrder) {
+          numberAhead();
+        }
         Mutation mutation = hasRoom() ? supplier.get() : null;
         if (mutation != null) {
           PendingMutation entry = new PendingMutation(nextSequence, supplier, mutation, end);

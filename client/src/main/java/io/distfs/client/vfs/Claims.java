@@ -1,8 +1,10 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
@@ -17,8 +19,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gets write leases of many old files with one commit, for whoever removes or renames one after the
@@ -37,6 +42,11 @@ final class Claims {
 
   /** A claim takes so many times as much as has gone in a row. */
   private static final int GROWTH = 16;
+
+  /** Of one directory, at a time. */
+  private static final int LISTINGS_MAX = 32;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
 
   private final MetadataClient metadata;
   private final WriteBehind behind;
@@ -101,11 +111,12 @@ final class Claims {
     Result _ = metadata.mutate(new Mutation.Claim(List.copyOf(walk.wanted)));
   }
 
-  /** Goes through what is known of a tree, in the order in which programs do. */
+  /** Goes through a tree, in the order in which programs do. */
   private final class Walk {
     final Set<InodeVersion> wanted = new LinkedHashSet<>();
     private final Set<InodeId> directories = new HashSet<>();
     private final int countMax;
+    private volatile boolean hasFailed;
 
     Walk(int countMax) {
       this.countMax = countMax;
@@ -123,6 +134,9 @@ final class Claims {
         return false;
       }
       add(listing.directory());
+      if (!emptied.isEmpty()) {
+        listBelow(listing);
+      }
       for (DirectoryEntry entry : listing.entries()) {
         if (isFull()) {
           return false;
@@ -142,8 +156,32 @@ final class Claims {
       return true;
     }
 
+    /** Who removes the tree will ask for them anyway; side by side they share a round trip. */
+    private void listBelow(Answer.Listing above) {
+      CompletableFuture<?>[] asked =
+          above.entries().stream()
+              .filter(entry -> entry.type() == FileType.DIRECTORY)
+              .filter(entry -> space.listed(entry.inode()) == null)
+              .limit(LISTINGS_MAX)
+              .map(
+                  entry ->
+                      CompletableFuture.runAsync(
+                          () -> list(entry.inode()), Thread::startVirtualThread))
+              .toArray(CompletableFuture<?>[]::new);
+      Waiting.until(CompletableFuture.allOf(asked));
+    }
+
+    private void list(InodeId directory) {
+      try {
+        Answer.Listing _ = space.list(directory, 0, Query.PAGE_MAX);
+      } catch (FsException e) {
+        LOG.debug("inode {} is not claimed with its tree: {}", directory, e.getMessage());
+        hasFailed = true;
+      }
+    }
+
     private boolean isFull() {
-      return wanted.size() >= countMax || directories.size() >= countMax;
+      return hasFailed || wanted.size() >= countMax || directories.size() >= countMax;
     }
   }
 }
