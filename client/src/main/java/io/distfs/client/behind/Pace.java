@@ -8,11 +8,8 @@ import io.distfs.client.clock.ClientClock;
  * Thread-safe.
  */
 public final class Pace {
-  /** Soon, because sync(1) does not wait for it: the kernel does not pass that on. */
-  private static final long LEAVING_NANOS = 500_000_000L;
-
-  /** Long enough for a block to fill. */
-  private static final long BUFFERED_NANOS = 1_000_000_000L;
+  /** Long enough for a block to fill; the other second is the servers'. */
+  private static final long LEAVING_NANOS = 1_000_000_000L;
 
   /** The two seconds that a crash may cost, less the time between two looks at the buffers. */
   private static final long AGE_NANOS_MAX = 1_900_000_000L;
@@ -35,14 +32,9 @@ public final class Pace {
     hurriedUntilNanos = clock.nanos() + HURRY_NANOS;
   }
 
-  /** At this age changes are sent. */
-  long leavingNanos() {
+  /** At this age changes are sent, and written bytes leave their buffer. */
+  public long leavingNanos() {
     return now(LEAVING_NANOS);
-  }
-
-  /** At this age written bytes leave their buffer. */
-  public long bufferedNanos() {
-    return now(BUFFERED_NANOS);
   }
 
   /** While something is older, no call returns that changes anything. */

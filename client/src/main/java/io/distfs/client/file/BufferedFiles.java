@@ -37,7 +37,7 @@ final class BufferedFiles {
     long age =
         Math.min(
             parts.settings().writebackAge().toNanos(),
-            parts.behind().leases().areRequired() ? pace.bufferedNanos() : Long.MAX_VALUE);
+            parts.behind().leases().areRequired() ? pace.leavingNanos() : Long.MAX_VALUE);
     List<FlushBatch> late = new ArrayList<>();
     for (OpenInode file : files) {
       if (file.content().isOlderThan(age, now)) {
