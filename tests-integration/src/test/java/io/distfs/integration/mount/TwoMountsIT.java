@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,12 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What two mounts promise each other: data from close to open, attributes and names in 1 s. */
+/** What two mounts promise each other: each change is seen at once. */
 final class TwoMountsIT {
   private static final int ROUNDS = 30;
-
-  /** The promised second, and some slack for a busy machine. */
-  private static final Duration PROMISED = Duration.ofMillis(1_500);
 
   @TempDir private static Path folder;
   private static TwoMounts mounts;
@@ -90,7 +86,7 @@ final class TwoMountsIT {
         Shell.bash(
             """
             cat > '%1$s/../follow.py' <<'END'
-            import mmap, os, sys, time
+            import mmap, os, sys
             room = mmap.mmap(-1, 4096)
             def read(file):
                 return room[:os.preadv(file, [room], 0)]
@@ -98,15 +94,12 @@ final class TwoMountsIT {
             follower = os.open(sys.argv[2], os.O_RDWR | %3$s)
             assert read(follower) == b'one'
             with open(sys.argv[1], 'a') as file: file.write('two')
-            end = time.monotonic() + %4$s / 1e3
-            while read(follower) != b'onetwo':
-                assert time.monotonic() < end, 'not seen'
-                time.sleep(0.01)
+            assert read(follower) == b'onetwo'
             print('seen')
             END
             python3 '%1$s/../follow.py' '%1$s/log' '%2$s/log'
             """
-                .formatted(one, other, flag, PROMISED.toMillis()));
+                .formatted(one, other, flag));
     assertThat(output).isEqualTo("seen\n");
   }
 
@@ -146,29 +139,38 @@ final class TwoMountsIT {
     assertThat(output).isEqualTo("refused\n");
   }
 
-  /** Fails if a look that began when the promised time was over did not see it. */
-  private static void assertSeen(Callable<Boolean> look) throws Exception {
-    long written = System.nanoTime();
-    boolean late = false;
-    while (!look.call()) {
-      assertThat(late).as("not seen after %s", PROMISED).isFalse();
-      Thread.sleep(10);
-      late = System.nanoTime() - written > PROMISED.toNanos();
+  /** A read that gets no lease asks for one for two seconds. */
+  @Test
+  void aFileThatIsWrittenWithoutAPauseIsReadMeanwhile() throws Exception {
+    Files.writeString(one.resolve("log"), "y\n");
+    Process writer =
+        new ProcessBuilder("sh", "-c", "while echo y; do :; done")
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(one.resolve("log").toFile()))
+            .start();
+    try {
+      String heads =
+          Shell.bash(
+              Duration.ofSeconds(ROUNDS),
+              "for i in $(seq %d); do head -1 '%s/log'; done".formatted(ROUNDS, other));
+
+      assertThat(heads).isEqualTo("y\n".repeat(ROUNDS));
+    } finally {
+      writer.destroyForcibly().waitFor();
     }
   }
 
   @Test
-  void namesAndAttributesAreSeenWithinASecond() throws Exception {
+  void namesAndAttributesAreSeenAtOnce() throws Exception {
     Path seen = other.resolve("name");
     assertThat(Files.exists(seen)).isFalse(); // so that its absence is cached
     Files.writeString(one.resolve("name"), "1234");
-    assertSeen(() -> Files.exists(seen));
+    assertThat(seen).exists();
     Files.writeString(one.resolve("name"), "123456789");
-    assertSeen(() -> Files.size(seen) == 9);
+    assertThat(seen).hasSize(9);
     Files.move(one.resolve("name"), one.resolve("renamed"));
-    assertSeen(() -> !Files.exists(seen));
+    assertThat(seen).doesNotExist();
     assertThat(Files.exists(other.resolve("renamed"))).isTrue();
     Files.delete(one.resolve("renamed"));
-    assertSeen(() -> !Files.exists(other.resolve("renamed")));
+    assertThat(other.resolve("renamed")).doesNotExist();
   }
 }
