@@ -30,7 +30,7 @@ final class CrashIT {
   private static final int WORK_MILLIS_MAX = 4000;
 
   /** Rounds are judged together: who looks has to wait for the session of a killed mount to end. */
-  private static final int JUDGED_TOGETHER = 20;
+  private static final int JUDGED_TOGETHER = 10;
 
   private enum Crash {
     MOUNT,
@@ -129,7 +129,7 @@ final class CrashIT {
       case EVERYTHING -> cluster.killAll();
       case POWER -> {
         disks.parallelStream().forEach(LoopDevice::cutPower);
-        cluster.killAll();
+        cluster.servers().forEach(ServerProcess::kill); // some have ended by themselves
       }
     }
     if (crash != Crash.LEADER) {
