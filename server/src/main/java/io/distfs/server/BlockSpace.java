@@ -1,6 +1,7 @@
 package io.distfs.server;
 
 import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -33,6 +34,11 @@ final class BlockSpace {
   private static final long ALIGNMENT = 1L << 20;
 
   private BlockSpace() {}
+
+  /** A folder on the disk of the block files, which may be one of their own. */
+  static Path disk(FolderLayout layout) {
+    return Files.isDirectory(layout.blocks()) ? layout.blocks() : layout.root();
+  }
 
   /** The block store's sizes on the filesystem that holds the folder, which must exist. */
   static BlockStoreSettings of(Path folder, ServerSettings settings) {

@@ -12,6 +12,13 @@ final class Pools {
 
   private Pools() {}
 
+  /** As {@link #bounded}, stopped with all else. */
+  static ExecutorService of(Closing closing, String name, int threads, int queued) {
+    ExecutorService pool = bounded(name, threads, queued);
+    closing.add(name + " pool", () -> stop(pool));
+    return pool;
+  }
+
   /**
    * Threads that take tasks from a bounded queue; when it is full the task is rejected. All start
    * at once: later the system may have no thread to give, and who waits for the task would wait for

@@ -54,7 +54,6 @@ import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.TransportServer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +128,12 @@ public final class ServerAssembly implements AutoCloseable {
 
   /** What is asked of a server that has begun. */
   private record Wired(
-      ServerInfo self, JRaftEngine raft, BlockStore blocks, ReportBoard board, Reporter reporter) {}
+      ServerInfo self,
+      JRaftEngine raft,
+      BlockStore blocks,
+      ReportBoard board,
+      Reporter reporter,
+      MetadataState state) {}
 
   private ServerAssembly(
       ServerSettings settings, int levelHighest, ServerParts parts, Consumer<Throwable> onFailure) {
@@ -201,11 +205,7 @@ public final class ServerAssembly implements AutoCloseable {
     return asking;
   }
 
-  /**
-   * Wires it all.
-   *
-   * @param listening what listens already; null if nothing does
-   */
+  /** Wires it all, to what listens already if anything does. */
   private Wired assemble(DataFolder folder, @Nullable TransportServer listening) {
     ServerInfo self = folder.self();
     ServerId id = self.id();
@@ -226,18 +226,18 @@ public final class ServerAssembly implements AutoCloseable {
             state,
             keys);
     state.locateBy(peers::address);
-    BlockStoreSettings space = BlockSpace.of(blockDisk(folder.layout()), settings);
+    BlockStoreSettings space = BlockSpace.of(BlockSpace.disk(folder.layout()), settings);
     BlockStore blocks = closing.add("block store", openBlocks(folder, space));
 
     // Pools, network, consensus.
-    ExecutorService readers = pool(closing, "distfs-read", READERS, READS_QUEUED_MAX);
-    ExecutorService keepAlives = pool(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX);
+    ExecutorService readers = Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX);
+    ExecutorService keepAlives = Pools.of(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX);
     ExecutorService blockReaders =
-        pool(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX);
+        Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX);
     ExecutorService blockWriters =
-        pool(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX);
-    ExecutorService copiers = pool(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX);
-    ExecutorService verifier = pool(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX);
+        Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX);
+    ExecutorService copiers = Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX);
+    ExecutorService verifier = Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX);
     network.follow(keys, peers);
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     JRaftEngine.prepare(folder.layout().raft(), state);
@@ -390,7 +390,7 @@ public final class ServerAssembly implements AutoCloseable {
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
     closing.add("transport", receive(reception, listening)); // to be closed first
-    return new Wired(self, raft, blocks, board, reporter);
+    return new Wired(self, raft, blocks, board, reporter, state);
   }
 
   private TransportServer receive(Reception reception, @Nullable TransportServer listening) {
@@ -415,11 +415,6 @@ public final class ServerAssembly implements AutoCloseable {
     }
   }
 
-  /** A folder on the disk of the block files, which may be one of their own. */
-  private static Path blockDisk(FolderLayout layout) {
-    return Files.isDirectory(layout.blocks()) ? layout.blocks() : layout.root();
-  }
-
   /** The tables of many block files take minutes after a crash: the others do not wait for that. */
   private BlockStore openBlocks(DataFolder folder, BlockStoreSettings space) {
     FolderLayout layout = folder.layout();
@@ -441,12 +436,6 @@ public final class ServerAssembly implements AutoCloseable {
                   }
                 });
     return blocks;
-  }
-
-  private static ExecutorService pool(Closing closing, String name, int threads, int queued) {
-    ExecutorService pool = Pools.bounded(name, threads, queued);
-    closing.add(name + " pool", () -> Pools.stop(pool));
-    return pool;
   }
 
   static Timestamp wallClock() {
@@ -483,6 +472,14 @@ public final class ServerAssembly implements AutoCloseable {
   /** Takes a snapshot of the state now, so that the Raft log before the last one can go. */
   CompletableFuture<Void> snapshot() {
     return Objects.requireNonNull(wired, "has not begun").raft().snapshot();
+  }
+
+  /** Before an orderly stop: waits some seconds at most for what mounts have dirty. */
+  public void awaitLastChanges() {
+    Wired now = wired;
+    if (now != null) {
+      LastChanges.await(now.state());
+    }
   }
 
   /** Lets another server lead, takes no more requests, then ends everything in order; bounded. */

@@ -73,7 +73,11 @@ final class ServerRun {
     manager.stopping();
     Thread limit =
         Thread.ofPlatform().daemon().name("distfs-stop-limit").start(ServerRun::haltWhenTooSlow);
-    server.close();
+    try (server) {
+      server.awaitLastChanges();
+    } catch (FsException e) {
+      LOG.warn("not known whether mounts have sent all: {}", e.getMessage());
+    }
     limit.interrupt(); // the JVM may yet write its class archive: slow on a busy machine, not wrong
     LOG.info("stopped");
     // The JVM's own exit code after SIGTERM would be 143.
