@@ -96,7 +96,8 @@ class SystemdUnitsIT {
   private Path unit(String source, String instance) throws IOException {
     String unit = Files.readString(Checkout.file("systemd").resolve(source));
     assertThat(unit).contains("=/usr/bin/distfs-");
-    String local = unit.replace("=/usr/bin/", "=" + Checkout.file("bin") + "/");
+    String bin = Checkout.file("bin").toString().replace(" ", "\\x20");
+    String local = unit.replace("=/usr/bin/", "=" + bin + "/");
     return Files.writeString(folder.resolve(instance), local);
   }
 
