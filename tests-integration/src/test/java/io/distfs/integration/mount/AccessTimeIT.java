@@ -72,8 +72,7 @@ final class AccessTimeIT {
             .atMost(TOLD_MAX)
             .until(
                 () -> {
-                  Shell.bash(
-                      "chmod u+r " + other.path("f")); // what is leased is not asked for again
+                  Shell.bash("chmod u+r " + one.path("f")); // what is leased is not asked for again
                   return atime(other.path("f")).equals(told);
                 });
         assertThat(atime(one.path("f"))).isEqualTo(moved);
