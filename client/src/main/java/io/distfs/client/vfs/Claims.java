@@ -1,10 +1,8 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.behind.WriteBehind;
-import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
@@ -19,11 +17,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gets write leases of many old files with one commit, for whoever removes or renames one after the
@@ -43,14 +38,10 @@ final class Claims {
   /** A claim takes so many times as much as has gone in a row. */
   private static final int GROWTH = 16;
 
-  /** Of one directory, at a time. */
-  private static final int LISTINGS_MAX = 32;
-
-  private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
-
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final NameSpace space;
+  private final TreeListings tree;
   private final ClientClock clock;
   private final AtomicInteger row = new AtomicInteger();
 
@@ -64,6 +55,7 @@ final class Claims {
     this.metadata = metadata;
     this.behind = behind;
     this.space = space;
+    this.tree = new TreeListings(space);
     this.clock = clock;
     this.restUntilNanos = clock.nanos();
   }
@@ -116,7 +108,7 @@ final class Claims {
     final Set<InodeVersion> wanted = new LinkedHashSet<>();
     private final Set<InodeId> directories = new HashSet<>();
     private final int countMax;
-    private volatile boolean hasFailed;
+    private boolean hasFailed;
 
     Walk(int countMax) {
       this.countMax = countMax;
@@ -135,7 +127,8 @@ final class Claims {
       }
       add(listing.directory());
       if (!emptied.isEmpty()) {
-        listBelow(listing);
+        // Who removes the tree will ask for them anyway.
+        hasFailed = !tree.listBelow(listing, countMax - wanted.size());
       }
       for (DirectoryEntry entry : listing.entries()) {
         if (isFull()) {
@@ -154,30 +147,6 @@ final class Claims {
         }
       }
       return true;
-    }
-
-    /** Who removes the tree will ask for them anyway; side by side they share a round trip. */
-    private void listBelow(Answer.Listing above) {
-      CompletableFuture<?>[] asked =
-          above.entries().stream()
-              .filter(entry -> entry.type() == FileType.DIRECTORY)
-              .filter(entry -> space.listed(entry.inode()) == null)
-              .limit(LISTINGS_MAX)
-              .map(
-                  entry ->
-                      CompletableFuture.runAsync(
-                          () -> list(entry.inode()), Thread::startVirtualThread))
-              .toArray(CompletableFuture<?>[]::new);
-      Waiting.until(CompletableFuture.allOf(asked));
-    }
-
-    private void list(InodeId directory) {
-      try {
-        Answer.Listing _ = space.list(directory, 0, Query.PAGE_MAX);
-      } catch (FsException e) {
-        LOG.debug("inode {} is not claimed with its tree: {}", directory, e.getMessage());
-        hasFailed = true;
-      }
     }
 
     private boolean isFull() {

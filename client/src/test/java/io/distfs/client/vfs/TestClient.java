@@ -14,7 +14,10 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -110,6 +113,15 @@ final class TestClient implements AutoCloseable {
 
   Attributes lookup(String name) {
     return vfs.lookup(InodeId.ROOT, FileName.of(name));
+  }
+
+  /** Without the two of dots. */
+  List<String> names(InodeId directory) {
+    List<String> names = new ArrayList<>();
+    Vfs.OpenDirectory open = vfs.openDirectory(directory);
+    vfs.readDirectory(open, 0, (name, _, _) -> names.add(new String(name, StandardCharsets.UTF_8)));
+    vfs.releaseDirectory(open);
+    return names.subList(2, names.size());
   }
 
   void write(Vfs.OpenFile file, long offset, byte[] bytes) {

@@ -1,0 +1,67 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Query;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+
+/** What {@code rm -r} of somebody else's tree has to wait for. */
+class TreeRemovalTest {
+  private static final NewMode DIRECTORY = NewMode.of(FileType.DIRECTORY.modeBits() | 0755);
+  private static final Credentials WHO = Credentials.ROOT;
+
+  private final LeasingCluster cluster = new LeasingCluster(1);
+
+  @Test
+  void directoriesAreListedAheadOfTheCallerAndEachAboutOnce() {
+    int directories;
+    try (TestClient maker = new TestClient(cluster)) {
+      directories = plant(maker.vfs, InodeId.ROOT, 4);
+    }
+    cluster.letsWrite = true;
+    Queue<Thread> asking = new ConcurrentLinkedQueue<>();
+    cluster.faults =
+        message -> {
+          if (message instanceof Query.ReadDirectory) {
+            asking.add(Thread.currentThread());
+          }
+          return FakeCluster.Fault.NONE;
+        };
+
+    try (TestClient remover = new TestClient(cluster)) {
+      remover.takeLeases(_ -> {});
+      empty(remover, InodeId.ROOT);
+      assertThat(remover.names(InodeId.ROOT)).isEmpty();
+    }
+
+    assertThat(asking).hasSizeBetween(directories, 2 * directories);
+    assertThat(asking).filteredOn(Thread.currentThread()::equals).hasSizeLessThan(directories / 2);
+  }
+
+  /** Three directories in each, so many levels deep; how many those are. */
+  private static int plant(Vfs vfs, InodeId top, int levels) {
+    int made = 0;
+    for (int i = 0; i < 3 && levels > 0; i++) {
+      InodeId below = vfs.makeNode(top, FileName.of("d" + i), DIRECTORY, 0, WHO).inode();
+      made += 1 + plant(vfs, below, levels - 1);
+    }
+    return made;
+  }
+
+  private static void empty(TestClient client, InodeId directory) {
+    for (String each : client.names(directory)) {
+      FileName name = FileName.of(each);
+      empty(client, client.vfs.lookup(directory, name).inode());
+      client.vfs.removeDirectory(directory, name, WHO);
+    }
+  }
+}
