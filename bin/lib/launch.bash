@@ -120,12 +120,8 @@ launch() {
   # RocksDB's library is mapped from here instead of being unpacked into /tmp at each start, where
   # a kill -9 would leave it.
   options+=("-Djava.library.path=$folder/native")
-  # Compiled in full after fewer calls than by default: a server or mount just started reaches its
-  # speed after half as many operations (docs/decisions/figures.md).
-  options+=(-XX:Tier4InvocationThreshold=1000 -XX:Tier4MinInvocationThreshold=200
-    -XX:Tier4CompileThreshold=3000 -XX:Tier4BackEdgeThreshold=10000)
-  # Not so what only a start does, loading classes and linking calls: to compile that in full took longer
-  # than it ever runs, a third to a half of all that was spent on compiling in the first ten seconds.
+  # What only a start does, loading classes and linking calls, is compiled late: to compile it in full took
+  # longer than it ever runs, a third to a half of all that was spent on compiling in the first ten seconds.
   local methods
   options+=(-XX:CompileCommand=quiet)
   for methods in "${start_only[@]}"; do

@@ -60,8 +60,9 @@ public final class FlushBatch {
     this.shift = written.shift;
     this.turn = turn;
     this.pool = pool;
-    this.ranges = joined(chunks);
-    this.bytes = (int) ranges.stream().mapToLong(Ranges.Range::bytes).sum();
+    Ranges joined = joined(chunks);
+    this.ranges = joined.all();
+    this.bytes = (int) joined.bytes();
   }
 
   /** How far written bytes have come, see {@link DirtyContent}. */
@@ -224,7 +225,11 @@ public final class FlushBatch {
   /** Gives up one hold on the memory. */
   public void release() {
     if (owners.decrementAndGet() == 0) {
-      pool.release(chunks.stream().map(chunk -> chunk.memory).toList());
+      List<ByteBuffer> memory = new ArrayList<>(chunks.size());
+      for (DirtyChunk chunk : chunks) {
+        memory.add(chunk.memory);
+      }
+      pool.release(memory);
     }
   }
 
@@ -254,7 +259,7 @@ public final class FlushBatch {
     return cut;
   }
 
-  private static List<Ranges.Range> joined(List<DirtyChunk> chunks) {
+  private static Ranges joined(List<DirtyChunk> chunks) {
     Ranges all = new Ranges();
     for (DirtyChunk chunk : chunks) {
       for (Ranges.Range range :
@@ -262,6 +267,6 @@ public final class FlushBatch {
         all.add(range.from(), range.to());
       }
     }
-    return all.within(0, Long.MAX_VALUE);
+    return all;
   }
 }

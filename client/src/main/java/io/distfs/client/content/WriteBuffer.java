@@ -28,8 +28,13 @@ final class WriteBuffer {
 
   /** Whether a write there could leave a chunk in more than so many pieces. */
   boolean isCrumbled(long offset, int length, int rangesMax) {
-    return chunks.subMap(offset / CHUNK * CHUNK, true, offset + length, false).values().stream()
-        .anyMatch(chunk -> chunk.ranges.count() >= rangesMax);
+    for (long base = offset / CHUNK * CHUNK; base < offset + length; base += CHUNK) {
+      DirtyChunk chunk = chunks.get(base);
+      if (chunk != null && chunk.ranges.count() >= rangesMax) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Takes all of the source; memory for new parts comes out of the spare chunks. */

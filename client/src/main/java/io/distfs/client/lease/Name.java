@@ -21,4 +21,15 @@ public record Name(InodeId directory, FileName name) {
       default -> List.of();
     };
   }
+
+  // Written out: those of a record are method handles, slow until they are compiled in full.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Name that && that.directory.equals(directory) && that.name.equals(name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * directory.hashCode() + name.hashCode();
+  }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 
 /** Which names extended attributes can have, xattr(7). */
 final class XattrNames {
+  /** The namespaces there are, and the two names beside them; the servers refuse all others. */
   private static final List<ByteString> NAMESPACES =
       List.of(ByteString.of("user."), ByteString.of("trusted."), ByteString.of("security."));
 
@@ -35,8 +36,12 @@ final class XattrNames {
 
   /** Whether any inode can have it. */
   static boolean isPossible(ByteString name) {
-    return NAMES.contains(name)
-        || NAMESPACES.stream().anyMatch(namespace -> isWithin(name, namespace));
+    for (ByteString namespace : NAMESPACES) {
+      if (isWithin(name, namespace)) {
+        return true;
+      }
+    }
+    return NAMES.contains(name);
   }
 
   private static boolean isWithin(ByteString name, ByteString namespace) {

@@ -15,9 +15,7 @@ import java.util.Optional;
 
 /** Values of extended attributes, out of the cache where they are known. Thread-safe. */
 final class XattrValues {
-  /** The namespaces there are, and the two names beside them; the servers refuse all others. */
   private final MetadataClient metadata;
-
   private final NameSpace space;
   private final XattrCache cache;
   private final ClientClock clock;

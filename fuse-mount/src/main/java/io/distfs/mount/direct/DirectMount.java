@@ -99,7 +99,8 @@ public final class DirectMount implements FuseAdapter {
       try {
         Negotiation negotiation =
             Negotiation.with(exchange.requestBody(), Feature.ruledOutBy(settings));
-        negotiation.write(exchange.body(), Negotiation.readaheadOf(exchange.requestBody()));
+        negotiation.write(
+            exchange.body().memory(), Negotiation.readaheadOf(exchange.requestBody()));
         boolean _ = exchange.reply(KernelStructs.INIT_OUT.byteSize());
         return negotiation;
       } catch (FsException e) {

@@ -2,12 +2,8 @@ package io.distfs.mount.direct;
 
 import static io.distfs.mount.direct.KernelStructs.DIRENT;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.shared.fs.Attributes;
-import java.lang.foreign.MemorySegment;
 
 /**
  * The answer to one READDIR while it is filled: {@code struct fuse_dirent}s, each padded to eight
@@ -20,13 +16,13 @@ final class DirectoryPage {
   private static final long TYPE = at(DIRENT, "type");
   private static final int ALIGNMENT = 8;
 
-  private final MemorySegment place;
+  private final Fields place;
   private final long capacity;
   private long used;
 
-  DirectoryPage(MemorySegment place, int capacity) {
+  DirectoryPage(Fields place, int capacity) {
     this.place = place;
-    this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.byteSize());
+    this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
   }
 
   /** Bytes filled so far. */
@@ -51,14 +47,13 @@ final class DirectoryPage {
   }
 
   /** Lays an entry out. */
-  static void write(
-      MemorySegment place, long offset, byte[] name, long cookie, Attributes attributes) {
+  static void write(Fields place, long offset, byte[] name, long cookie, Attributes attributes) {
     long padding = offset + bytes(name) - ALIGNMENT;
-    place.set(JAVA_LONG, padding, 0);
-    place.set(JAVA_LONG, offset + INO, attributes.inode().value());
-    place.set(JAVA_LONG, offset + OFF, cookie);
-    place.set(JAVA_INT, offset + NAME_LENGTH, name.length);
-    place.set(JAVA_INT, offset + TYPE, attributes.type().directoryType());
-    MemorySegment.copy(name, 0, place, JAVA_BYTE, offset + DIRENT.byteSize(), name.length);
+    place.putLong(padding, 0);
+    place.putLong(offset + INO, attributes.inode().value());
+    place.putLong(offset + OFF, cookie);
+    place.putInt(offset + NAME_LENGTH, name.length);
+    place.putInt(offset + TYPE, attributes.type().directoryType());
+    place.put(offset + DIRENT.byteSize(), name);
   }
 }

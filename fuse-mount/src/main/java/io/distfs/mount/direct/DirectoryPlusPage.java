@@ -3,23 +3,22 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
 
 import io.distfs.shared.fs.Attributes;
-import java.lang.foreign.MemorySegment;
 
 /**
  * The answer to one READDIRPLUS while it is filled: {@code struct fuse_direntplus}, an entry and a
  * dirent each. Counts the lookups it gives. Confined to one thread.
  */
 final class DirectoryPlusPage {
-  private final MemorySegment place;
+  private final Fields place;
   private final long capacity;
   private final Replies replies;
   private final HeldLookups lookups;
   private long used;
   private int given;
 
-  DirectoryPlusPage(MemorySegment place, int capacity, Replies replies, HeldLookups lookups) {
+  DirectoryPlusPage(Fields place, int capacity, Replies replies, HeldLookups lookups) {
     this.place = place;
-    this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.byteSize());
+    this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
     this.replies = replies;
     this.lookups = lookups;
   }
@@ -35,15 +34,14 @@ final class DirectoryPlusPage {
     if (used + bytes > capacity) {
       return false;
     }
-    MemorySegment entry = place.asSlice(used, bytes);
     if (isDots(name)) {
-      entry.asSlice(0, ENTRY_OUT.byteSize()).fill((byte) 0); // no node: nothing to hold
+      place.clear(used, ENTRY_OUT.byteSize()); // no node: nothing to hold
     } else {
-      replies.writeListed(entry, attributes);
+      replies.writeListed(place, used, attributes);
       lookups.given();
       given++;
     }
-    DirectoryPage.write(entry, ENTRY_OUT.byteSize(), name, cookie, attributes);
+    DirectoryPage.write(place, used + ENTRY_OUT.byteSize(), name, cookie, attributes);
     used += bytes;
     return true;
   }

@@ -3,11 +3,9 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -59,9 +57,9 @@ final class Exchange {
 
   private final Device device;
   private final MemorySegment state;
-  private final MemorySegment request;
-  private final MemorySegment answer;
-  private final MemorySegment body;
+  private final Fields request;
+  private final Fields answer;
+  private final Fields body;
   private final ByteBuffer requestBytes;
   private final ByteBuffer bodyBytes;
 
@@ -74,45 +72,45 @@ final class Exchange {
   Exchange(Device device, Arena arena) {
     this.device = device;
     this.state = LibC.state(arena);
-    this.request = arena.allocate(REQUEST_BYTES, PAGE_BYTES);
+    this.request = new Fields(arena.allocate(REQUEST_BYTES, PAGE_BYTES));
     MemorySegment pages = arena.allocate(PAGE_BYTES + BODY_BYTES_MAX, PAGE_BYTES);
-    this.answer = pages.asSlice(PAGE_BYTES - HEADER_BYTES);
-    this.body = pages.asSlice(PAGE_BYTES);
-    this.requestBytes = request.asByteBuffer();
-    this.bodyBytes = body.asByteBuffer();
+    this.answer = new Fields(pages.asSlice(PAGE_BYTES - HEADER_BYTES));
+    this.body = new Fields(pages.asSlice(PAGE_BYTES));
+    this.requestBytes = request.memory().asByteBuffer();
+    this.bodyBytes = body.memory().asByteBuffer();
   }
 
   /** Waits for a request; a negative errno if none came. */
   int receive() {
     answered = false;
-    int count = device.read(state, request);
-    if (count >= 0 && (count < BODY || count != request.get(JAVA_INT, LENGTH))) {
-      LOG.error("a request of {} bytes says it has {}", count, request.get(JAVA_INT, LENGTH));
+    int count = device.read(state, request.memory());
+    if (count >= 0 && (count < BODY || count != request.intAt(LENGTH))) {
+      LOG.error("a request of {} bytes says it has {}", count, request.intAt(LENGTH));
       return -Errno.EPROTO.number();
     }
     return count;
   }
 
   int opcode() {
-    return request.get(JAVA_INT, OPCODE);
+    return request.intAt(OPCODE);
   }
 
   long unique() {
-    return request.get(JAVA_LONG, UNIQUE);
+    return request.longAt(UNIQUE);
   }
 
   /** The thread that waits for the answer; 0 if it is in another pid namespace. */
   int pid() {
-    return request.get(JAVA_INT, PID);
+    return request.intAt(PID);
   }
 
   int uid() {
-    return request.get(JAVA_INT, UID);
+    return request.intAt(UID);
   }
 
   /** The inode the request is about. */
   InodeId node() {
-    return new InodeId(request.get(JAVA_LONG, NODE));
+    return new InodeId(request.longAt(NODE));
   }
 
   /**
@@ -128,9 +126,7 @@ final class Exchange {
    * permissions itself then, and the servers have nothing to refuse him any more.
    */
   Credentials caller() {
-    return namesCaller()
-        ? new Credentials(uid(), request.get(JAVA_INT, GID), List.of())
-        : Credentials.ROOT;
+    return namesCaller() ? new Credentials(uid(), request.intAt(GID), List.of()) : Credentials.ROOT;
   }
 
   /** User, group and, unless it is the superuser, supplementary groups. */
@@ -148,27 +144,27 @@ final class Exchange {
 
   /** Bytes behind the header. */
   int bodyBytes() {
-    return (int) (request.get(JAVA_INT, LENGTH) - BODY);
+    return (int) (request.intAt(LENGTH) - BODY);
   }
 
   /** What stands behind the header, as long as it came. */
   MemorySegment requestBody() {
-    return request.asSlice(BODY, bodyBytes());
+    return request.memory().asSlice(BODY, bodyBytes());
   }
 
   int intAt(long offset) {
-    return request.get(JAVA_INT, BODY + offset);
+    return request.intAt(BODY + offset);
   }
 
   long longAt(long offset) {
-    return request.get(JAVA_LONG, BODY + offset);
+    return request.longAt(BODY + offset);
   }
 
   /** The data behind a structure of that size, to be used before the next request. */
   ByteBuffer dataAt(long offset, int bytes) {
     int begin = (int) (BODY + offset);
     if (bytes < 0 || bytes > bodyBytes() - offset) {
-      throw new io.distfs.shared.error.FsException(
+      throw new FsException(
           Errno.EINVAL, "request with " + bytes + " bytes of data in " + bodyBytes());
     }
     requestBytes.limit(begin + bytes).position(begin);
@@ -179,11 +175,11 @@ final class Exchange {
   byte[] stringAt(long offset) {
     long begin = BODY + offset;
     long end = begin;
-    long limit = request.get(JAVA_INT, LENGTH);
-    while (end < limit && request.get(JAVA_BYTE, end) != 0) {
+    long limit = request.intAt(LENGTH);
+    while (end < limit && request.byteAt(end) != 0) {
       end++;
     }
-    return request.asSlice(begin, end - begin).toArray(JAVA_BYTE);
+    return request.bytesAt(begin, (int) (end - begin));
   }
 
   /** A file name that begins there. ENAMETOOLONG, EINVAL. */
@@ -199,7 +195,7 @@ final class Exchange {
   }
 
   /** Where the body of the answer is laid out. */
-  MemorySegment body() {
+  Fields body() {
     return body;
   }
 
@@ -235,10 +231,10 @@ final class Exchange {
    */
   private boolean send(int error, long bytes) {
     long length = HEADER_BYTES + bytes;
-    answer.set(JAVA_INT, 0, (int) length);
-    answer.set(JAVA_INT, OUT_ERROR, error);
-    answer.set(JAVA_LONG, OUT_UNIQUE, unique());
-    int refused = device.write(state, answer, length);
+    answer.putInt(0, (int) length);
+    answer.putInt(OUT_ERROR, error);
+    answer.putLong(OUT_UNIQUE, unique());
+    int refused = device.write(state, answer.memory(), length);
     answered = true;
     if (refused != 0) {
       LOG.debug("the kernel did not take an answer: {}", Errno.of(refused));

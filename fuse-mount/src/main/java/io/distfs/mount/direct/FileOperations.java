@@ -14,8 +14,6 @@ import static io.distfs.mount.direct.KernelStructs.RELEASE_IN;
 import static io.distfs.mount.direct.KernelStructs.WRITE_IN;
 import static io.distfs.mount.direct.KernelStructs.WRITE_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
@@ -259,8 +257,8 @@ final class FileOperations {
     if ((openFlags & O_DSYNC) != 0) {
       vfs.sync(file, (openFlags & O_SYNC_ONLY) == 0);
     }
-    exchange.body().set(JAVA_LONG, 0, 0);
-    exchange.body().set(JAVA_INT, 0, count);
+    exchange.body().putLong(0, 0);
+    exchange.body().putInt(0, count);
     boolean _ = exchange.reply(WRITE_OUT.byteSize());
   }
 
@@ -309,7 +307,7 @@ final class FileOperations {
             files.get(exchange.longAt(LSEEK_HANDLE)),
             exchange.longAt(LSEEK_OFFSET),
             exchange.intAt(LSEEK_WHENCE));
-    exchange.body().set(JAVA_LONG, LSEEK_FOUND, found);
+    exchange.body().putLong(LSEEK_FOUND, found);
     boolean _ = exchange.reply(LSEEK_OUT.byteSize());
   }
 
@@ -356,7 +354,7 @@ final class FileOperations {
       notifications.attributesChanged(source.inode());
     }
     // For the older opcode too: little-endian, fuse_write_out is the count and 32 bits of 0.
-    exchange.body().set(JAVA_LONG, 0, count);
+    exchange.body().putLong(0, count);
     boolean _ = exchange.reply(COPY_FILE_RANGE_OUT.byteSize());
   }
 }

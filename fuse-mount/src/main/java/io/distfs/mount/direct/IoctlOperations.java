@@ -3,7 +3,6 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.IOCTL_IN;
 import static io.distfs.mount.direct.KernelStructs.IOCTL_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FlagIoctls;
@@ -34,9 +33,9 @@ final class IoctlOperations {
       notifications.attributesChanged(inode); // ctime, of which the kernel does not think
     }
     long bytes = IOCTL_OUT.byteSize();
-    exchange.body().asSlice(0, bytes).fill((byte) 0);
+    exchange.body().clear(0, bytes);
     for (int word : answer) {
-      exchange.body().set(JAVA_INT, bytes, word);
+      exchange.body().putInt(bytes, word);
       bytes += Integer.BYTES;
     }
     boolean _ = exchange.reply(bytes);

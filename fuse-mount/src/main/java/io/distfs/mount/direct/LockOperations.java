@@ -4,8 +4,6 @@ import static io.distfs.mount.direct.KernelStructs.FILE_LOCK;
 import static io.distfs.mount.direct.KernelStructs.LK_IN;
 import static io.distfs.mount.direct.KernelStructs.LK_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
@@ -14,7 +12,6 @@ import io.distfs.mount.adapter.HandleTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;
-import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /** flock(2) and fcntl(2) locks. Thread-safe. */
@@ -127,15 +124,15 @@ final class LockOperations {
   }
 
   /** Without a conflict the answer is F_UNLCK. */
-  private static void write(MemorySegment body, @Nullable FileLock conflict) {
-    body.asSlice(0, LK_OUT.byteSize()).fill((byte) 0);
+  private static void write(Fields body, @Nullable FileLock conflict) {
+    body.clear(0, LK_OUT.byteSize());
     if (conflict == null) {
-      body.set(JAVA_INT, FILE_LOCK_TYPE, UNLOCK);
+      body.putInt(FILE_LOCK_TYPE, UNLOCK);
       return;
     }
-    body.set(JAVA_LONG, FILE_LOCK_START, conflict.start());
-    body.set(JAVA_LONG, FILE_LOCK_END, conflict.end());
-    body.set(JAVA_INT, FILE_LOCK_TYPE, conflict.mode() == FileLock.Mode.EXCLUSIVE ? WRITE : READ);
-    body.set(JAVA_INT, FILE_LOCK_PID, conflict.pid());
+    body.putLong(FILE_LOCK_START, conflict.start());
+    body.putLong(FILE_LOCK_END, conflict.end());
+    body.putInt(FILE_LOCK_TYPE, conflict.mode() == FileLock.Mode.EXCLUSIVE ? WRITE : READ);
+    body.putInt(FILE_LOCK_PID, conflict.pid());
   }
 }

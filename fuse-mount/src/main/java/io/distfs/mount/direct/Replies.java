@@ -6,15 +6,12 @@ import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
 import static io.distfs.mount.direct.KernelStructs.KSTATFS;
 import static io.distfs.mount.direct.KernelStructs.OPEN_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Timestamp;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Lays out answers that several operations give. Thread-safe.
@@ -91,20 +88,20 @@ final class Replies {
 
   /** Answers with an entry, which the kernel holds from then on. */
   void entry(Exchange exchange, Attributes attributes) {
-    writeEntry(exchange.body(), attributes, false);
+    writeEntry(exchange.body(), 0, attributes, false);
     boolean _ = send(exchange, ENTRY_OUT.byteSize());
   }
 
   /** As {@link #entry} with what is known only from before: nothing of it may be believed. */
   void doubtful(Exchange exchange, Attributes attributes) {
-    writeEntry(exchange.body(), attributes, 0, 0);
+    writeEntry(exchange.body(), 0, attributes, 0, 0);
     boolean _ = send(exchange, ENTRY_OUT.byteSize());
   }
 
   /** Answers that a name does not exist, and will not for a while. */
   void absent(Exchange exchange) {
-    MemorySegment body = exchange.body();
-    body.asSlice(0, ENTRY_OUT.byteSize()).fill((byte) 0);
+    Fields body = exchange.body();
+    body.clear(0, ENTRY_OUT.byteSize());
     putNanos(body, ENTRY_VALID, ENTRY_VALID_NANOS, beliefs.absenceNanos());
     boolean _ = exchange.reply(ENTRY_OUT.byteSize());
   }
@@ -116,7 +113,7 @@ final class Replies {
 
   /** Answers a create; false if the caller is gone, so that nobody will release the handle. */
   boolean created(Exchange exchange, Attributes attributes, long handle, int openFlags) {
-    writeEntry(exchange.body(), attributes, false);
+    writeEntry(exchange.body(), 0, attributes, false);
     writeOpen(exchange.body(), ENTRY_OUT.byteSize(), handle, openFlags);
     return send(exchange, ENTRY_OUT.byteSize() + OPEN_OUT.byteSize());
   }
@@ -128,57 +125,60 @@ final class Replies {
   }
 
   void attributes(Exchange exchange, Attributes attributes) {
-    MemorySegment body = exchange.body();
+    Fields body = exchange.body();
     putValidity(body, OUT_VALID, OUT_VALID_NANOS, attributes);
-    body.set(JAVA_INT, OUT_DUMMY, 0);
+    body.putInt(OUT_DUMMY, 0);
     write(body, OUT_ATTR, attributes);
     boolean _ = exchange.reply(ATTR_OUT.byteSize());
   }
 
   void statistics(Exchange exchange, FilesystemStatistics statistics) {
-    MemorySegment body = exchange.body();
+    Fields body = exchange.body();
     long freeUnits = statistics.freeBytes() / UNIT_BYTES;
-    body.asSlice(0, KSTATFS.byteSize()).fill((byte) 0);
-    body.set(JAVA_LONG, KSTATFS_BLOCKS, statistics.totalBytes() / UNIT_BYTES);
-    body.set(JAVA_LONG, KSTATFS_BFREE, freeUnits);
-    body.set(JAVA_LONG, KSTATFS_BAVAIL, freeUnits);
-    body.set(JAVA_LONG, KSTATFS_FILES, statistics.inodesUsed() + statistics.inodesFree());
-    body.set(JAVA_LONG, KSTATFS_FFREE, statistics.inodesFree());
-    body.set(JAVA_INT, KSTATFS_BSIZE, UNIT_BYTES);
-    body.set(JAVA_INT, KSTATFS_NAMELEN, FileName.BYTES_MAX);
-    body.set(JAVA_INT, KSTATFS_FRSIZE, UNIT_BYTES);
+    body.clear(0, KSTATFS.byteSize());
+    body.putLong(KSTATFS_BLOCKS, statistics.totalBytes() / UNIT_BYTES);
+    body.putLong(KSTATFS_BFREE, freeUnits);
+    body.putLong(KSTATFS_BAVAIL, freeUnits);
+    body.putLong(KSTATFS_FILES, statistics.inodesUsed() + statistics.inodesFree());
+    body.putLong(KSTATFS_FFREE, statistics.inodesFree());
+    body.putInt(KSTATFS_BSIZE, UNIT_BYTES);
+    body.putInt(KSTATFS_NAMELEN, FileName.BYTES_MAX);
+    body.putInt(KSTATFS_FRSIZE, UNIT_BYTES);
     boolean _ = exchange.reply(KSTATFS.byteSize());
   }
 
-  /** Lays out an entry of a listing at the beginning of a segment. */
-  void writeListed(MemorySegment place, Attributes attributes) {
-    writeEntry(place, attributes, true);
+  /** Lays out an entry of a listing. */
+  void writeListed(Fields place, long base, Attributes attributes) {
+    writeEntry(place, base, attributes, true);
   }
 
-  private void writeEntry(MemorySegment place, Attributes attributes, boolean isListed) {
+  private void writeEntry(Fields place, long base, Attributes attributes, boolean isListed) {
     boolean isNamed = beliefs.isNamed(attributes.type(), isListed);
     long believed = beliefs.nanosWithName(attributes, isNamed);
-    writeEntry(place, attributes, isNamed ? beliefs.entryNanos(believed) : 0, believed);
+    writeEntry(place, base, attributes, isNamed ? beliefs.entryNanos(believed) : 0, believed);
   }
 
   private void writeEntry(
-      MemorySegment place, Attributes attributes, long entryNanos, long believedNanos) {
-    place.set(JAVA_LONG, ENTRY_NODE, attributes.inode().value());
-    place.set(JAVA_LONG, ENTRY_GENERATION, 0);
-    putNanos(place, ENTRY_VALID, ENTRY_VALID_NANOS, entryNanos);
+      Fields place, long base, Attributes attributes, long entryNanos, long believedNanos) {
+    place.putLong(base + ENTRY_NODE, attributes.inode().value());
+    place.putLong(base + ENTRY_GENERATION, 0);
+    putNanos(place, base + ENTRY_VALID, base + ENTRY_VALID_NANOS, entryNanos);
     putNanos(
-        place, ENTRY_ATTR_VALID, ENTRY_ATTR_VALID_NANOS, beliefs.attributeNanos(believedNanos));
-    write(place, ENTRY_ATTR, attributes);
+        place,
+        base + ENTRY_ATTR_VALID,
+        base + ENTRY_ATTR_VALID_NANOS,
+        beliefs.attributeNanos(believedNanos));
+    write(place, base + ENTRY_ATTR, attributes);
   }
 
   /** Lays out how long these attributes may be believed. */
-  void putValidity(MemorySegment place, long seconds, long nanos, Attributes attributes) {
+  void putValidity(Fields place, long seconds, long nanos, Attributes attributes) {
     putNanos(place, seconds, nanos, beliefs.attributeNanos(attributes));
   }
 
-  private static void putNanos(MemorySegment place, long seconds, long nanos, long value) {
-    place.set(JAVA_LONG, seconds, value / NANOS);
-    place.set(JAVA_INT, nanos, (int) (value % NANOS));
+  private static void putNanos(Fields place, long seconds, long nanos, long value) {
+    place.putLong(seconds, value / NANOS);
+    place.putInt(nanos, (int) (value % NANOS));
   }
 
   private boolean send(Exchange exchange, long bytes) {
@@ -190,32 +190,32 @@ final class Replies {
     return taken;
   }
 
-  private static void writeOpen(MemorySegment place, long offset, long handle, int openFlags) {
-    place.set(JAVA_LONG, offset + HANDLE, handle);
-    place.set(JAVA_INT, offset + OPEN_FLAGS, openFlags);
-    place.set(JAVA_INT, offset + OPEN_PADDING, 0);
+  private static void writeOpen(Fields place, long offset, long handle, int openFlags) {
+    place.putLong(offset + HANDLE, handle);
+    place.putInt(offset + OPEN_FLAGS, openFlags);
+    place.putInt(offset + OPEN_PADDING, 0);
   }
 
   /** Lays out {@code struct fuse_attr}. */
-  private static void write(MemorySegment place, long base, Attributes attributes) {
+  private static void write(Fields place, long base, Attributes attributes) {
     Timestamp atime = attributes.times().atime();
     Timestamp mtime = attributes.times().mtime();
     Timestamp ctime = attributes.times().ctime();
-    place.set(JAVA_LONG, base + INO, attributes.inode().value());
-    place.set(JAVA_LONG, base + SIZE, attributes.size());
-    place.set(JAVA_LONG, base + BLOCKS, attributes.blocks512());
-    place.set(JAVA_LONG, base + ATIME, atime.seconds());
-    place.set(JAVA_LONG, base + MTIME, mtime.seconds());
-    place.set(JAVA_LONG, base + CTIME, ctime.seconds());
-    place.set(JAVA_INT, base + ATIME_NANOS, atime.nanos());
-    place.set(JAVA_INT, base + MTIME_NANOS, mtime.nanos());
-    place.set(JAVA_INT, base + CTIME_NANOS, ctime.nanos());
-    place.set(JAVA_INT, base + MODE, attributes.mode());
-    place.set(JAVA_INT, base + NLINK, attributes.nlink());
-    place.set(JAVA_INT, base + UID, attributes.uid());
-    place.set(JAVA_INT, base + GID, attributes.gid());
-    place.set(JAVA_INT, base + RDEV, (int) attributes.rdev());
-    place.set(JAVA_INT, base + BLKSIZE, IO_BYTES);
-    place.set(JAVA_INT, base + FLAGS, 0);
+    place.putLong(base + INO, attributes.inode().value());
+    place.putLong(base + SIZE, attributes.size());
+    place.putLong(base + BLOCKS, attributes.blocks512());
+    place.putLong(base + ATIME, atime.seconds());
+    place.putLong(base + MTIME, mtime.seconds());
+    place.putLong(base + CTIME, ctime.seconds());
+    place.putInt(base + ATIME_NANOS, atime.nanos());
+    place.putInt(base + MTIME_NANOS, mtime.nanos());
+    place.putInt(base + CTIME_NANOS, ctime.nanos());
+    place.putInt(base + MODE, attributes.mode());
+    place.putInt(base + NLINK, attributes.nlink());
+    place.putInt(base + UID, attributes.uid());
+    place.putInt(base + GID, attributes.gid());
+    place.putInt(base + RDEV, (int) attributes.rdev());
+    place.putInt(base + BLKSIZE, IO_BYTES);
+    place.putInt(base + FLAGS, 0);
   }
 }

@@ -4,13 +4,9 @@ import static io.distfs.mount.direct.KernelStructs.STATX;
 import static io.distfs.mount.direct.KernelStructs.STATX_OUT;
 import static io.distfs.mount.direct.KernelStructs.SX_TIME;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
-import java.lang.foreign.MemorySegment;
 
 /** The answer to STATX: stat(2) and the time of birth. Stateless. */
 final class StatxReply {
@@ -41,25 +37,25 @@ final class StatxReply {
   private StatxReply() {}
 
   static void send(Exchange exchange, Attributes attributes, Replies replies) {
-    MemorySegment body = exchange.body();
-    body.asSlice(0, STATX_OUT.byteSize()).fill((byte) 0);
+    Fields body = exchange.body();
+    body.clear(0, STATX_OUT.byteSize());
     replies.putValidity(body, ATTR_VALID, ATTR_VALID_NANOS, attributes);
-    body.set(JAVA_INT, MASK, ANSWERED);
-    body.set(JAVA_INT, BLKSIZE, Replies.IO_BYTES);
-    body.set(JAVA_INT, NLINK, attributes.nlink());
-    body.set(JAVA_INT, UID, attributes.uid());
-    body.set(JAVA_INT, GID, attributes.gid());
-    body.set(JAVA_SHORT, MODE, (short) attributes.mode());
-    body.set(JAVA_LONG, INO, attributes.inode().value());
-    body.set(JAVA_LONG, SIZE, attributes.size());
-    body.set(JAVA_LONG, BLOCKS, attributes.blocks512());
+    body.putInt(MASK, ANSWERED);
+    body.putInt(BLKSIZE, Replies.IO_BYTES);
+    body.putInt(NLINK, attributes.nlink());
+    body.putInt(UID, attributes.uid());
+    body.putInt(GID, attributes.gid());
+    body.putShort(MODE, (short) attributes.mode());
+    body.putLong(INO, attributes.inode().value());
+    body.putLong(SIZE, attributes.size());
+    body.putLong(BLOCKS, attributes.blocks512());
     Attributes.Times times = attributes.times();
     putTime(body, ATIME, times.atime());
     putTime(body, BTIME, times.btime());
     putTime(body, CTIME, times.ctime());
     putTime(body, MTIME, times.mtime());
-    body.set(JAVA_INT, RDEV_MAJOR, major((int) attributes.rdev()));
-    body.set(JAVA_INT, RDEV_MINOR, minor((int) attributes.rdev()));
+    body.putInt(RDEV_MAJOR, major((int) attributes.rdev()));
+    body.putInt(RDEV_MINOR, minor((int) attributes.rdev()));
     boolean _ = exchange.reply(STATX_OUT.byteSize());
   }
 
@@ -72,8 +68,8 @@ final class StatxReply {
     return (device & 0xff) | ((device >>> 12) & 0xfff00);
   }
 
-  private static void putTime(MemorySegment body, long place, Timestamp time) {
-    body.set(JAVA_LONG, place + SECONDS, time.seconds());
-    body.set(JAVA_INT, place + NANOS, time.nanos());
+  private static void putTime(Fields body, long place, Timestamp time) {
+    body.putLong(place + SECONDS, time.seconds());
+    body.putInt(place + NANOS, time.nanos());
   }
 }

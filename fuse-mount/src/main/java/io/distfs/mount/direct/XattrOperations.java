@@ -4,8 +4,6 @@ import static io.distfs.mount.direct.KernelStructs.GETXATTR_IN;
 import static io.distfs.mount.direct.KernelStructs.GETXATTR_OUT;
 import static io.distfs.mount.direct.KernelStructs.SETXATTR_IN;
 import static io.distfs.mount.direct.KernelStructs.at;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.SecurityLabels;
@@ -175,8 +173,8 @@ final class XattrOperations {
   private static void answer(Exchange exchange, byte[] value) {
     int room = exchange.intAt(GETXATTR_ROOM);
     if (room == 0) {
-      exchange.body().set(JAVA_LONG, 0, 0);
-      exchange.body().set(JAVA_INT, GETXATTR_SIZE, value.length);
+      exchange.body().putLong(0, 0);
+      exchange.body().putInt(GETXATTR_SIZE, value.length);
       boolean _ = exchange.reply(GETXATTR_OUT.byteSize());
     } else if (Integer.compareUnsigned(room, value.length) < 0) {
       exchange.error(Errno.ERANGE);

@@ -203,7 +203,7 @@ final class BlockFiles {
     }
     BlockFile file = opening.create(number, settings.blockFileBytes(), settings.unitBytes());
     nextNumber = number + 1; // first of all: a file of the same number would replace this one
-    LOG.info("{}: made, {}", file.name(), file.geometry());
+    LOG.info("{}: made, {} bytes", file.name(), file.geometry().fileBytes());
     files.put(number, file);
     return true;
   }

@@ -8,6 +8,7 @@ import io.distfs.shared.id.ServerId;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PeerNames(ClusterId cluster) {
   private static final String PREFIX = "server-";
+  private static final Pattern OURS = Pattern.compile(PREFIX + "[1-9][0-9]{0,4}");
 
   /** JRaft wants a port; there is one engine per server and cluster. */
   private static final int PORT = 1;
@@ -53,7 +55,7 @@ record PeerNames(ClusterId cluster) {
   /** The server of a name, or null if it is none of ours. */
   @Nullable ServerId server(Endpoint endpoint) {
     String name = endpoint.getIp();
-    return name.matches(PREFIX + "[1-9][0-9]{0,4}")
+    return OURS.matcher(name).matches()
         ? new ServerId(Integer.parseInt(name.substring(PREFIX.length())))
         : null;
   }
