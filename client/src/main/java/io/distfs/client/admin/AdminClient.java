@@ -52,8 +52,11 @@ import org.jspecify.annotations.Nullable;
  * {@link FsException} with what each of them said.
  */
 public final class AdminClient implements AutoCloseable {
-  /** A server that has not answered by then counts as down. */
-  private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
+  /** A server of this machine that has not answered by then counts as down. */
+  private static final Duration HERE_LIMIT = Duration.ofSeconds(3);
+
+  /** To another one, a name is looked up first, and TLS begins in a JVM that has just started. */
+  private static final Duration ELSEWHERE_LIMIT = Duration.ofSeconds(10);
 
   /** The verifier reads the whole state: hours, for hundreds of millions of files. */
   private static final Duration VERIFY_LIMIT = Duration.ofDays(1);
@@ -104,7 +107,7 @@ public final class AdminClient implements AutoCloseable {
 
   private CompletableFuture<ClusterState> stateOf(
       HostPort server, CompletableFuture<ClusterState> leading) {
-    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), ASK_LIMIT)
+    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), limit(server))
         .thenApply(
             reply -> {
               ClusterState said = ClusterCodec.decodeState(reply);
@@ -151,7 +154,7 @@ public final class AdminClient implements AutoCloseable {
   /** The cluster as one server sees it. */
   public ClusterState clusterState(HostPort server) {
     return ClusterCodec.decodeState(
-        call(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), ASK_LIMIT));
+        call(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), limit(server)));
   }
 
   /** Lets one server check its whole metadata structure. */
@@ -169,8 +172,7 @@ public final class AdminClient implements AutoCloseable {
    */
   public OptionalLong mark() {
     ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.Mark());
-    return VerifyCodec.decodeMarked(
-        call(leader(clusterState()).address(), MessageKind.VERIFY, question, ASK_LIMIT));
+    return VerifyCodec.decodeMarked(askLeader(MessageKind.VERIFY, question));
   }
 
   /**
@@ -257,13 +259,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private Answer query(Query query) {
-    Answer answer =
-        AnswerCodec.decode(
-            call(
-                leader(clusterState()).address(),
-                MessageKind.QUERY,
-                QueryCodec.encode(query),
-                ASK_LIMIT));
+    Answer answer = AnswerCodec.decode(askLeader(MessageKind.QUERY, QueryCodec.encode(query)));
     if (answer instanceof Answer.Refused refused) {
       throw new FsException(refused.errno(), "refused: " + query);
     }
@@ -293,6 +289,15 @@ public final class AdminClient implements AutoCloseable {
       // absence of reports in it says that the leader is silent.
       return null;
     }
+  }
+
+  private ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {
+    HostPort leader = leader(clusterState()).address();
+    return call(leader, kind, header, limit(leader));
+  }
+
+  private static Duration limit(HostPort server) {
+    return ServersHere.isHere(server) ? HERE_LIMIT : ELSEWHERE_LIMIT;
   }
 
   private ByteBuffer call(HostPort to, MessageKind kind, ByteBuffer header, Duration limit) {
