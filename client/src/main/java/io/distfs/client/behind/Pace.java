@@ -1,6 +1,7 @@
 package io.distfs.client.behind;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.shared.fs.Extent;
 
 /**
  * How old what is dirty may get. A burst runs at the speed of memory, a long load at that of the
@@ -18,6 +19,12 @@ public final class Pace {
 
   /** In a hurry all ages are so many times shorter. */
   private static final int HURRY = 10;
+
+  /**
+   * Three blocks keep a chain of servers at work. Ages alone do not bound what waits: a stream
+   * fills the whole buffer between two looks at them.
+   */
+  private static final long HURRIED_FILE_BYTES_MAX = 3L * Extent.BLOCK_BYTES_MAX;
 
   private final ClientClock clock;
   private volatile long hurriedUntilNanos;
@@ -42,7 +49,16 @@ public final class Pace {
     return now(AGE_NANOS_MAX);
   }
 
+  /** While so much of a file is on its way, who writes more of it waits. */
+  public long fileBytesMax() {
+    return isHurried() ? HURRIED_FILE_BYTES_MAX : Long.MAX_VALUE;
+  }
+
   private long now(long usualNanos) {
-    return clock.nanos() - hurriedUntilNanos < 0 ? usualNanos / HURRY : usualNanos;
+    return isHurried() ? usualNanos / HURRY : usualNanos;
+  }
+
+  private boolean isHurried() {
+    return clock.nanos() - hurriedUntilNanos < 0;
   }
 }

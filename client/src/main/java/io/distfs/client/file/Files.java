@@ -125,6 +125,7 @@ public final class Files {
     if (behind.leases().areRequired()) {
       parts.metadata().requireServers();
       behind.awaitRoom();
+      file.awaitLessThan(behind.pace().fileBytesMax());
     }
     long errorsBefore = file.errors().now();
     Lock shared = changes.acquire(file.order().readLock());

@@ -259,6 +259,15 @@ final class OpenInode implements WriteBehind.Gathering {
     content.reservations().finish();
   }
 
+  /** Returns when less than so much is dirty, or nothing of it is on its way. ETIMEDOUT. */
+  void awaitLessThan(long bytes) {
+    for (FlushBatch next = content.firstBatch();
+        next != null && content.dirtyBytes() >= bytes;
+        next = content.firstBatch()) {
+      parts.metadata().awaitDirty(next.over(), "earlier writes to inode " + inode());
+    }
+  }
+
   /** As {@link #emptyBuffer}, and until it is committed. */
   void flush() {
     emptyBuffer();
