@@ -308,7 +308,7 @@ public final class ServerAssembly implements AutoCloseable {
         new Inventory(id, state::snapshot, blocks::contains, copyMessages, System::nanoTime);
     Exchange exchange =
         new ServerExchange(
-            state, peers, members, board, upgrades, verify, repair, folder, onFailure);
+            state, peers, members, board, upgrades, verify, repair, leases, folder, onFailure);
     BlockService blockService =
         new BlockService(
             new BlockService.Parts(

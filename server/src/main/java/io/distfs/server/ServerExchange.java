@@ -3,6 +3,7 @@ package io.distfs.server;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.metadata.LeaseService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.repair.Repair;
@@ -22,6 +23,7 @@ record ServerExchange(
     Upgrades upgrades,
     VerifyService verify,
     Repair repair,
+    LeaseService leases,
     DataFolder folder,
     Consumer<Throwable> onFailure)
     implements Exchange {
@@ -33,7 +35,8 @@ record ServerExchange(
         folder.layout().adminSocket().toAbsolutePath().normalize().toString(),
         repair.status(),
         whereabouts.keyed(),
-        members.waiting());
+        members.waiting(),
+        leases.awaited());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Program;
@@ -65,6 +66,9 @@ public final class ClusterView {
     for (WaitingServer waiting : state.local().waiting()) {
       line(text, "joining", WaitingView.text(waiting));
     }
+    for (AwaitedMount mount : state.local().awaited()) {
+      line(text, "awaited", AwaitedView.text(mount));
+    }
     List<String> problems = problems();
     line(text, "health", problems.isEmpty() ? "ok" : "degraded");
     problems.forEach(problem -> text.append("  ").append(problem).append('\n'));
@@ -111,6 +115,7 @@ public final class ClusterView {
     RepairView repair = repair();
     json.put("repair", repair == null ? null : repair.json());
     json.put("waiting", state.local().waiting().stream().map(WaitingView::json).toList());
+    json.put("awaited", state.local().awaited().stream().map(AwaitedView::json).toList());
     json.put("healthy", problems().isEmpty());
     json.put("problems", problems());
     return json;

@@ -69,7 +69,7 @@ final class ProgressTest {
         state.leader(),
         state.reports(),
         new ClusterState.Local(
-            local.level(), null, "/admin", local.repair(), List.of(), List.of(waiting)));
+            local.level(), null, "/admin", local.repair(), List.of(), List.of(waiting), List.of()));
   }
 
   /** One that nobody starts would hold up whoever upgrades the others. */

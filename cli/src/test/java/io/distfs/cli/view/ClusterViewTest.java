@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.WaitingServer;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -123,7 +127,7 @@ final class ClusterViewTest {
     WaitingServer waiting =
         new WaitingServer(new ServerId(3), address, null, WaitingServer.Reason.THIRD_SERVER);
     ClusterState.Local local =
-        new ClusterState.Local(5, null, "/admin", null, List.of(), List.of(waiting));
+        new ClusterState.Local(5, null, "/admin", null, List.of(), List.of(waiting), List.of());
     ClusterView view =
         new ClusterView(new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10)), local));
     String line = "server 3 at 10.0.0.12:7400 waits for a third server; 'distfs servers pair'";
@@ -133,6 +137,22 @@ final class ClusterViewTest {
         .containsEntry("id", 3)
         .containsEntry("alive", true)
         .containsEntry("waitsFor", "third-server");
+  }
+
+  @Test
+  void mountThatIsWaitedForIsNamedInOneLineAndIsNoProblemOfTheCluster() {
+    AwaitedMount mount = new AwaitedMount(new SessionId(7), ByteString.of("x:/mnt/a\nb"), 6_000);
+    ClusterState.Local local =
+        new ClusterState.Local(6, null, "/admin", null, List.of(), List.of(), List.of(mount));
+    List<ClusterState.Member> reports = List.of(report(ONE, 10), report(TWO, 10));
+    ClusterView view = new ClusterView(new ClusterState(MAP, ONE, ONE, reports, local));
+    assertThat(view.statusText())
+        .contains("awaited   mount x:/mnt/a?b (session 7) has not answered for 6");
+    assertThat(view.statusJson())
+        .containsEntry("healthy", true)
+        .containsEntry(
+            "awaited",
+            List.of(Map.of("session", 7L, "mount", "x:/mnt/a\nb", "lateMillis", 6_000L)));
   }
 
   @Test

@@ -3,12 +3,13 @@ package io.distfs.client.lease;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.Waiting;
-import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.LeaderClock;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Generation;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,8 @@ public final class LeaseKeeper {
 
   private static final Duration ALIVE_LIMIT = Duration.ofSeconds(3);
 
+  private static final Duration CLOCK_STEP_TOLD = Duration.ofSeconds(1);
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final MetadataClient metadata;
@@ -47,7 +51,7 @@ public final class LeaseKeeper {
   private final HeldLeases held;
   private final WriteLeases writes;
   private final Ahead ahead;
-  private final ClientClock clock;
+  private final LeaderClock clock;
   private final Executor background;
   private final FrontEnd frontEnd;
   private final RecallLoop recalls;
@@ -100,7 +104,7 @@ public final class LeaseKeeper {
       HeldLeases held,
       WriteLeases writes,
       Ahead ahead,
-      ClientClock clock,
+      LeaderClock clock,
       Executor background,
       FrontEnd frontEnd) {}
 
@@ -202,11 +206,27 @@ public final class LeaseKeeper {
 
   private void heard(MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos) {
     session.noteLeases();
+    setClock(reply.time(), sentNanos);
     writes.room(reply.hasRoom());
     long believed = reply.believedMillis() * NANOS_PER_MILLI;
     if (held.heard(session.id(), reply.generation(), sentNanos, believed)
         && cleaning.compareAndSet(false, true)) {
       background.execute(() -> clean(session.id(), reply.generation()));
+    }
+  }
+
+  private void setClock(@Nullable Timestamp leaders, long sentNanos) {
+    if (leaders == null) {
+      return;
+    }
+    Duration before = clock.ahead();
+    clock.heard(leaders, sentNanos);
+    Duration ahead = clock.ahead();
+    if (ahead.minus(before).abs().compareTo(CLOCK_STEP_TOLD) > 0) {
+      LOG.warn(
+          "the leader's clock is {} ms {} this machine's; files get the leader's time",
+          ahead.abs().toMillis(),
+          ahead.isNegative() ? "behind" : "ahead of");
     }
   }
 

@@ -15,6 +15,7 @@ import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.RpcServerCalls;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.LeaderClock;
 import io.distfs.client.file.CachedBlocks;
 import io.distfs.client.file.FileParts;
 import io.distfs.client.file.Files;
@@ -96,7 +97,7 @@ public final class DistfsClient {
   private static Vfs connect(
       ClientSettings settings, Outside outside, Consumer<MetadataClient> connect) {
     ServerCalls calls = outside.calls();
-    ClientClock clock = outside.clock();
+    LeaderClock clock = new LeaderClock(outside.clock());
     Duration deadline = settings.operationDeadline();
     Background background = new Background();
     Late late = new Late();

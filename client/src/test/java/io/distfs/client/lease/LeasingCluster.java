@@ -5,6 +5,7 @@ import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A fake cluster whose leader gives leases: a change waits until no other session has one of what
@@ -56,6 +58,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
 
   /** Whether there is room for changes that go ahead. */
   public volatile boolean hasRoom = true;
+
+  /** What the leader says its clock shows, if anything. */
+  public volatile @Nullable Timestamp time;
 
   /** How often the leases of a session have lapsed. */
   public volatile int lapses;
@@ -91,7 +96,8 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
             keepAlive(to, new KeepAlive(message.session()), deadline)
                 .thenApply(
                     alive ->
-                        new LeasedKeepAlive.Reply(alive, generation(), BELIEVED_MILLIS, hasRoom)));
+                        new LeasedKeepAlive.Reply(
+                            alive, generation(), BELIEVED_MILLIS, hasRoom, time)));
   }
 
   @Override

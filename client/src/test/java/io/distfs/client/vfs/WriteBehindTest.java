@@ -11,14 +11,13 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -35,7 +34,7 @@ class WriteBehindTest {
 
   private final LeasingCluster cluster = new LeasingCluster(1);
   private final HurriedClock clock = new HurriedClock();
-  private final TestClient client = new TestClient(cluster, clock, 8 << 20);
+  private final TestClient client = new TestClient(cluster, clock, 32 << 20);
   private final Vfs vfs = client.vfs;
 
   /** The top folder is leased and all known, and so is that there is room. */
@@ -64,11 +63,7 @@ class WriteBehindTest {
   }
 
   private List<String> names() {
-    List<String> names = new ArrayList<>();
-    Vfs.OpenDirectory top = vfs.openDirectory(InodeId.ROOT);
-    vfs.readDirectory(top, 0, (name, _, _) -> names.add(new String(name, StandardCharsets.UTF_8)));
-    vfs.releaseDirectory(top);
-    return names.subList(2, names.size());
+    return client.names(InodeId.ROOT);
   }
 
   private void rename(String from, String to, int flags) {
@@ -116,6 +111,29 @@ class WriteBehindTest {
     client.write(client.create("data"), 0, LARGE);
     vfs.sync(client.create("mark"), false);
     TestClient.assertReadElsewhere(cluster, "data", LARGE);
+  }
+
+  @Test
+  void aStreamThatASyncHadToWaitForKeepsFewBlocksOnTheirWay() {
+    byte[] block = TestClient.random(3, Extent.BLOCK_BYTES_MAX);
+    Vfs.OpenFile stream = client.create("stream");
+    client.write(stream, 0, LARGE);
+    vfs.sync(client.create("log"), false);
+    holdUp(BlockPiece.class);
+    AtomicInteger written = new AtomicInteger();
+    Thread writer =
+        Thread.startVirtualThread(
+            () -> {
+              while (written.get() < 6) {
+                client.write(stream, (long) written.get() * block.length, block);
+                written.incrementAndGet();
+              }
+            });
+
+    await().until(() -> !writer.isAlive() || writer.getState() == Thread.State.TIMED_WAITING);
+    assertThat(written.get()).isLessThanOrEqualTo(3);
+    holdUp(Void.class);
+    await().untilAtomic(written, count -> assertThat(count).isEqualTo(6));
   }
 
   @Test
@@ -180,6 +198,20 @@ class WriteBehindTest {
   }
 
   @Test
+  void whatIsWrittenGetsTheLeadersTimeWhereThisMachinesClockIsOff() {
+    Timestamp leaders = clock.now().plusSeconds(3600);
+    cluster.time = leaders;
+    Vfs.OpenFile file = client.open("old");
+    await()
+        .untilAsserted(
+            () -> {
+              client.write(file, 0, SMALL);
+              assertThat(client.lookup("old").times().mtime())
+                  .isBetween(leaders, leaders.plusSeconds(60));
+            });
+  }
+
+  @Test
   void withoutRoomEachCallWaits() {
     cluster.hasRoom = false;
     AtomicInteger number = new AtomicInteger();
@@ -193,7 +225,6 @@ class WriteBehindTest {
 
   @Test
   void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
-
     IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
     cluster.lapses = 1;
     await().until(() -> names().size() > 300);

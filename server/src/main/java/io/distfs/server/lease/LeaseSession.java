@@ -20,4 +20,9 @@ final class LeaseSession {
     this.id = id;
     this.heardNanos = heardNanos;
   }
+
+  /** For how long it has been silent, or has owed a lease. */
+  long lateNanos(long nowNanos) {
+    return Math.max(nowNanos - heardNanos, recalls.owedNanos(nowNanos));
+  }
 }

@@ -40,6 +40,9 @@ public final class LeaseTable {
   /** By then a question has its answer, after the writer has told. */
   private static final long ASKED_NANOS = 50_000_000L;
 
+  /** Two signs of life have not come by then. */
+  private static final long LATE_NANOS = 2_500_000_000L;
+
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final long term;
@@ -194,6 +197,20 @@ public final class LeaseTable {
   /** Whether nobody takes leases, nor did from a leader before. */
   public boolean isQuiet() {
     return sessions.isEmpty() && unconfirmed.isEmpty() && writers.isEmpty();
+  }
+
+  /** Who is late and may hold others up, and by how many nanoseconds. */
+  public Map<SessionId, Long> awaited(long nowNanos) {
+    Map<SessionId, Long> late = new HashMap<>();
+    unconfirmed.forEach(id -> late.put(id, nowNanos - beganNanos));
+    writers.sessions().forEach(id -> late.put(id, nowNanos - beganNanos));
+    for (LeaseSession session : sessions.values()) {
+      if (!session.silent || late.containsKey(session.id)) {
+        late.put(session.id, session.lateNanos(nowNanos));
+      }
+    }
+    late.values().removeIf(nanos -> nanos < LATE_NANOS);
+    return late;
   }
 
   /** A session is over, and believes nothing. */

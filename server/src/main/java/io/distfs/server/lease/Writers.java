@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,11 @@ final class Writers {
 
   boolean isEmpty() {
     return last.isEmpty();
+  }
+
+  /** Those that have not said yet that they change nothing any more. */
+  Set<SessionId> sessions() {
+    return Set.copyOf(bySession.keySet());
   }
 
   /** A command of a session touched inodes, and it may go on changing them. */

@@ -4,12 +4,16 @@ import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
@@ -24,9 +28,12 @@ import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.RecallCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Answers sessions that take leases, if this server leads and all servers know leases. {@link
@@ -38,6 +45,7 @@ public final class LeaseService {
   private final MetadataService metadata;
   private final SystemCommands commands;
   private final LeaseDesk desk;
+  private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
 
   /** A service over these parts, which stay the caller's. */
@@ -47,6 +55,7 @@ public final class LeaseService {
     this.metadata = metadata;
     this.commands = new SystemCommands(metadata);
     this.desk = metadata.leases();
+    this.clock = parts.clock();
     this.nanoClock = parts.nanoClock();
   }
 
@@ -130,7 +139,8 @@ public final class LeaseService {
     }
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
     responder.reply(
-        LeaseCodec.encodeKept(new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom)),
+        LeaseCodec.encodeKept(
+            new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom, clock.get())),
         Payload.empty());
     desk.lookSoon(); // a change may have waited for just this
   }
@@ -194,6 +204,25 @@ public final class LeaseService {
       desk.line().await(wish, responder, nanoClock.getAsLong());
       desk.lookSoon();
     }
+  }
+
+  /** Mounts that others may have to wait for; none unless this server leads. */
+  public List<AwaitedMount> awaited() {
+    Map<SessionId, Long> late = desk.leases().with(table -> table.awaited(nanoClock.getAsLong()));
+    if (late == null || late.isEmpty()) {
+      return List.of();
+    }
+    List<AwaitedMount> awaited = new ArrayList<>();
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      for (SessionIdentity one : new StateFacts(snapshot).sessions()) {
+        Long nanos = late.get(one.session());
+        if (nanos != null && awaited.size() < AwaitedMount.COUNT_MAX) {
+          long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+          awaited.add(new AwaitedMount(one.session(), one.client(), millis));
+        }
+      }
+    }
+    return awaited;
   }
 
   /** Leases lapse, periods end, and who is held up is looked at again; some times a second. */

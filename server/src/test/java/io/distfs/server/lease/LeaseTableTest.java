@@ -84,6 +84,32 @@ class LeaseTableTest {
   }
 
   @Test
+  void aSilentReaderIsAwaitedUntilItsLeasesLapseAndAWriterUntilItsSessionEnds() {
+    table.heard(READER, Generation.NONE, 0);
+    table.heard(WRITER, Generation.NONE, 0);
+    table.written(WRITER, 1, List.of(INODE));
+    assertThat(table.awaited(SECOND)).isEmpty();
+    assertThat(table.awaited(4 * SECOND)).containsOnlyKeys(READER, WRITER);
+    table.tick(11 * SECOND);
+    assertThat(table.awaited(11 * SECOND)).containsOnlyKeys(WRITER).containsValue(11 * SECOND);
+    table.end(WRITER);
+    assertThat(table.awaited(20 * SECOND)).isEmpty();
+  }
+
+  @Test
+  void whoOwesALeaseOrHasNotSpokenToANewLeaderIsAwaited() {
+    table.heard(READER, Generation.NONE, 0);
+    look(0);
+    table.clear(WRITER, CHANGED, 0);
+    table.heard(READER, Generation.NONE, 3 * SECOND);
+    assertThat(table.awaited(3 * SECOND)).containsOnlyKeys(READER);
+
+    LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0, 8);
+    next.heard(WRITER, Generation.NONE, 3 * SECOND);
+    assertThat(next.awaited(3 * SECOND)).containsOnlyKeys(READER);
+  }
+
+  @Test
   void aSessionThatOwesAnAnswerForLongIsNotHeardAnyMore() {
     table.heard(READER, Generation.NONE, 0);
     look(0);

@@ -55,6 +55,7 @@ public record ClusterState(
    * @param repair how far lacking copies are made anew; null unless the leader answers and knows
    * @param keyed the servers that other machines can reach
    * @param waiting those that are to come into the map
+   * @param awaited mounts that others may have to wait for; empty unless the leader answers
    */
   public record Local(
       int level,
@@ -62,10 +63,12 @@ public record ClusterState(
       String adminSocket,
       @Nullable RepairStatus repair,
       List<KeyedServer> keyed,
-      List<WaitingServer> waiting) {
+      List<WaitingServer> waiting,
+      List<AwaitedMount> awaited) {
     public Local {
       keyed = List.copyOf(keyed);
       waiting = List.copyOf(waiting);
+      awaited = List.copyOf(awaited);
     }
 
     /** Where nobody waits. */
@@ -75,7 +78,7 @@ public record ClusterState(
         String adminSocket,
         @Nullable RepairStatus repair,
         List<KeyedServer> keyed) {
-      this(level, plan, adminSocket, repair, keyed, List.of());
+      this(level, plan, adminSocket, repair, keyed, List.of(), List.of());
     }
 
     /** Of a server that only its machine reaches. */

@@ -1,6 +1,8 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session with leases says that it is alive, each second; to the leader. Errno ESTALE if the
@@ -19,7 +21,12 @@ public record LeasedKeepAlive(SessionId session, Generation generation, long cle
    * @param generation that counts from now on
    * @param believedMillis how long leases may be believed, counted from the sending of the request
    * @param hasRoom whether the servers have room for changes that they cannot refuse any more
+   * @param time by the leader's clock, or null if it does not say
    */
   public record Reply(
-      KeepAlive.Reply alive, Generation generation, int believedMillis, boolean hasRoom) {}
+      KeepAlive.Reply alive,
+      Generation generation,
+      int believedMillis,
+      boolean hasRoom,
+      @Nullable Timestamp time) {}
 }

@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.AccessChange;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.LevelPlan;
@@ -37,6 +38,7 @@ public final class ClusterCodec {
   private static final int REPAIR = 4;
   private static final int KEYED = 5;
   private static final int WAITING = 6;
+  private static final int AWAITED = 7;
 
   private ClusterCodec() {}
 
@@ -176,6 +178,9 @@ public final class ClusterCodec {
     if (!local.waiting().isEmpty()) {
       fields.put(WAITING, field -> MemberCodec.writeWaiting(field, local.waiting()));
     }
+    if (!local.awaited().isEmpty()) {
+      fields.put(AWAITED, field -> LeaseCodec.writeAwaited(field, local.awaited()));
+    }
     fields.write(writer);
     for (ClusterState.Member member : state.reports()) {
       fields(member.report()).write(writer);
@@ -188,13 +193,15 @@ public final class ClusterCodec {
     List<KeyedServer> keyed = fields.get("servers with keys", KEYED, EnrolCodec::readServers);
     List<WaitingServer> waiting =
         fields.get("servers that wait", WAITING, MemberCodec::readWaiting);
+    List<AwaitedMount> awaited = fields.get("awaited mounts", AWAITED, LeaseCodec::readAwaited);
     return new ClusterState.Local(
         level == null ? 0 : level,
         fields.get("next level", NEXT_LEVEL, ClusterCodec::readPlan),
         socket == null ? "" : socket,
         fields.get("repair", REPAIR, CopyCodec::readStatus),
         keyed == null ? List.of() : keyed,
-        waiting == null ? List.of() : waiting);
+        waiting == null ? List.of() : waiting,
+        awaited == null ? List.of() : awaited);
   }
 
   private static ClusterState readState(WireReader reader) {

@@ -1,7 +1,10 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Lease;
@@ -18,6 +21,9 @@ public final class LeaseCodec {
   private static final int WRITE = 3;
 
   private static final int LEASE_BYTES_MIN = 9;
+
+  /** Tag of the leader's time, in the reply to a sign of life. */
+  private static final int TIME = 1;
 
   private LeaseCodec() {}
 
@@ -55,6 +61,12 @@ public final class LeaseCodec {
           write(writer, value.generation());
           writer.u31("believed milliseconds", value.believedMillis(), Integer.MAX_VALUE);
           writer.flag(value.hasRoom());
+          TaggedFields fields = new TaggedFields();
+          Timestamp time = value.time();
+          if (time != null) {
+            fields.put(TIME, field -> TimestampCodec.write(field, time));
+          }
+          fields.writeLast(writer);
         });
   }
 
@@ -73,7 +85,29 @@ public final class LeaseCodec {
         alive,
         readGeneration(reader),
         reader.u31("believed milliseconds", Integer.MAX_VALUE),
-        reader.flag("room"));
+        reader.flag("room"),
+        TaggedFields.readLast(reader).get("time", TIME, TimestampCodec::read));
+  }
+
+  static void writeAwaited(WireWriter writer, List<AwaitedMount> mounts) {
+    writer.count8("awaited mounts", mounts.size(), AwaitedMount.COUNT_MAX);
+    for (AwaitedMount mount : mounts) {
+      IdCodec.write(writer, mount.session());
+      writer.u63("milliseconds", mount.lateMillis());
+      BytesCodec.write(writer, "name", mount.name(), WireLimits.TEXT_BYTES_MAX);
+    }
+  }
+
+  static List<AwaitedMount> readAwaited(WireReader reader) {
+    int count = reader.count8("awaited mounts", AwaitedMount.COUNT_MAX, 2 * Long.BYTES);
+    return Decoding.readAll(reader, count, LeaseCodec::readMount);
+  }
+
+  private static AwaitedMount readMount(WireReader reader) {
+    SessionId session = IdCodec.readSession(reader);
+    long lateMillis = reader.u63("milliseconds");
+    return new AwaitedMount(
+        session, BytesCodec.read(reader, "name", WireLimits.TEXT_BYTES_MAX), lateMillis);
   }
 
   /** A question as a message. */

@@ -7,11 +7,13 @@ import static io.distfs.shared.wire.Values.NEW_YEAR;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
@@ -85,13 +87,17 @@ final class AccessSamples {
                 .withKey(new AccessChange.AddServer(KEY, new ServerId(3), PLACE, "c")),
             ClusterCodec::encodeReport,
             ClusterCodec::decodeReport));
-    all.add(state("access/cluster-state", List.of()));
-    all.add(state("access/cluster-state-joining", List.of(WAITING)));
+    all.add(state("access/cluster-state", List.of(), List.of()));
+    all.add(state("access/cluster-state-joining", List.of(WAITING), List.of()));
+    AwaitedMount mount = new AwaitedMount(new SessionId(5), ByteString.of("x:/m"), 6000);
+    all.add(state("access/cluster-state-awaited", List.of(), List.of(mount)));
     return all;
   }
 
-  private static Sample<ClusterState> state(String name, List<WaitingServer> waiting) {
-    ClusterState.Local local = new ClusterState.Local(4, null, "", null, List.of(SERVER), waiting);
+  private static Sample<ClusterState> state(
+      String name, List<WaitingServer> waiting, List<AwaitedMount> awaited) {
+    ClusterState.Local local =
+        new ClusterState.Local(4, null, "", null, List.of(SERVER), waiting, awaited);
     return new Sample<>(
         name,
         new ClusterState(MAP, new ServerId(1), null, List.of(), local),

@@ -5,6 +5,7 @@ import static io.distfs.shared.wire.Values.FILE;
 import static io.distfs.shared.wire.Values.FILE_ID;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
@@ -38,7 +39,18 @@ final class LeaseSamples {
             LeaseCodec::decodeKeepAlive),
         new Sample<>(
             "lease/keep-alive-reply",
-            new LeasedKeepAlive.Reply(new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true),
+            new LeasedKeepAlive.Reply(
+                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null),
+            LeaseCodec::encodeKept,
+            LeaseCodec::decodeKept),
+        new Sample<>(
+            "lease/keep-alive-reply-with-time",
+            new LeasedKeepAlive.Reply(
+                new KeepAlive.Reply(17, 4, 30_000),
+                GENERATION,
+                8000,
+                true,
+                new Timestamp(0x6955b900, 5)),
             LeaseCodec::encodeKept,
             LeaseCodec::decodeKept),
         new Sample<>(

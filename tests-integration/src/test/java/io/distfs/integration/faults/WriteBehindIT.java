@@ -1,12 +1,16 @@
 package io.distfs.integration.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +75,26 @@ final class WriteBehindIT {
       make(made, FILES / 8, FILES);
       assertWhole(two.path("seen"), FILES);
     }
+  }
+
+  @Test
+  void statusNamesAMountThatOthersWouldWaitFor() throws IOException {
+    try (TestMount mount = TestMount.of(cluster, folder.resolve("stopped"))) {
+      make(Files.createDirectory(mount.path("stopped")), 0, 1);
+      Shell.bash("kill -STOP " + mount.pid());
+      try {
+        await()
+            .atMost(Duration.ofSeconds(15))
+            .untilAsserted(() -> assertThat(status()).contains(mount.point() + " (session "));
+      } finally {
+        Shell.bash("kill -CONT " + mount.pid());
+      }
+      await().untilAsserted(() -> assertThat(status()).doesNotContain("awaited"));
+    }
+  }
+
+  private static String status() {
+    return Shell.ok(List.of(Checkout.bin("distfs"), "status", "--servers", cluster.addresses()));
   }
 
   @Test
