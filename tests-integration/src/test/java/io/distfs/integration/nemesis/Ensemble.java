@@ -18,6 +18,9 @@ import io.distfs.shared.message.Introduction;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -224,8 +227,13 @@ final class Ensemble implements AutoCloseable {
     return devices.get(server - 1);
   }
 
+  /** One that has ended by itself, as of a full disk, is down for that time instead. */
   private void signal(String name, int server) {
-    Shell.ok(List.of("kill", "-" + name, Long.toString(process(server).pid())));
+    Shell.Output sent =
+        Shell.run(LIMIT, List.of("kill", "-" + name, Long.toString(process(server).pid())));
+    if (sent.status() != 0 && !process(server).endsWithin(LIMIT)) {
+      throw new AssertionError("server " + server + " got no signal: " + sent.text());
+    }
   }
 
   private void wire(Fault fault, int server, boolean cut) {
@@ -256,7 +264,21 @@ final class Ensemble implements AutoCloseable {
             .formatted(to.getParent(), from));
   }
 
+  /** An original that is still starting might lose the race for their address. */
+  private void awaitListening(int server) {
+    HostPort address = addresses().get(server - 1);
+    Awaitility.await()
+        .atMost(LIMIT)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(
+            () -> {
+              process(server).startAgainIfEnded();
+              new Socket(InetAddress.getAllByName(address.host())[0], address.port()).close();
+            });
+  }
+
   private void beginClone(int server) {
+    awaitListening(server);
     copy(process(server).data(), aside(server).resolve("data"));
     ServerProcess clone =
         new ServerProcess(aside(server), addresses().get(server - 1), CAPACITY, List.of());
