@@ -61,9 +61,6 @@ final class Ensemble implements AutoCloseable {
   private boolean isStarted;
   private final Map<Integer, ServerProcess> clones = new TreeMap<>();
 
-  /** Up to which entry there was a log at all when a folder was copied. */
-  private final Map<Integer, Long> copied = new TreeMap<>();
-
   private final ScheduledExecutorService manager = Executors.newSingleThreadScheduledExecutor();
 
   /**
@@ -145,7 +142,6 @@ final class Ensemble implements AutoCloseable {
       case OLD_FOLDER -> {
         process(server).kill();
         copy(process(server).data(), aside(server).resolve("data"));
-        copied.put(server, awaitSaid(server, _ -> true).logEnd());
         process(server).start();
       }
     }
@@ -170,7 +166,9 @@ final class Ensemble implements AutoCloseable {
       case NEW_DISK -> formatAnew(server);
       case OLD_FOLDER -> {
         if (keepPromises) {
-          long end = Objects.requireNonNull(copied.get(server));
+          // Only now is every log beyond the copy: one that lagged then would call it old too soon.
+          awaitAllBack();
+          long end = awaitSaid(server, _ -> true).logEnd();
           Introduction _ = awaitSaid(server, said -> said.logEndThere() > end);
         }
         process(server).kill();
