@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -37,8 +39,11 @@ final class Crowd {
 
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** When somebody changes things: in one of so many turns, until the end. */
-  private record Shift(int turn, int turns, long endNanos) {
+  /**
+   * When somebody changes things: in one of so many turns, until the end; who is told of the
+   * beginning.
+   */
+  private record Shift(int turn, int turns, long endNanos, Runnable opened) {
     boolean isTurn() {
       return Math.floorMod(System.nanoTime() / TURN_NANOS, turns) == turn;
     }
@@ -53,6 +58,23 @@ final class Crowd {
    */
   static List<Notes> run(List<Path> mounts, long seed, Duration time)
       throws InterruptedException, ExecutionException, TimeoutException {
+    return run(mounts, seed, time, new CompletableFuture<>());
+  }
+
+  /**
+   * As {@link #run(List, long, Duration)}.
+   *
+   * @param begun completed when all have their files open
+   */
+  static List<Notes> run(List<Path> mounts, long seed, Duration time, CompletableFuture<Void> begun)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    AtomicInteger opening = new AtomicInteger(mounts.size() * ON_EACH_MOUNT);
+    Runnable opened =
+        () -> {
+          if (opening.decrementAndGet() == 0) {
+            begun.complete(null);
+          }
+        };
     String name = "/crowd" + seed;
     SplittableRandom random = new SplittableRandom(seed);
     AtomicLong numbers = new AtomicLong();
@@ -66,7 +88,8 @@ final class Crowd {
       List<Future<?>> working = new ArrayList<>();
       for (int mount = 0; mount < mounts.size(); mount++) {
         String folder = mounts.get(mount) + name + "/";
-        Shift shift = seed % 2 == 0 ? new Shift(0, 1, end) : new Shift(mount, mounts.size(), end);
+        int turns = seed % 2 == 0 ? 1 : mounts.size();
+        Shift shift = new Shift(mount % turns, turns, end, opened);
         for (int i = 0; i < ON_EACH_MOUNT; i++) {
           Notes notes = new Notes("on mount " + (mount + 1));
           all.add(notes);
@@ -85,6 +108,7 @@ final class Crowd {
       String folder, Notes notes, SplittableRandom random, AtomicLong numbers, Shift shift) {
     Changes changes = new Changes(folder, notes, random, numbers);
     try (Looks looks = new Looks(folder, notes, random)) {
+      shift.opened().run();
       while (System.nanoTime() < shift.endNanos() && !notes.isGone()) {
         if (!shift.isTurn()) {
           LockSupport.parkNanos(random.nextLong(TURN_NANOS / 4));

@@ -7,6 +7,7 @@ import io.distfs.integration.harness.TestMount;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -58,16 +59,19 @@ final class TroublesMain {
   private static boolean play(long round, ServerProcess leader, List<TestMount> mounts)
       throws InterruptedException, ExecutionException, TimeoutException {
     Trouble trouble = Trouble.of(round);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
       Future<Span> happening =
           thread.submit(
               () -> {
+                begun.get(1, TimeUnit.MINUTES);
                 Thread.sleep(BEFORE_TROUBLE);
                 long from = System.nanoTime();
                 trouble.happen(leader, mounts.getLast());
                 return new Span(from, System.nanoTime());
               });
-      List<Notes> notes = Crowd.run(mounts.stream().map(TestMount::point).toList(), round, ROUND);
+      List<Notes> notes =
+          Crowd.run(mounts.stream().map(TestMount::point).toList(), round, ROUND, begun);
       return judge(round, notes, happening.get(1, TimeUnit.MINUTES));
     }
   }
