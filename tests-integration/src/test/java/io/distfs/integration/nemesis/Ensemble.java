@@ -95,8 +95,12 @@ final class Ensemble implements AutoCloseable {
     cluster.startAll();
     var _ = manager.scheduleWithFixedDelay(this::lookAfter, 1, 1, TimeUnit.SECONDS);
     cluster.awaitLeader();
-    devices.forEach(
-        device -> Shell.ok(List.of("sync", "-f", device.mountPoint().toString()))); // made long ago
+    settle();
+  }
+
+  /** What lies on the disks was made long ago: no power cut takes it, forced or not. */
+  void settle() {
+    devices.forEach(device -> Shell.ok(List.of("sync", "-f", device.mountPoint().toString())));
   }
 
   void awaitLeader() {

@@ -82,6 +82,9 @@ final class Round {
     Place place = Place.make(ensemble.addresses(), "seed" + scenario.seed());
     Actor first = new Actor(0, place, record, random.split());
     try {
+      if (bug != null) {
+        ensemble.settle(); // if the folder were lost too, there would be no answers to judge
+      }
       first.makeFiles();
       playOthers(place, random);
       ensemble.awaitLeader(); // the last fault may have left none, and to start takes time
