@@ -81,6 +81,10 @@ class WriteBehindTest {
     vfs.syncDirectory(InodeId.ROOT);
   }
 
+  private static void awaitWaitingOrEnded(Thread caller) {
+    await().until(() -> !caller.isAlive() || caller.getState() == Thread.State.TIMED_WAITING);
+  }
+
   @Test
   void smallChangesWaitForNoServerAndBecomeWhatTheirCallersWereTold() {
     holdUp(Command.class);
@@ -117,9 +121,10 @@ class WriteBehindTest {
   void aStreamThatASyncHadToWaitForKeepsFewBlocksOnTheirWay() {
     byte[] block = TestClient.random(3, Extent.BLOCK_BYTES_MAX);
     Vfs.OpenFile stream = client.create("stream");
+    Vfs.OpenFile log = client.create("log");
     client.write(stream, 0, LARGE);
-    vfs.sync(client.create("log"), false);
     holdUp(BlockPiece.class);
+    awaitWaitingOrEnded(Thread.startVirtualThread(() -> vfs.sync(log, false)));
     AtomicInteger written = new AtomicInteger();
     Thread writer =
         Thread.startVirtualThread(
@@ -130,7 +135,7 @@ class WriteBehindTest {
               }
             });
 
-    await().until(() -> !writer.isAlive() || writer.getState() == Thread.State.TIMED_WAITING);
+    awaitWaitingOrEnded(writer);
     assertThat(written.get()).isLessThanOrEqualTo(3);
     holdUp(Void.class);
     await().untilAtomic(written, count -> assertThat(count).isEqualTo(6));

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
  * thread that the memory is.
  *
  * <p>By a buffer, because each access to a segment is a chain of method handles: free once it is
- * compiled in full, but a tenth of a request until then, and costly to compile.
+ * compiled in full, but slow until then, and costly to compile.
  */
 final class Fields {
   private final MemorySegment memory;
