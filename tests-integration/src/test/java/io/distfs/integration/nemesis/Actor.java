@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,22 @@ final class Actor {
   /** Files that only grow. */
   private static final List<String> LOGS = List.of("log0", "log1");
 
+  /**
+   * Large files that are made one a second and then only read: what is overwritten all the time is
+   * gone before a copy that it lacks is missed.
+   */
+  private static final List<String> KEPT = IntStream.range(0, 8).mapToObj(i -> "kept" + i).toList();
+
+  /** Of the client that makes those. */
+  private static final int KEEPER = 2;
+
   /** Of the client that only reads. */
   private static final int READER = 1;
 
   /** Kinds of calls, the reads first. */
-  private static final int CALLS = 10;
+  private static final int CALLS = 11;
 
-  private static final int READS = 4;
+  private static final int READS = 5;
 
   private static final int SMALL_BYTES = 500;
   private static final int LARGE_BYTES = 150_000;
@@ -42,7 +52,9 @@ final class Actor {
   private final Place place;
   private final Transcript record;
   private final SplittableRandom random;
+  private final long beganNanos = System.nanoTime();
   private int made;
+  private int kept;
   private @Nullable Vfs session;
 
   Actor(int number, Place place, Transcript record, SplittableRandom random) {
@@ -75,7 +87,7 @@ final class Actor {
 
   /** Reads everything once. */
   void readAll() {
-    for (List<String> names : List.of(NAMES, PLACES, LOGS)) {
+    for (List<String> names : List.of(NAMES, PLACES, LOGS, KEPT)) {
       names.forEach(this::read);
     }
   }
@@ -84,11 +96,19 @@ final class Actor {
   void callUntil(AtomicBoolean over) {
     while (!over.get()) {
       try {
+        keepIfDue();
         call();
       } catch (FsException e) {
         end(); // what it still has to write may come later; it will not know of it
       }
       LockSupport.parkNanos(random.nextInt(REST_NANOS_MAX));
+    }
+  }
+
+  private void keepIfDue() {
+    long seconds = Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
+    if (number == KEEPER && kept < Math.min(seconds, KEPT.size())) {
+      put(KEPT.get(kept++), true, LARGE_BYTES);
     }
   }
 
@@ -98,14 +118,15 @@ final class Actor {
       case 0, 1 -> read(any(NAMES));
       case 2 -> read(any(PLACES));
       case 3 -> read(any(LOGS));
-      case 4 -> put(any(NAMES), false);
-      case 5 -> put(any(NAMES), true);
-      case 6 -> {
+      case 4 -> read(any(KEPT));
+      case 5 -> put(any(NAMES), false, anyBytes());
+      case 6 -> put(any(NAMES), true, anyBytes());
+      case 7 -> {
         String name = any(NAMES);
         record.call(number, new Operation.Remove(name), () -> client().remove(name));
       }
-      case 7 -> move();
-      case 8 -> {
+      case 8 -> move();
+      case 9 -> {
         String name = any(PLACES);
         String content = content();
         record.call(
@@ -125,6 +146,10 @@ final class Actor {
     return names.get(random.nextInt(names.size()));
   }
 
+  private int anyBytes() {
+    return random.nextInt(8) == 0 ? LARGE_BYTES : 0;
+  }
+
   private String content() {
     return number + "-" + made++;
   }
@@ -134,11 +159,11 @@ final class Actor {
   }
 
   /** Only the rename is seen by others. */
-  private void put(String name, boolean unlessTaken) {
+  private void put(String name, boolean unlessTaken, int bytes) {
     String content = content();
     String draft = "draft" + content;
     try {
-      client().make(draft, content, random.nextInt(8) == 0 ? LARGE_BYTES : 0);
+      client().make(draft, content, bytes);
     } catch (FsException e) {
       record.failed(number, draft, e);
       throw e;
