@@ -14,6 +14,10 @@ final class Counts<K> {
     }
   }
 
+  int size() {
+    return counts.size();
+  }
+
   boolean has(K key) {
     return counts.containsKey(key);
   }

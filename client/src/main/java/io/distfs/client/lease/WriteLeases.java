@@ -36,6 +36,15 @@ public final class WriteLeases {
   /** Without a change for so long a lease is given up: somebody may want to look. */
   private static final long IDLE_NANOS = 3_000_000_000L;
 
+  /**
+   * The same in a burst. To get a lease back waits for all that is dirty, and long jobs come back
+   * to what they began with: git to its index, tar to its directories.
+   */
+  private static final long BURST_IDLE_NANOS = 10_000_000_000L;
+
+  /** With changes of so many inodes uncommitted it is a burst, until there is a pause. */
+  private static final int BURST_INODES_MIN = 256;
+
   private static final long NOT_ANSWERED = Long.MAX_VALUE;
   private static final int PLACES = 1 << 12;
 
@@ -61,6 +70,9 @@ public final class WriteLeases {
   /** When leases were last taken back, by the inodes' hash: answers from before it bring none. */
   @GuardedBy("lock")
   private final long[] stoppedNanos = new long[PLACES];
+
+  @GuardedBy("lock")
+  private long burstUntilNanos;
 
   private volatile boolean room;
 
@@ -98,6 +110,7 @@ public final class WriteLeases {
   public WriteLeases(HeldLeases reads, ClientClock clock) {
     this.reads = reads;
     this.clock = clock;
+    this.burstUntilNanos = clock.nanos();
     Arrays.fill(stoppedNanos, clock.nanos());
   }
 
@@ -239,6 +252,9 @@ public final class WriteLeases {
       long now = clock.nanos();
       for (InodeId inode : inodes) {
         Objects.requireNonNull(held.get(inode), "changed without a lease").changedNanos = now;
+      }
+      if (dirty.size() >= BURST_INODES_MIN) {
+        burstUntilNanos = now + IDLE_NANOS;
       }
     } finally {
       lock.unlock();
@@ -392,10 +408,11 @@ public final class WriteLeases {
     lock.lock();
     try {
       long now = clock.nanos();
+      long idleNanos = now - burstUntilNanos < 0 ? BURST_IDLE_NANOS : IDLE_NANOS;
       long oldest = lowestOpen;
       for (Iterator<Held> all = held.values().iterator(); all.hasNext(); ) {
         Held known = all.next();
-        if (now - known.changedNanos > IDLE_NANOS
+        if (now - known.changedNanos > idleNanos
             && !dirty.has(known.inode)
             && !isBuffered.test(known.inode)) {
           all.remove();

@@ -9,6 +9,7 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,32 @@ class WriteLeasesTest {
     assertThat(writes.clean(9, INODE::equals)).isEqualTo(4);
     assertThat(clean(9)).isEqualTo(8);
     assertThat(mayChange()).isFalse();
+  }
+
+  /** Changes of many new inodes go ahead, and are committed. */
+  private void burst() {
+    List<InodeId> many = LongStream.range(1000, 1300).mapToObj(InodeId::new).toList();
+    many.forEach(writes::born);
+    writes.dirtied(many, List.of());
+    writes.settled(many, List.of());
+  }
+
+  @Test
+  void whileBurstsGoOnALeaseIsKeptForTenSeconds() {
+    answer(5);
+    for (int second = 1; second <= 11; second++) {
+      burst();
+      clock.advance(Duration.ofSeconds(1));
+      assertThat(clean(9)).as("after %d s", second).isEqualTo(second <= 10 ? 4 : 8);
+    }
+  }
+
+  @Test
+  void afterABurstLeasesEndAsSoonAsEver() {
+    answer(5);
+    burst();
+    clock.advance(Duration.ofSeconds(4));
+    assertThat(clean(9)).isEqualTo(8);
   }
 
   /** The leader repeats a recall that takes long. */
