@@ -12,18 +12,18 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.message.Result;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gets write leases of many old files with one commit, for whoever removes or renames one after the
- * other. Where directories go too it is a tree, and what lies below and beside comes next.
- * Thread-safe: two that race cost a commit.
+ * Gets write leases of many old files at once, for whoever removes or renames one after the other.
+ * Where directories go too, or the row goes on in the directory beside, it is a tree, and what lies
+ * below and beside comes next. Thread-safe: two that race cost a commit.
  */
 final class Claims {
   /** Names that are taken closer to each other are taken by a program. */
@@ -38,18 +38,32 @@ final class Claims {
   /** A claim takes so many times as much as has gone in a row. */
   private static final int GROWTH = 16;
 
+  /** And no more than goes in this time, at the row's pace: an unused lease ends soon after. */
+  private static final long AHEAD_NANOS = 2_000_000_000L;
+
+  /** Each claim waits for all that is dirty before it, so few large ones are better than many. */
+  private static final int COUNT_MAX = 8 * Mutation.Claim.INODES_MAX;
+
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final NameSpace space;
   private final TreeListings tree;
   private final ClientClock clock;
-  private final AtomicInteger row = new AtomicInteger();
+  private final AtomicLong row = new AtomicLong();
 
-  /** Out of which directories others were removed in this row. */
-  private final Set<InodeId> emptied = ConcurrentHashMap.newKeySet();
+  /** Directories in which this row goes from one directory to the next. */
+  private final Set<InodeId> walked = ConcurrentHashMap.newKeySet();
 
+  private volatile @Nullable Place lastClaimed;
+  private volatile long rowSinceNanos;
   private volatile long lastNanos;
   private volatile long restUntilNanos;
+
+  private record Place(InodeId directory, InodeId above) {
+    boolean isBeside(@Nullable Place other) {
+      return other != null && above.equals(other.above) && !directory.equals(other.directory);
+    }
+  }
 
   Claims(MetadataClient metadata, WriteBehind behind, NameSpace space, ClientClock clock) {
     this.metadata = metadata;
@@ -67,18 +81,20 @@ final class Claims {
       return;
     }
     long now = clock.nanos();
-    if (now - lastNanos > IN_ROW_NANOS || emptied.size() > Mutation.Claim.INODES_MAX) {
+    if (now - lastNanos > IN_ROW_NANOS || walked.size() > Mutation.Claim.INODES_MAX) {
       row.set(0);
-      emptied.clear();
+      rowSinceNanos = now;
+      lastClaimed = null;
+      walked.clear();
     }
     if (victim.type() == FileType.DIRECTORY) {
-      emptied.remove(victim.inode());
-      emptied.add(parent);
+      walked.remove(victim.inode());
+      walked.add(parent);
     }
-    int count =
-        row.updateAndGet(before -> Math.min(before + 1, Mutation.Claim.INODES_MAX / GROWTH));
+    long count = row.incrementAndGet();
     if (count >= ROW_MIN && now - restUntilNanos >= 0 && !isHeld(victim)) {
-      claim(parent, victim, count * GROWTH);
+      double growth = Math.min(GROWTH, (double) AHEAD_NANOS / Math.max(1, now - rowSinceNanos));
+      claim(parent, victim, (int) Math.min(count * growth, COUNT_MAX));
       if (!isHeld(victim)) {
         restUntilNanos = clock.nanos() + REST_NANOS;
       }
@@ -95,12 +111,19 @@ final class Claims {
     if (listing.entries().stream().noneMatch(entry -> entry.inode().equals(victim.inode()))) {
       return;
     }
+    Place place = new Place(parent, listing.parent());
+    if (place.isBeside(lastClaimed)) {
+      walked.add(place.above());
+    }
+    lastClaimed = place;
     Walk walk = new Walk(countMax);
     walk.add(victim);
     while (listing != null && walk.through(listing)) {
-      listing = emptied.contains(listing.parent()) ? space.listed(listing.parent()) : null;
+      listing = walked.contains(listing.parent()) ? tree.beside(listing) : null;
     }
-    Result _ = metadata.mutate(new Mutation.Claim(List.copyOf(walk.wanted)));
+    walk.wanted.stream()
+        .gather(Gatherers.windowFixed(Mutation.Claim.INODES_MAX))
+        .forEach(some -> metadata.mutate(new Mutation.Claim(some)));
   }
 
   /** Goes through a tree, in the order in which programs do. */
@@ -126,7 +149,11 @@ final class Claims {
         return false;
       }
       add(listing.directory());
-      if (!emptied.isEmpty()) {
+      if (!walked.isEmpty()) {
+        Attributes above = space.known(listing.parent());
+        if (above != null) {
+          add(above); // or the last rmdir would wait for all before it
+        }
         // Who removes the tree will ask for them anyway.
         hasFailed = !tree.listBelow(listing, countMax - wanted.size());
       }
@@ -139,7 +166,7 @@ final class Claims {
           add(known);
         }
         Answer.Listing below =
-            entry.type() == FileType.DIRECTORY && !emptied.isEmpty()
+            entry.type() == FileType.DIRECTORY && !walked.isEmpty()
                 ? space.listed(entry.inode())
                 : null;
         if (below != null) {

@@ -9,6 +9,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,18 @@ final class TreeListings {
       }
     }
     return true;
+  }
+
+  /** The directory above one, with the entries first that follow it. Null if its listing failed. */
+  Answer.@Nullable Listing beside(Answer.Listing one) {
+    Answer.Listing above = list(one.parent());
+    if (above == null) {
+      return null;
+    }
+    List<DirectoryEntry> entries = new ArrayList<>(above.entries());
+    int at = entries.stream().map(DirectoryEntry::inode).toList().indexOf(one.directory().inode());
+    Collections.rotate(entries, -(at + 1));
+    return new Answer.Listing(above.directory(), above.parent(), entries, above.end());
   }
 
   private void addUnknown(Answer.Listing above, Queue<InodeId> unknown) {

@@ -1,0 +1,120 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Mutation;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who takes names from old files, one after the other, seldom waits for the servers. */
+class ClaimsTest {
+  private static final Credentials WHO = Credentials.ROOT;
+  private static final int FOLDERS = 60;
+  private static final int FILES = 10;
+
+  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final TestClient client = new TestClient(cluster, ClientClock.system(), 8 << 20);
+  private final Vfs vfs = client.vfs;
+
+  /** What came as a command of its own: its caller has waited for it. */
+  private final Queue<Mutation> waitedFor = new ConcurrentLinkedQueue<>();
+
+  @BeforeEach
+  void lease() {
+    cluster.letsWrite = true;
+    cluster.spareBytes(1L << 40);
+    client.takeLeases(_ -> {});
+    cluster.faults =
+        message -> {
+          if (message instanceof Command command
+              && command.mutation() instanceof Mutation.Together one
+              && !one.flush()) {
+            waitedFor.add(one.parts().getFirst().mutation());
+          }
+          return FakeCluster.Fault.NONE;
+        };
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  /** A folder of folders of files, which another client has made. */
+  private InodeId oldTree() {
+    try (TestClient other = new TestClient(cluster)) {
+      InodeId top = make(other, InodeId.ROOT, "top", FileType.DIRECTORY);
+      for (int i = 0; i < FOLDERS; i++) {
+        InodeId folder = make(other, top, "d" + i, FileType.DIRECTORY);
+        IntStream.range(0, FILES).forEach(j -> make(other, folder, "f" + j, FileType.REGULAR));
+      }
+    }
+    return client.lookup("top").inode();
+  }
+
+  private static InodeId make(TestClient by, InodeId parent, String name, FileType type) {
+    NewMode mode = NewMode.of(type.modeBits() | 0755);
+    return by.vfs.makeNode(parent, FileName.of(name), mode, 0, WHO).inode();
+  }
+
+  private InodeId lookup(InodeId parent, String name) {
+    return vfs.lookup(parent, FileName.of(name)).inode();
+  }
+
+  @Test
+  void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
+    IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
+    await().until(() -> client.names(InodeId.ROOT).size() == 300);
+    int questions = cluster.queries.get();
+    client.names(InodeId.ROOT).forEach(name -> vfs.unlink(InodeId.ROOT, FileName.of(name), WHO));
+    assertThat(client.names(InodeId.ROOT)).isEmpty();
+    assertThat(waitedFor).hasSizeLessThan(30);
+    assertThat(cluster.queries.get() - questions).isLessThan(5);
+  }
+
+  @Test
+  void whoGoesFromFolderToFolderDoesNotWaitInEach() {
+    InodeId top = oldTree();
+    for (int i = 0; i < FOLDERS; i++) {
+      InodeId folder = lookup(top, "d" + i);
+      for (String name : client.names(folder)) {
+        vfs.rename(folder, FileName.of(name), folder, FileName.of(name + ".old"), 0, WHO);
+      }
+    }
+    assertThat(waitedFor).hasSizeLessThan(FOLDERS / 2);
+    vfs.syncDirectory(top);
+    try (TestClient other = new TestClient(cluster)) {
+      List<String> last = other.names(lookup(top, "d" + (FOLDERS - 1)));
+      assertThat(last).hasSize(FILES).allMatch(name -> name.endsWith(".old"));
+    }
+  }
+
+  @Test
+  void theLastFolderOfATreeGoesAheadLikeAllBeforeIt() {
+    InodeId top = oldTree();
+    for (String folderName : client.names(top)) {
+      InodeId folder = lookup(top, folderName);
+      client.names(folder).forEach(name -> vfs.unlink(folder, FileName.of(name), WHO));
+      vfs.removeDirectory(top, FileName.of(folderName), WHO);
+    }
+    waitedFor.clear();
+    vfs.removeDirectory(InodeId.ROOT, FileName.of("top"), WHO);
+    assertThat(waitedFor).isEmpty();
+    assertThat(client.names(InodeId.ROOT)).isEmpty();
+  }
+}
