@@ -243,7 +243,8 @@ public final class Files {
    */
   public void flush(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    if (behind.isOn() && !file.isSmall() && room.isPlenty() && opens.mayCloseAhead()) {
+    // It is on only while each sign of life is answered with room for more than a write buffer.
+    if (behind.isOn() && !file.isSmall() && !room.wasTight() && opens.mayCloseAhead()) {
       file.closeAhead();
     } else {
       file.emptyBuffer();

@@ -47,6 +47,7 @@ final class RoomGate {
   private long promisedNanos;
 
   private volatile boolean scarce;
+  private volatile boolean tight;
 
   RoomGate(MetadataClient metadata, ClientClock clock) {
     this.metadata = metadata;
@@ -68,14 +69,9 @@ final class RoomGate {
     return scarce;
   }
 
-  /** Whether there was so much a moment ago that all buffers will find room. */
-  boolean isPlenty() {
-    lock.lock();
-    try {
-      return plenty && clock.nanos() - askedNanos < 2 * AGE_NANOS_MAX;
-    } finally {
-      lock.unlock();
-    }
+  /** Whether there was less than plenty when it was last asked for, however long ago. */
+  boolean wasTight() {
+    return tight;
   }
 
   /** Null if there is room for data in these ranges. */
@@ -95,12 +91,14 @@ final class RoomGate {
     } catch (FsException e) {
       if (e.errno() == Errno.ENOSPC) {
         scarce = true;
+        tight = true;
         return new Shortage(true, e);
       }
       throw e;
     }
     long left = room.spareBytes() - room.newBytes();
     scarce = left < SCARCE_BYTES;
+    tight = left <= PLENTY_BYTES;
     lock.lock();
     try {
       plenty = left > PLENTY_BYTES;

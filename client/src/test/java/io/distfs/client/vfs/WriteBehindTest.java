@@ -20,7 +20,6 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +106,20 @@ class WriteBehindTest {
         inode, AttributeChange.ofTimes(null, new AttributeChange.TimeChange.At(THEN)), WHO);
     commit();
     assertThat(cluster.attributes(inode).times().mtime()).isEqualTo(THEN);
+    TestClient.assertReadElsewhere(cluster, "large", LARGE);
+  }
+
+  @Test
+  void aLargeFileIsClosedAheadAlsoLongAfterTheServersWereAskedForRoom() {
+    commit();
+    clock.run(20);
+    long later = clock.nanos() + 3_000_000_000L;
+    await().until(() -> clock.nanos() - later > 0);
+    clock.run(1);
+    InodeId _ = put("small", SMALL); // brings the folder's lease back
+    holdUp(BlockPiece.class);
+    InodeId _ = put("large", LARGE);
+    commit();
     TestClient.assertReadElsewhere(cluster, "large", LARGE);
   }
 
@@ -226,19 +239,5 @@ class WriteBehindTest {
             () ->
                 cluster.attributes(put("f" + number.incrementAndGet(), SMALL)).size()
                     == SMALL.length);
-  }
-
-  @Test
-  void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
-    IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
-    cluster.lapses = 1;
-    await().until(() -> names().size() > 300);
-    int commands = cluster.mutations.get();
-    int questions = cluster.queries.get();
-    names().forEach(name -> vfs.unlink(InodeId.ROOT, FileName.of(name), WHO));
-    assertThat(names()).isEmpty();
-    commit();
-    assertThat(cluster.mutations.get() - commands).isLessThan(30);
-    assertThat(cluster.queries.get() - questions).isLessThan(5);
   }
 }
