@@ -56,6 +56,7 @@ public final class RawFile implements AutoCloseable {
 
   private static final MethodHandle GETPAGESIZE =
       LibC.function("getpagesize", FunctionDescriptor.of(JAVA_INT));
+  private static final int PAGE_BYTES = askPageBytes();
 
   private final Path file;
   private final int descriptor;
@@ -263,6 +264,10 @@ public final class RawFile implements AutoCloseable {
 
   /** Bytes of a page of memory, and of the page cache. */
   public static int pageBytes() {
+    return PAGE_BYTES;
+  }
+
+  private static int askPageBytes() {
     try {
       return (int) GETPAGESIZE.invokeExact(LibC.state());
     } catch (Throwable e) {
