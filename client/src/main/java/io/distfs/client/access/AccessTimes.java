@@ -147,6 +147,11 @@ public final class AccessTimes {
         outside.background());
   }
 
+  /** Whether any read moves one. */
+  public boolean areKept() {
+    return policy.countsAny();
+  }
+
   /** Whether a read would move the time of access. Neither allocates nor locks. */
   public boolean isDue(Attributes attributes, @Nullable Timestamp lastWrite) {
     if (!policy.countsAny()) {

@@ -286,8 +286,18 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public void dropCapability(InodeId inode) {
+    inner.dropCapability(inode);
+  }
+
+  @Override
   public boolean awaitsRead(OpenFile file) {
     return inner.awaitsRead(file);
+  }
+
+  @Override
+  public boolean awaitsReadsOfWritten() {
+    return inner.awaitsReadsOfWritten();
   }
 
   @Override

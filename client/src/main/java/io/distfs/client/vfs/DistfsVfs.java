@@ -278,6 +278,11 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
+  public boolean awaitsReadsOfWritten() {
+    return access.areKept();
+  }
+
+  @Override
   public boolean takeLostPages(OpenFile file) {
     return opened.takeLostPages(file);
   }
@@ -327,6 +332,11 @@ final class DistfsVfs implements Vfs {
   @Override
   public boolean dropPrivileges(InodeId inode, Supplier<Credentials> writer) {
     return changes.dropPrivileges(inode, writer);
+  }
+
+  @Override
+  public void dropCapability(InodeId inode) {
+    changes.dropCapability(inode);
   }
 
   @Override

@@ -399,6 +399,21 @@ final class NodeChanges {
     return true;
   }
 
+  /** As {@link #dropPrivileges} for a writer who may keep set-id bits. */
+  void dropCapability(InodeId inode) {
+    if (behind.leases().areRequired() && !behind.leases().isHeld(inode)) {
+      xattrs.forget(inode); // his write is committed before it returns, and takes it there
+    } else if (xattrs.get(inode, CAPABILITY).isPresent()) {
+      try {
+        xattr(inode, new Mutation.RemoveXattr(inode, CAPABILITY, Credentials.ROOT));
+      } catch (FsException e) {
+        if (!MetadataClient.isRefusal(e)) { // else it is gone, or goes with the written bytes
+          throw e;
+        }
+      }
+    }
+  }
+
   /** The groups of the writer are looked at only where they decide. */
   private static boolean loses(Attributes attributes, Supplier<Credentials> writer) {
     int mode = attributes.mode();

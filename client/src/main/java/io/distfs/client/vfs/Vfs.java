@@ -177,6 +177,9 @@ public interface Vfs extends AutoCloseable {
     return false;
   }
 
+  /** Takes a file's capabilities, if it has any, before a write that leaves its set-id bits. */
+  default void dropCapability(InodeId inode) {}
+
   /**
    * lseek(2) with SEEK_DATA or SEEK_HOLE: where the next data, or the next hole, begins. ENXIO
    * behind the end of the file.
@@ -215,6 +218,11 @@ public interface Vfs extends AutoCloseable {
    * its own should not answer it.
    */
   default boolean awaitsRead(OpenFile file) {
+    return false;
+  }
+
+  /** Whether that is so of a file after each write: not with noatime. */
+  default boolean awaitsReadsOfWritten() {
     return false;
   }
 

@@ -43,6 +43,8 @@ final class FileOperations {
 
   private static final int O_ACCMODE = 3;
   private static final int O_RDONLY = 0;
+  private static final int O_WRONLY = 1;
+  private static final int O_CREAT = 0100;
   private static final int O_APPEND = 02000;
   private static final int O_DIRECT = RawFile.O_DIRECT;
 
@@ -51,6 +53,13 @@ final class FileOperations {
 
   /** The bit that O_SYNC has beside it: attributes are to be durable as well. */
   private static final int O_SYNC_ONLY = 04000000;
+
+  /**
+   * Whether the kernel drops pages after a write past them too. Linux 6 may do so only before, and
+   * who follows the file meanwhile keeps zeros. The protocol has no flag for it.
+   */
+  private static final boolean DROPS_AFTER_WRITES =
+      !System.getProperty("os.version").matches("[0-6]\\..*");
 
   private static final long OPEN_FLAGS = at(OPEN_IN, "flags");
   private static final long OPEN_BITS = at(OPEN_IN, "open_flags");
@@ -205,7 +214,18 @@ final class FileOperations {
   }
 
   private boolean isUncached(int openFlags) {
-    return pageCache.bypassed() || (passesCache && (openFlags & (O_APPEND | O_DIRECT)) != 0);
+    return pageCache.bypassed()
+        || (passesCache && ((openFlags & (O_APPEND | O_DIRECT)) != 0 || isOnlyFilled(openFlags)));
+  }
+
+  /**
+   * Whether a new file is written whose pages nobody would use: its first reader has them dropped,
+   * to be seen here. Past them the kernel saves a copy, and its question about capabilities.
+   */
+  private boolean isOnlyFilled(int openFlags) {
+    return DROPS_AFTER_WRITES
+        && (openFlags & (O_CREAT | O_ACCMODE)) == (O_CREAT | O_WRONLY)
+        && vfs.awaitsReadsOfWritten();
   }
 
   void read(Exchange exchange) {
@@ -241,6 +261,8 @@ final class FileOperations {
   private void write(Exchange exchange, OpenFile file) {
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_KILL_SUIDGID) != 0) {
       dropPrivileges(exchange, file.inode());
+    } else if (isUncached(file.openFlags())) {
+      vfs.dropCapability(file.inode()); // the kernel does so only before writes to its pages
     }
     ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE));
     int openFlags = exchange.intAt(WRITE_OPEN_FLAGS);

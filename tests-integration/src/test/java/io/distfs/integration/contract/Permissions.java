@@ -266,6 +266,16 @@ final class Permissions extends Subject {
   }
 
   @Claim
+  void theSuperusersWriteTakesCapabilitiesAwayHoweverTheFileWasOpened() {
+    int made = open("f", O_WRONLY | O_CREAT, 0755);
+    for (int fd : new int[] {made, open("f", O_WRONLY | O_APPEND), open("f", O_RDWR)}) {
+      setxattr("f", "security.capability", MAY_SETUID);
+      write(fd, "text");
+      fails(ENODATA, () -> getxattr("f", "security.capability"));
+    }
+  }
+
+  @Claim
   void allocatingTakesCapabilitiesAway() {
     makeFor(ALICE, "f", 0777);
     setxattr("f", "security.capability", MAY_SETUID);

@@ -154,6 +154,11 @@ class ForwardingVfs implements Vfs {
   }
 
   @Override
+  public void dropCapability(InodeId inode) {
+    inner.dropCapability(inode);
+  }
+
+  @Override
   public long seek(OpenFile file, long offset, int whence) {
     return inner.seek(file, offset, whence);
   }

@@ -131,7 +131,9 @@ final class DataCalls {
     long size = append ? bytes.byteSize() : Math.min(bytes.byteSize(), Long.MAX_VALUE - offset);
     long count = 0;
     while (count < size) {
-      if (!call.caller().isRoot()) {
+      if (call.caller().isRoot()) {
+        call.vfs().dropCapability(file.file.inode());
+      } else {
         call.dropPrivileges(file.file.inode());
       }
       MemorySegment request = bytes.asSlice(count, Math.min(REQUEST_BYTES_MAX, size - count));
