@@ -2,6 +2,7 @@ package io.distfs.mount.command;
 
 import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.AccessLoggedVfs;
+import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.mount.assembly.MountAssembly;
 import io.distfs.mount.assembly.RunningMount;
 import io.distfs.mount.config.MountKeys;
@@ -86,6 +87,7 @@ final class MountRun {
     } finally {
       boolean _ = starting.cancel(false); // unless it is complete
     }
+    RequestPriority.takeForSession(); // only now: a start has no claim to it
     manager.ready("mounted on " + settings.mountPoint());
     List<String> unsaved;
     if (isWanted.getAsBoolean()) {

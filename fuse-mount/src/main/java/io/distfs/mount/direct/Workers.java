@@ -3,6 +3,7 @@ package io.distfs.mount.direct;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
 import java.time.Duration;
@@ -149,6 +150,7 @@ final class Workers {
 
     /** True if it ends because there are enough others, false if the mount does. */
     boolean run() {
+      RequestPriority.takeForThread();
       BeforeWait.run(this::handLeadOn);
       while (true) {
         if (!leading) {

@@ -2,6 +2,7 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.call.BeforeWait;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
@@ -139,6 +140,7 @@ final class SessionLoop {
   }
 
   private void serve(Arena arena, KilledCallers.Slot slot) {
+    RequestPriority.takeForThread();
     Waiter waiter = new Waiter();
     BeforeWait.run(waiter::begins);
     LibFuse fuse = session.fuse();

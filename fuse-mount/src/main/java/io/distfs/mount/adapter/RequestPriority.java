@@ -1,0 +1,88 @@
+package io.distfs.mount.adapter;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.libc.LibC;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the kernel's requests answered before work that nobody waits for: uploads, the JVM's
+ * compilers, servers on this machine. A program stands still for each answer, and would else stand
+ * in line for a processor twice. It takes CAP_SYS_NICE or RLIMIT_NICE; a mount that has neither
+ * goes without. See sched(7). Stateless.
+ */
+public final class RequestPriority {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestPriority.class);
+
+  /** Nine times the share of an ordinary thread. */
+  private static final int NICE = -10;
+
+  /** SCHED_RESET_ON_FORK: the threads that one starts do not inherit its priority. */
+  private static final int RESET_ON_FORK = 0x40000000;
+
+  private static final int PRIO_PROCESS = 0;
+  private static final int CALLER = 0;
+  private static final int PID = (int) ProcessHandle.current().pid();
+  private static final Path AUTOGROUP = Path.of("/proc/self/autogroup");
+
+  private static final FunctionDescriptor OF_INT = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
+  private static final MethodHandle GET_NICE =
+      LibC.function("getpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
+  private static final MethodHandle SET_NICE =
+      LibC.function("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+  private static final MethodHandle GETSID = LibC.function("getsid", OF_INT);
+  private static final MethodHandle GET_POLICY = LibC.function("sched_getscheduler", OF_INT);
+  private static final MethodHandle SET_POLICY =
+      LibC.function(
+          "sched_setscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
+
+  private RequestPriority() {}
+
+  /** For the calling thread, counted from the niceness that the mount was started with. */
+  public static void takeForThread() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = LibC.state(arena);
+      int usual = (int) GET_NICE.invokeExact(state, PRIO_PROCESS, PID);
+      int policy = (int) GET_POLICY.invokeExact(state, CALLER) | RESET_ON_FORK;
+      if ((int) SET_POLICY.invokeExact(state, CALLER, policy, arena.allocate(JAVA_INT)) < 0
+          || (int) SET_NICE.invokeExact(state, PRIO_PROCESS, CALLER, usual + NICE) < 0) {
+        LOG.debug("requests have the usual priority: {}", Errno.of(LibC.errno(state)));
+      }
+    } catch (Throwable e) {
+      throw LibC.unexpected(e);
+    }
+  }
+
+  /**
+   * For the process: most kernels share processors between sessions first, whatever the niceness of
+   * their threads. Not in a session of somebody else's, such as the shell that has started it.
+   */
+  public static void takeForSession() {
+    if (session() != PID) {
+      return;
+    }
+    try {
+      Files.writeString(AUTOGROUP, Integer.toString(NICE));
+    } catch (IOException e) {
+      LOG.debug("the mount's session has the usual priority: {}", e.toString());
+    }
+  }
+
+  private static int session() {
+    try {
+      return (int) GETSID.invokeExact(LibC.state(), CALLER);
+    } catch (Throwable e) {
+      throw LibC.unexpected(e);
+    }
+  }
+}

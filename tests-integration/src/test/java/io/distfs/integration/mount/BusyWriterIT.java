@@ -1,0 +1,60 @@
+package io.distfs.integration.mount;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TestCluster;
+import io.distfs.integration.harness.TestMount;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a mount does to answer a program sooner, and that others lose nothing by it. */
+final class BusyWriterIT {
+  @TempDir private Path folder;
+
+  /** As {@code tail -f} of what a program's output goes to. */
+  @Test
+  void whoFollowsANewFileReadsWhatIsWrittenAndNothingElse() throws Exception {
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount mount = TestMount.of(cluster, folder.resolve("one"))) {
+      String output =
+          Shell.bash(
+              """
+              cd '%s'; python3 - <<'END'
+              import os
+              records = [b'%%036d\\n' %% n for n in range(10000)]
+              written = os.open('log', os.O_WRONLY | os.O_CREAT | os.O_EXCL)
+              if os.fork() == 0:
+                  for record in records:
+                      os.write(written, record)
+                  os._exit(0)
+              followed, seen, want = os.open('log', os.O_RDONLY), bytearray(), b''.join(records)
+              while len(seen) < len(want):
+                  os.fstat(followed)
+                  seen += os.read(followed, 65536)
+              print(os.wait()[1], seen == want)
+              END
+              """
+                  .formatted(mount.point()));
+      assertThat(output).isEqualTo("0 True\n");
+    }
+  }
+
+  @Test
+  void onlyTheThreadsThatAnswerTheKernelComeBeforeOthers() throws Exception {
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount mount = TestMount.of(cluster, folder.resolve("one"))) {
+      String output =
+          Shell.bash(
+              """
+              head -c 9M /dev/zero > '%s/large'; sync '%1$s/large'
+              cat /proc/%d/task/*/stat | sed -E 's/^[0-9]+ \\((.*)\\)/\\1|/' |
+                awk -F'|' -v usual="$(nice)" '{ split($2, field, " "); gsub(/[0-9]/, "", $1) }
+                  field[17] < usual { print $1, field[17] - usual }' | sort -u
+              """
+                  .formatted(mount.point(), mount.pid()));
+      assertThat(output).isEqualTo("fuse- -10\n");
+    }
+  }
+}
