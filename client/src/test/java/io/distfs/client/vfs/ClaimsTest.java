@@ -1,7 +1,6 @@
 package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
@@ -74,17 +73,6 @@ class ClaimsTest {
 
   private InodeId lookup(InodeId parent, String name) {
     return vfs.lookup(parent, FileName.of(name)).inode();
-  }
-
-  @Test
-  void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
-    IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
-    await().until(() -> client.names(InodeId.ROOT).size() == 300);
-    int questions = cluster.queries.get();
-    client.names(InodeId.ROOT).forEach(name -> vfs.unlink(InodeId.ROOT, FileName.of(name), WHO));
-    assertThat(client.names(InodeId.ROOT)).isEmpty();
-    assertThat(waitedFor).hasSizeLessThan(30);
-    assertThat(cluster.queries.get() - questions).isLessThan(5);
   }
 
   @Test

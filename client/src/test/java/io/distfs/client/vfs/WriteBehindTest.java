@@ -20,6 +20,7 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -239,5 +240,19 @@ class WriteBehindTest {
             () ->
                 cluster.attributes(put("f" + number.incrementAndGet(), SMALL)).size()
                     == SMALL.length);
+  }
+
+  @Test
+  void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
+    IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
+    cluster.lapses = 1;
+    await().until(() -> names().size() > 300);
+    int commands = cluster.mutations.get();
+    int questions = cluster.queries.get();
+    names().forEach(name -> vfs.unlink(InodeId.ROOT, FileName.of(name), WHO));
+    assertThat(names()).isEmpty();
+    commit();
+    assertThat(cluster.mutations.get() - commands).isLessThan(30);
+    assertThat(cluster.queries.get() - questions).isLessThan(5);
   }
 }
