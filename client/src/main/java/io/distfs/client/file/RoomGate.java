@@ -34,9 +34,6 @@ final class RoomGate {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private boolean plenty;
-
-  @GuardedBy("lock")
   private long askedNanos;
 
   /** What is promised to reservations, and not taken yet. */
@@ -52,6 +49,7 @@ final class RoomGate {
   RoomGate(MetadataClient metadata, ClientClock clock) {
     this.metadata = metadata;
     this.clock = clock;
+    this.askedNanos = clock.nanos() - AGE_NANOS_MAX;
   }
 
   /**
@@ -79,7 +77,7 @@ final class RoomGate {
     long now = clock.nanos();
     lock.lock();
     try {
-      if (plenty && now - askedNanos < AGE_NANOS_MAX) {
+      if (!tight && now - askedNanos < AGE_NANOS_MAX) {
         return null;
       }
     } finally {
@@ -98,10 +96,9 @@ final class RoomGate {
     }
     long left = room.spareBytes() - room.newBytes();
     scarce = left < SCARCE_BYTES;
-    tight = left <= PLENTY_BYTES;
     lock.lock();
     try {
-      plenty = left > PLENTY_BYTES;
+      tight = left <= PLENTY_BYTES;
       askedNanos = now;
     } finally {
       lock.unlock();
@@ -142,7 +139,7 @@ final class RoomGate {
     }
     lock.lock();
     try {
-      plenty = true;
+      tight = false;
       askedNanos = now;
       promisedBytes = length - range.length();
       promisedNanos = now;

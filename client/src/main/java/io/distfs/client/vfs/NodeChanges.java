@@ -26,12 +26,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes of names and nodes: ahead where the {@link Judge} can tell what becomes of them, else by
  * one command each, whose outcome enters the caches. Thread-safe.
  */
 final class NodeChanges {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeChanges.class);
+
   private static final int SET_UID = 04000;
   private static final int SET_GID = 02000;
 
@@ -407,9 +411,10 @@ final class NodeChanges {
       try {
         xattr(inode, new Mutation.RemoveXattr(inode, CAPABILITY, Credentials.ROOT));
       } catch (FsException e) {
-        if (!MetadataClient.isRefusal(e)) { // else it is gone, or goes with the written bytes
+        if (!MetadataClient.isRefusal(e)) {
           throw e;
         }
+        LOG.debug("capabilities are gone, or go with the written bytes: {}", e.getMessage());
       }
     }
   }
