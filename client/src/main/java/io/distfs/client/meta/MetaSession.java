@@ -152,7 +152,11 @@ public final class MetaSession {
     return send(
         () -> {
           OptionalLong inode = inodes.take();
-          return inode.isEmpty() ? null : make.apply(new InodeId(inode.getAsLong()));
+          if (inode.isEmpty()) {
+            background.execute(this::refillInodes); // the request that it waits for may have failed
+            return null;
+          }
+          return make.apply(new InodeId(inode.getAsLong()));
         },
         clock.nanos() + deadline.toNanos());
   }
