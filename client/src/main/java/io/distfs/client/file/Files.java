@@ -63,7 +63,7 @@ public final class Files {
     this.space = new SpaceWait(parts.clock());
     this.behind = parts.behind();
     this.buffered = new BufferedFiles(parts);
-    this.room = new RoomGate(parts.metadata(), parts.clock());
+    this.room = new RoomGate(parts);
     var shared =
         new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room), buffered);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));

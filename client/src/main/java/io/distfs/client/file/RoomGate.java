@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.behind.WriteBehind;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
@@ -30,6 +31,7 @@ final class RoomGate {
   private static final long PROMISED_BYTES = 64L << 20;
 
   private final MetadataClient metadata;
+  private final WriteBehind behind;
   private final ClientClock clock;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -46,9 +48,10 @@ final class RoomGate {
   private volatile boolean scarce;
   private volatile boolean tight;
 
-  RoomGate(MetadataClient metadata, ClientClock clock) {
-    this.metadata = metadata;
-    this.clock = clock;
+  RoomGate(FileParts parts) {
+    this.metadata = parts.metadata();
+    this.behind = parts.behind();
+    this.clock = parts.clock();
     this.askedNanos = clock.nanos() - AGE_NANOS_MAX;
   }
 
@@ -160,7 +163,22 @@ final class RoomGate {
     }
   }
 
+  /**
+   * A question about a file that was changed ahead waits until all that is dirty is committed. With
+   * plenty of room it does not matter what the file has already: the top folder stands in for it,
+   * in which all bytes are new.
+   */
   private Answer.Room ask(InodeId inode, List<ByteRange> ranges) {
+    if (!tight && behind.isOn() && behind.leases().isAhead(List.of(inode))) {
+      Answer.Room room = askLeader(InodeId.ROOT, ranges);
+      if (room.spareBytes() - room.newBytes() > PLENTY_BYTES) {
+        return room;
+      }
+    }
+    return askLeader(inode, ranges);
+  }
+
+  private Answer.Room askLeader(InodeId inode, List<ByteRange> ranges) {
     Query query = new Query.RoomFor(inode, ranges);
     if (metadata.queryPatiently(query) instanceof Answer.Room room) {
       return room;

@@ -19,6 +19,7 @@ final class Told {
   /** What the servers have to know before they can answer a question. */
   static Set<InodeId> asked(Query query) {
     return switch (query) {
+      case Query.RoomFor room when room.inode().equals(InodeId.ROOT) -> Set.of(); // has no bytes
       case Query.RoomFor room -> Set.of(room.inode());
       case Query.GetPath path -> Set.of(path.inode());
       case Query.FindLock find -> Set.of(find.inode());

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
@@ -110,14 +111,35 @@ class WriteBehindTest {
     TestClient.assertReadElsewhere(cluster, "large", LARGE);
   }
 
-  @Test
-  void aLargeFileIsClosedAheadAlsoLongAfterTheServersWereAskedForRoom() {
+  private void letTheAnswerAboutRoomGrowOld() {
     commit();
     clock.run(20);
     long later = clock.nanos() + 3_000_000_000L;
     await().until(() -> clock.nanos() - later > 0);
     clock.run(1);
     InodeId _ = put("small", SMALL); // brings the folder's lease back
+  }
+
+  @Test
+  void blocksOfANewFileLeaveBeforeItIsCommitted() {
+    letTheAnswerAboutRoomGrowOld();
+    AtomicBoolean hasLeft = new AtomicBoolean();
+    cluster.faults =
+        message -> {
+          hasLeft.compareAndSet(false, message instanceof BlockPiece);
+          return message instanceof Command
+              ? FakeCluster.Fault.LOSE_REQUEST
+              : FakeCluster.Fault.NONE;
+        };
+    InodeId _ = put("large", LARGE);
+    await().untilTrue(hasLeft);
+    commit();
+    TestClient.assertReadElsewhere(cluster, "large", LARGE);
+  }
+
+  @Test
+  void aLargeFileIsClosedAheadAlsoLongAfterTheServersWereAskedForRoom() {
+    letTheAnswerAboutRoomGrowOld();
     holdUp(BlockPiece.class);
     InodeId _ = put("large", LARGE);
     commit();
