@@ -2,6 +2,7 @@ package io.distfs.client.behind;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Extent;
+import io.distfs.shared.message.Mutation;
 
 /**
  * How old what is dirty may get. A burst runs at the speed of memory, a long load at that of the
@@ -16,6 +17,12 @@ public final class Pace {
   private static final long AGE_NANOS_MAX = 1_900_000_000L;
 
   private static final long HURRY_NANOS = 10_000_000_000L;
+
+  /** What a program has changed between two of its own syncs, as a rule. */
+  private static final int OWN_CHANGES_MAX = 8;
+
+  /** The syncs of one transaction follow each other sooner: the first has left them nothing. */
+  private static final long TOGETHER_NANOS = 250_000_000L;
 
   /** In a hurry all ages are so many times shorter. */
   private static final int HURRY = 10;
@@ -37,6 +44,19 @@ public final class Pace {
   /** Somebody waits for much that is not their own. */
   public void hurry() {
     hurriedUntilNanos = clock.nanos() + HURRY_NANOS;
+  }
+
+  /**
+   * Somebody waits for all that is dirty. Who finds next to nothing is beside no burst any more.
+   */
+  void waitedFor(int changeCount) {
+    long now = clock.nanos();
+    long hurriedForNanos = now - (hurriedUntilNanos - HURRY_NANOS);
+    if (changeCount > Mutation.Together.PARTS_MAX) {
+      hurry();
+    } else if (changeCount <= OWN_CHANGES_MAX && hurriedForNanos > TOGETHER_NANOS) {
+      hurriedUntilNanos = now;
+    }
   }
 
   /** At this age changes are sent, and written bytes leave their buffer. */

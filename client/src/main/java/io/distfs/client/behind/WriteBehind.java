@@ -254,9 +254,7 @@ public final class WriteBehind {
     if (queue == null) {
       return;
     }
-    if (queue.count() > Mutation.Together.PARTS_MAX) {
-      pace.hurry();
-    }
+    pace.waitedFor(queue.count());
     metadata.awaitDirty(queue.push(), "commit of earlier changes");
   }
 
