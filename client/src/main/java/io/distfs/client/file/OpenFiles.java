@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class OpenFiles {
   private static final long MOMENT_MILLIS = 1_000;
 
-  /** As many blocks as a full buffer of the usual size has under way. */
-  private static final int CLOSING_MAX = 32;
+  /** Each has a block under way. An archive brings dozens in the time that one takes. */
+  private static final int CLOSING_MAX = 128;
 
   private final FileParts parts;
   private final OpenInodes inodes;

@@ -1,7 +1,7 @@
 package io.distfs.client.file;
 
-import io.distfs.client.behind.WriteBehind;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;

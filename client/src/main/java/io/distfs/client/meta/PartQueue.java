@@ -21,11 +21,14 @@ final class PartQueue {
   /** What leaves together, at most: what one command may cut, too. */
   private static final int PIECE_BYTES_MAX = 512 << 10;
 
-  /** So much leaves however young it is. */
-  private static final int WAITING_BYTES_MAX = 16 << 20;
+  /**
+   * So much leaves however young it is. Busy servers need more than the second that is theirs for
+   * twice as much, and the burst would stand still.
+   */
+  private static final int WAITING_BYTES_MAX = 8 << 20;
 
   /** With so much uncommitted, whoever changes something waits. */
-  private static final int BYTES_MAX = 2 * WAITING_BYTES_MAX;
+  private static final int BYTES_MAX = 32 << 20;
 
   /** So many pieces are under way at once: signs of life travel behind them. */
   private static final int UNDER_WAY_MAX = 4;
