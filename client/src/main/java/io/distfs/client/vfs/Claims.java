@@ -1,6 +1,7 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.fs.Attributes;
@@ -12,13 +13,17 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gets write leases of many old files at once, for whoever removes or renames one after the other.
@@ -44,6 +49,8 @@ final class Claims {
   /** Each claim waits for all that is dirty before it, so few large ones are better than many. */
   private static final int COUNT_MAX = 8 * Mutation.Claim.INODES_MAX;
 
+  private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
+
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final NameSpace space;
@@ -53,6 +60,9 @@ final class Claims {
 
   /** Directories in which this row goes from one directory to the next. */
   private final Set<InodeId> walked = ConcurrentHashMap.newKeySet();
+
+  /** What is claimed while the first of them go already. */
+  private volatile CompletableFuture<Void> following = CompletableFuture.completedFuture(null);
 
   private volatile @Nullable Place lastClaimed;
   private volatile long rowSinceNanos;
@@ -91,6 +101,9 @@ final class Claims {
       walked.remove(victim.inode());
       walked.add(parent);
     }
+    if (!isHeld(victim)) {
+      Waiting.until(following);
+    }
     long count = row.incrementAndGet();
     if (count >= ROW_MIN && now - restUntilNanos >= 0 && !isHeld(victim)) {
       double growth = Math.min(GROWTH, (double) AHEAD_NANOS / Math.max(1, now - rowSinceNanos));
@@ -121,9 +134,35 @@ final class Claims {
     while (listing != null && walk.through(listing)) {
       listing = walked.contains(listing.parent()) ? tree.beside(listing) : null;
     }
-    walk.wanted.stream()
-        .gather(Gatherers.windowFixed(Mutation.Claim.INODES_MAX))
-        .forEach(some -> metadata.mutate(new Mutation.Claim(some)));
+    List<InodeVersion> wanted = List.copyOf(walk.wanted);
+    int next = claimFrom(0, wanted);
+    if (next < wanted.size()) {
+      following =
+          CompletableFuture.runAsync(() -> claimRest(next, wanted), Thread::startVirtualThread)
+              .exceptionally(Claims::notClaimed);
+    }
+  }
+
+  /** As many as one command takes; where the others begin. */
+  private int claimFrom(int from, List<InodeVersion> wanted) {
+    int to = Math.min(from + Mutation.Claim.INODES_MAX, wanted.size());
+    if (from < to) {
+      Result _ = metadata.mutate(new Mutation.Claim(wanted.subList(from, to)));
+    }
+    return to;
+  }
+
+  private void claimRest(int from, List<InodeVersion> wanted) {
+    int next = from;
+    while (next < wanted.size()) {
+      next = claimFrom(next, wanted);
+    }
+  }
+
+  /** Whoever comes to these asks, and is told. */
+  private static @Nullable Void notClaimed(Throwable why) {
+    LOG.debug("not all is claimed ahead", why);
+    return null;
   }
 
   /** Goes through a tree, in the order in which programs do. */

@@ -2,7 +2,9 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.clock.ClientClock;
+import io.distfs.client.fake.HurriedClock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.fs.Credentials;
@@ -27,7 +29,8 @@ class ClaimsTest {
   private static final int FILES = 10;
 
   private final LeasingCluster cluster = new LeasingCluster(1);
-  private final TestClient client = new TestClient(cluster, ClientClock.system(), 8 << 20);
+  private final HurriedClock clock = new HurriedClock();
+  private final TestClient client = new TestClient(cluster, clock, 8 << 20);
   private final Vfs vfs = client.vfs;
 
   /** What came as a command of its own: its caller has waited for it. */
@@ -51,16 +54,17 @@ class ClaimsTest {
 
   @AfterEach
   void close() {
+    clock.run(1);
     client.close();
   }
 
   /** A folder of folders of files, which another client has made. */
-  private InodeId oldTree() {
+  private InodeId oldTree(int files) {
     try (TestClient other = new TestClient(cluster)) {
       InodeId top = make(other, InodeId.ROOT, "top", FileType.DIRECTORY);
       for (int i = 0; i < FOLDERS; i++) {
         InodeId folder = make(other, top, "d" + i, FileType.DIRECTORY);
-        IntStream.range(0, FILES).forEach(j -> make(other, folder, "f" + j, FileType.REGULAR));
+        IntStream.range(0, files).forEach(j -> make(other, folder, "f" + j, FileType.REGULAR));
       }
     }
     return client.lookup("top").inode();
@@ -75,9 +79,20 @@ class ClaimsTest {
     return vfs.lookup(parent, FileName.of(name)).inode();
   }
 
+  private void removeBelow(InodeId top, Runnable afterEachFile) {
+    for (String folderName : client.names(top)) {
+      InodeId folder = lookup(top, folderName);
+      for (String name : client.names(folder)) {
+        vfs.unlink(folder, FileName.of(name), WHO);
+        afterEachFile.run();
+      }
+      vfs.removeDirectory(top, FileName.of(folderName), WHO);
+    }
+  }
+
   @Test
   void whoGoesFromFolderToFolderDoesNotWaitInEach() {
-    InodeId top = oldTree();
+    InodeId top = oldTree(FILES);
     for (int i = 0; i < FOLDERS; i++) {
       InodeId folder = lookup(top, "d" + i);
       for (String name : client.names(folder)) {
@@ -94,15 +109,39 @@ class ClaimsTest {
 
   @Test
   void theLastFolderOfATreeGoesAheadLikeAllBeforeIt() {
-    InodeId top = oldTree();
-    for (String folderName : client.names(top)) {
-      InodeId folder = lookup(top, folderName);
-      client.names(folder).forEach(name -> vfs.unlink(folder, FileName.of(name), WHO));
-      vfs.removeDirectory(top, FileName.of(folderName), WHO);
-    }
+    InodeId top = oldTree(FILES);
+    removeBelow(top, () -> {});
     waitedFor.clear();
     vfs.removeDirectory(InodeId.ROOT, FileName.of("top"), WHO);
     assertThat(waitedFor).isEmpty();
     assertThat(client.names(InodeId.ROOT)).isEmpty();
+  }
+
+  /** Of a claim that takes several commands, the later ones pass only when a file has gone. */
+  @Test
+  void filesGoWhileThoseAfterThemAreStillBeingClaimed() {
+    InodeId top = oldTree(5 * FILES);
+    AtomicInteger removed = new AtomicInteger();
+    AtomicInteger removedAtFullClaim = new AtomicInteger(-1);
+    cluster.faults =
+        message -> {
+          if (!(message instanceof Command command
+              && command.mutation() instanceof Mutation.Together one
+              && one.parts().getFirst().mutation() instanceof Mutation.Claim claim)) {
+            return FakeCluster.Fault.NONE;
+          }
+          boolean isEarly = removedAtFullClaim.get() == removed.get();
+          if (claim.inodes().size() == Mutation.Claim.INODES_MAX) {
+            removedAtFullClaim.compareAndSet(-1, removed.get());
+          }
+          return isEarly ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+        };
+    clock.run(0); // claims grow with the pace
+    CompletableFuture<Void> removal =
+        CompletableFuture.runAsync(
+            () -> removeBelow(top, removed::incrementAndGet), Thread::startVirtualThread);
+    assertThat(removal).succeedsWithin(TestClient.DEADLINE.multipliedBy(4));
+    assertThat(removedAtFullClaim).hasPositiveValue();
+    assertThat(client.names(top)).isEmpty();
   }
 }

@@ -3,7 +3,6 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
@@ -20,6 +19,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
