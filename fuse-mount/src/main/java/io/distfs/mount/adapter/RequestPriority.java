@@ -2,16 +2,19 @@ package io.distfs.mount.adapter;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,8 @@ public final class RequestPriority {
   private static final int PID = (int) ProcessHandle.current().pid();
   private static final Path AUTOGROUP = Path.of("/proc/self/autogroup");
 
+  private static final Path THREADS = Path.of("/proc/self/task");
+  private static final String COMPILER_NAME = "C2 Compiler";
   private static final FunctionDescriptor OF_INT = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
   private static final MethodHandle GET_NICE =
       LibC.function("getpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
@@ -75,6 +80,39 @@ public final class RequestPriority {
       Files.writeString(AUTOGROUP, Integer.toString(NICE));
     } catch (IOException e) {
       LOG.debug("the mount's session has the usual priority: {}", e.toString());
+    }
+  }
+
+  /**
+   * Has the JVM's optimising compiler give way, which would else have the session's share: what it
+   * compiles runs already, and on a young mount it takes as much time as all requests together.
+   */
+  public static void takeFromCompiler() {
+    try (Stream<Path> threads = Files.list(THREADS)) {
+      threads.filter(RequestPriority::isCompiler).forEach(RequestPriority::lower);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("the compiler has the usual priority: {}", e.toString());
+    }
+  }
+
+  private static boolean isCompiler(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm"), ISO_8859_1).startsWith(COMPILER_NAME);
+    } catch (IOException e) {
+      LOG.debug("a thread has ended meanwhile: {}", e.toString());
+      return false;
+    }
+  }
+
+  private static void lower(Path thread) {
+    int id = Integer.parseInt(thread.getFileName().toString());
+    try {
+      int usual = (int) GET_NICE.invokeExact(LibC.state(), PRIO_PROCESS, PID);
+      if ((int) SET_NICE.invokeExact(LibC.state(), PRIO_PROCESS, id, usual - NICE) < 0) {
+        LOG.debug("thread {} has the usual priority: {}", id, Errno.of(LibC.errno(LibC.state())));
+      }
+    } catch (Throwable e) {
+      throw LibC.unexpected(e);
     }
   }
 

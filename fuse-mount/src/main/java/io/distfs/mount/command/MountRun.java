@@ -88,6 +88,7 @@ final class MountRun {
       boolean _ = starting.cancel(false); // unless it is complete
     }
     RequestPriority.takeForSession(); // only now: a start has no claim to it
+    RequestPriority.takeFromCompiler();
     manager.ready("mounted on " + settings.mountPoint());
     List<String> unsaved;
     if (isWanted.getAsBoolean()) {

@@ -46,6 +46,15 @@ public final class TestMount implements AutoCloseable {
         List.of("--servers", cluster.addresses()));
   }
 
+  /** As {@link #of}, with the JVM's options as users have them. */
+  public static TestMount asShipped(TestCluster cluster, Path folder) {
+    cluster.awaitLeader();
+    return mount(
+        List.of("env", "-u", "DISTFS_JAVA_OPTS"),
+        folder,
+        List.of("--servers", cluster.addresses()));
+  }
+
   /** As {@link #of}, reading everything over the network, as from another machine. */
   public static TestMount remote(TestCluster cluster, Path folder, String... more) {
     List<String> options = new ArrayList<>(List.of("-o", "local-reads=false"));

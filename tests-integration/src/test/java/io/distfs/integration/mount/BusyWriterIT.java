@@ -42,19 +42,19 @@ final class BusyWriterIT {
   }
 
   @Test
-  void onlyTheThreadsThatAnswerTheKernelComeBeforeOthers() throws Exception {
+  void theThreadsThatAnswerTheKernelComeFirstAndTheCompilerLast() throws Exception {
     try (TestCluster cluster = TestCluster.start(folder, 1);
-        TestMount mount = TestMount.of(cluster, folder.resolve("one"))) {
+        TestMount mount = TestMount.asShipped(cluster, folder.resolve("one"))) {
       String output =
           Shell.bash(
               """
               head -c 9M /dev/zero > '%s/large'; sync '%1$s/large'
               cat /proc/%d/task/*/stat | sed -E 's/^[0-9]+ \\((.*)\\)/\\1|/' |
                 awk -F'|' -v usual="$(nice)" '{ split($2, field, " "); gsub(/[0-9]/, "", $1) }
-                  field[17] < usual { print $1, field[17] - usual }' | sort -u
+                  field[17] != usual { print $1, field[17] - usual }' | sort -u
               """
                   .formatted(mount.point(), mount.pid()));
-      assertThat(output).isEqualTo("fuse- -10\n");
+      assertThat(output).isEqualTo("C CompilerThre 10\nfuse- -10\n");
     }
   }
 }
