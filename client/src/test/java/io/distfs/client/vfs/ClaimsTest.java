@@ -2,10 +2,8 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.fake.HurriedClock;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -16,7 +14,9 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
