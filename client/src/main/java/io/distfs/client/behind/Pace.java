@@ -41,22 +41,34 @@ public final class Pace {
     this.hurriedUntilNanos = clock.nanos();
   }
 
-  /** Somebody waits for much that is not their own. */
-  public void hurry() {
+  /** Somebody waits for much that is not their own. The hurry counts from the end of that. */
+  public void hurryFor(Runnable wait) {
+    hurry();
+    try {
+      wait.run();
+    } finally {
+      hurry();
+    }
+  }
+
+  private void hurry() {
     hurriedUntilNanos = clock.nanos() + HURRY_NANOS;
   }
 
   /**
    * Somebody waits for all that is dirty. Who finds next to nothing is beside no burst any more.
    */
-  void waitedFor(int changeCount) {
+  void await(int changeCount, Runnable wait) {
+    if (changeCount > Mutation.Together.PARTS_MAX) {
+      hurryFor(wait);
+      return;
+    }
     long now = clock.nanos();
     long hurriedForNanos = now - (hurriedUntilNanos - HURRY_NANOS);
-    if (changeCount > Mutation.Together.PARTS_MAX) {
-      hurry();
-    } else if (changeCount <= OWN_CHANGES_MAX && hurriedForNanos > TOGETHER_NANOS) {
+    if (changeCount <= OWN_CHANGES_MAX && hurriedForNanos > TOGETHER_NANOS) {
       hurriedUntilNanos = now;
     }
+    wait.run();
   }
 
   /** At this age changes are sent, and written bytes leave their buffer. */

@@ -254,8 +254,7 @@ public final class WriteBehind {
     if (queue == null) {
       return;
     }
-    pace.waitedFor(queue.count());
-    metadata.awaitDirty(queue.push(), "commit of earlier changes");
+    pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
   }
 
   /** What is lost whose callers cannot be told any more. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -83,16 +84,17 @@ final class BufferedFiles {
   @Nullable FsException empty(@Nullable OpenInode own) {
     Map<OpenInode, Long> errorsBefore = new HashMap<>();
     files.forEach(file -> errorsBefore.put(file, file.errors().now()));
-    for (OpenInode file : errorsBefore.keySet()) {
-      file.flushSoon();
-      if (file != own && file.isBuffered()) {
-        pace.hurry();
-      }
+    Set<OpenInode> all = errorsBefore.keySet();
+    all.forEach(OpenInode::flushSoon);
+    Runnable wait = () -> all.forEach(OpenInode::awaitBatches);
+    if (all.stream().anyMatch(file -> file != own && file.isBuffered())) {
+      pace.hurryFor(wait);
+    } else {
+      wait.run();
     }
     FsException lost = null;
     for (Map.Entry<OpenInode, Long> one : errorsBefore.entrySet()) {
       OpenInode file = one.getKey();
-      file.awaitBatches();
       lost = lost != null || file == own ? lost : file.errors().newsSince(one.getValue()).error();
     }
     return lost;

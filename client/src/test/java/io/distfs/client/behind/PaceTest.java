@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How long the hurry lasts that began when a sync found a long queue. */
+/** How long the hurry lasts that began when a sync waited for a long queue. */
 class PaceTest {
   private final FakeClock clock = new FakeClock();
   private final Pace pace = new Pace(clock);
@@ -15,7 +15,7 @@ class PaceTest {
 
   @BeforeEach
   void findALongQueue() {
-    pace.waitedFor(5000);
+    pace.await(5000, () -> clock.advance(Duration.ofSeconds(2)));
   }
 
   @Test
@@ -29,21 +29,21 @@ class PaceTest {
   @Test
   void itOutlastsTheSyncsThatFollowAtOnce() {
     clock.advance(Duration.ofMillis(20));
-    pace.waitedFor(1);
+    pace.await(1, () -> {});
     assertThat(pace.ageNanosMax()).isLessThan(usualNanos);
   }
 
   @Test
   void itOutlastsASyncThatFindsWhatAHurriedBurstLeaves() {
     clock.advance(Duration.ofSeconds(5));
-    pace.waitedFor(100);
+    pace.await(100, () -> {});
     assertThat(pace.ageNanosMax()).isLessThan(usualNanos);
   }
 
   @Test
   void itEndsWithALaterSyncThatFindsOnlyItsOwn() {
     clock.advance(Duration.ofSeconds(1));
-    pace.waitedFor(2);
+    pace.await(2, () -> {});
     assertThat(pace.ageNanosMax()).isEqualTo(usualNanos);
   }
 }
