@@ -13,7 +13,6 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.message.Result;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,28 +134,17 @@ final class Claims {
     while (listing != null && walk.through(listing)) {
       listing = walked.contains(listing.parent()) ? tree.beside(listing) : null;
     }
-    List<InodeVersion> wanted = List.copyOf(walk.wanted);
-    int next = claimFrom(0, wanted);
-    if (next < wanted.size()) {
+    List<Mutation.Claim> claims =
+        walk.wanted.stream()
+            .gather(Gatherers.windowFixed(Mutation.Claim.INODES_MAX))
+            .map(Mutation.Claim::new)
+            .toList();
+    claims.stream().limit(1).forEach(metadata::mutate);
+    if (claims.size() > 1) {
+      Runnable rest = () -> claims.stream().skip(1).forEach(metadata::mutate);
       following =
-          CompletableFuture.runAsync(() -> claimRest(next, wanted), Thread::startVirtualThread)
+          CompletableFuture.runAsync(rest, Thread::startVirtualThread)
               .exceptionally(Claims::notClaimed);
-    }
-  }
-
-  /** As many as one command takes; where the others begin. */
-  private int claimFrom(int from, List<InodeVersion> wanted) {
-    int to = Math.min(from + Mutation.Claim.INODES_MAX, wanted.size());
-    if (from < to) {
-      Result _ = metadata.mutate(new Mutation.Claim(wanted.subList(from, to)));
-    }
-    return to;
-  }
-
-  private void claimRest(int from, List<InodeVersion> wanted) {
-    int next = from;
-    while (next < wanted.size()) {
-      next = claimFrom(next, wanted);
     }
   }
 
