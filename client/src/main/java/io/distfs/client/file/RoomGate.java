@@ -97,7 +97,7 @@ final class RoomGate {
       }
       throw e;
     }
-    long left = room.spareBytes() - room.newBytes();
+    long left = leftBytes(room);
     scarce = left < SCARCE_BYTES;
     lock.lock();
     try {
@@ -137,7 +137,7 @@ final class RoomGate {
       }
       throw e;
     }
-    if (room.spareBytes() - room.newBytes() <= PLENTY_BYTES) {
+    if (leftBytes(room) <= PLENTY_BYTES) {
       return false;
     }
     lock.lock();
@@ -171,11 +171,15 @@ final class RoomGate {
   private Answer.Room ask(InodeId inode, List<ByteRange> ranges) {
     if (!tight && behind.isOn() && behind.leases().isAhead(List.of(inode))) {
       Answer.Room room = askLeader(InodeId.ROOT, ranges);
-      if (room.spareBytes() - room.newBytes() > PLENTY_BYTES) {
+      if (leftBytes(room) > PLENTY_BYTES) {
         return room;
       }
     }
     return askLeader(inode, ranges);
+  }
+
+  private static long leftBytes(Answer.Room room) {
+    return room.spareBytes() - room.newBytes();
   }
 
   private Answer.Room askLeader(InodeId inode, List<ByteRange> ranges) {
