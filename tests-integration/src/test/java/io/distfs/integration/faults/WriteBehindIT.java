@@ -89,12 +89,15 @@ final class WriteBehindIT {
       } finally {
         Shell.bash("kill -CONT " + mount.pid());
       }
-      await().untilAsserted(() -> assertThat(status()).doesNotContain("awaited"));
+      await().untilAsserted(() -> assertThat(status()).contains("leader").doesNotContain("awaited"));
     }
   }
 
+  /** Whether all is well or not: the server may have been started again a moment ago. */
   private static String status() {
-    return Shell.ok(List.of(Checkout.bin("distfs"), "status", "--servers", cluster.addresses()));
+    List<String> command =
+        List.of(Checkout.bin("distfs"), "status", "--servers", cluster.addresses());
+    return Shell.run(Shell.LIMIT, command).text();
   }
 
   @Test

@@ -91,15 +91,17 @@ final class JoinIT {
       }
       servers.get(i).start();
     }
+    // It ends with 1 while a server that was just taken in has not reported as a member.
+    List<String> status =
+        hosts
+            .host(0)
+            .command(List.of(Checkout.bin("distfs"), "status", "--json", "--servers", HERE));
     await()
         .atMost(LIMIT)
-        .until(
+        .untilAsserted(
             () ->
-                hosts
-                    .host(0)
-                    .ok(Checkout.bin("distfs"), "status", "--json", "--servers", HERE)
-                    .replaceAll("\\s", "")
-                    .contains("\"replicas\":3,"));
+                assertThat(Shell.run(LIMIT, status).text())
+                    .contains("\"replicas\" : 3,", "\"healthy\" : true"));
     servers.forEach(ServerProcess::stop);
   }
 }
