@@ -6,18 +6,17 @@ import io.distfs.shared.config.TypedPath;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.logging.Journal;
 import java.nio.file.Path;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The program distfs-mount. */
 public final class MountMain {
-  private static final Logger LOG = LoggerFactory.getLogger(MountMain.class);
-
   private MountMain() {}
 
   /** Mounts as the arguments say; ends the JVM with one of the {@link ExitCodes}. */
   public static void main(String[] arguments) {
+    // First, before the loggers' code is compiled. The launcher has set the 0, and says why.
+    boolean _ = JvmFlags.replace("Tier3DelayOn", 0, -1);
     ProcessName.set("distfs-mount");
     System.exit(run(arguments));
   }
@@ -46,7 +45,7 @@ public final class MountMain {
       System.err.println(Journal.error("distfs-mount: " + words(expected)));
       return ExitCodes.of(expected);
     }
-    LOG.error("unexpected", error);
+    LoggerFactory.getLogger(MountMain.class).error("unexpected", error);
     System.err.println(Journal.error("distfs-mount: a fault in DistFS itself: " + error));
     return ExitCodes.INTERNAL;
   }
