@@ -462,6 +462,11 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public FilesystemStatistics statistics(InodeId asked) {
+    return log.logged(() -> inner.statistics(asked), FilesystemStatistics::toString, "statfs");
+  }
+
+  @Override
   public void close(Duration within) {
     log.done(() -> inner.close(within), "close", within);
   }

@@ -465,6 +465,11 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
+  public FilesystemStatistics statistics(InodeId asked) {
+    return asked.equals(InodeId.ROOT) ? statistics() : statistics.get();
+  }
+
+  @Override
   public void close(Duration within) {
     Deadline end = files.flushAll(within);
     access.flush(end);

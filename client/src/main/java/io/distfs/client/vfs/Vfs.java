@@ -355,6 +355,14 @@ public interface Vfs extends AutoCloseable {
   FilesystemStatistics statistics();
 
   /**
+   * statfs(2) of an inode: as {@link #statistics()} of the top folder, and of any other without the
+   * commit. {@code rm -r} and {@code find} ask it of a tree, only to hear of its type.
+   */
+  default FilesystemStatistics statistics(InodeId asked) {
+    return statistics();
+  }
+
+  /**
    * Flushes everything and ends the session; waits as long as something is saved, and the time
    * given after that. Then {@link #unsavedFiles} names what could not be saved.
    */

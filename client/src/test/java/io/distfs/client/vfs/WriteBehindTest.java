@@ -189,6 +189,12 @@ class WriteBehindTest {
   }
 
   @Test
+  void whoAsksOfAnotherInodeThanTheTopOneWaitsForNoCommit() {
+    holdUp(Command.class);
+    assertThat(vfs.statistics(put("small", SMALL)).totalBytes()).isPositive();
+  }
+
+  @Test
   void anOutageOfAnyLengthLosesNothing() {
     cluster.kill(1);
     InodeId _ = put("small", SMALL);

@@ -251,7 +251,7 @@ final class NodeOperations {
   }
 
   void statistics(Exchange exchange) {
-    replies.statistics(exchange, vfs.statistics());
+    replies.statistics(exchange, vfs.statistics(exchange.node()));
   }
 
   private static AttributeChange change(Exchange exchange, int valid) {

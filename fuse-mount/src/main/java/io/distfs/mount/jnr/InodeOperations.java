@@ -94,7 +94,8 @@ final class InodeOperations {
   }
 
   private void statistics(long request, long inode) {
-    replies.answering(request, "statfs", () -> replies.statistics(request, vfs.statistics()));
+    replies.answering(
+        request, "statfs", () -> replies.statistics(request, vfs.statistics(new InodeId(inode))));
   }
 
   private AttributeChange change(long stat, int toSet) {

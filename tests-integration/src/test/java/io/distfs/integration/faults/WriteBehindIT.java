@@ -89,7 +89,8 @@ final class WriteBehindIT {
       } finally {
         Shell.bash("kill -CONT " + mount.pid());
       }
-      await().untilAsserted(() -> assertThat(status()).contains("leader").doesNotContain("awaited"));
+      await()
+          .untilAsserted(() -> assertThat(status()).contains("leader").doesNotContain("awaited"));
     }
   }
 

@@ -282,6 +282,11 @@ class ForwardingVfs implements Vfs {
   }
 
   @Override
+  public FilesystemStatistics statistics(InodeId asked) {
+    return inner.statistics(asked);
+  }
+
+  @Override
   public void close(Duration within) {
     inner.close(within);
   }
