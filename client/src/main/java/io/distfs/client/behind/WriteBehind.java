@@ -102,6 +102,12 @@ public final class WriteBehind {
     return isUsed() && leases.haveRoom();
   }
 
+  /** Whether so much is dirty that what has to come behind it would take several commits. */
+  public boolean isInBurst() {
+    DirtyQueue queue = queue();
+    return queue != null && queue.count() > Mutation.Together.PARTS_MAX;
+  }
+
   /** The time of a change that meets these: none of theirs goes back. */
   public Timestamp now(Attributes... touched) {
     Timestamp now = clock.now();

@@ -9,6 +9,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -68,11 +69,11 @@ public final class LeasedCalls implements MetaCalls {
   @Override
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
     if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
-      // So who makes files in a large directory does not wait for a commit each time.
+      // So who makes or removes files does not wait for a commit with each other name there.
       return ask(to, query, deadline)
           .thenCompose(
               answer ->
-                  isAbsence(answer)
+                  leadsToNothingAhead(answer)
                       ? CompletableFuture.completedFuture(answer)
                       : whole(to, query, answer, deadline));
     }
@@ -87,8 +88,9 @@ public final class LeasedCalls implements MetaCalls {
         && !writes.isAhead(new Name(lookup.base(), lookup.names().getFirst()));
   }
 
-  private static boolean isAbsence(Answer answer) {
-    return answer instanceof Answer.Chain chain && chain.stop() == Errno.ENOENT;
+  private boolean leadsToNothingAhead(Answer answer) {
+    return answer instanceof Answer.Chain chain
+        && !writes.isAhead(chain.steps().stream().map(Attributes::inode).toList());
   }
 
   private CompletableFuture<Answer> whole(

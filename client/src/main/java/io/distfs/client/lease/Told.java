@@ -34,6 +34,7 @@ final class Told {
       case Query.Lookup lookup -> told.add(lookup.base()); // its names, absent ones too
       case Query.GetAttributes get -> told.add(get.inode());
       case Query.ReadDirectory read -> told.add(read.directory());
+      case Query.ReadDirectories read -> told.addAll(read.directories());
       case Query.ReadLink read -> told.add(read.inode());
       case Query.GetXattr get -> told.add(get.inode());
       case Query.ListXattrs list -> told.add(list.inode());
@@ -49,13 +50,15 @@ final class Told {
 
   /** By the answer to a question. */
   static Set<InodeId> by(Query query, Answer answer) {
-    Set<InodeId> told = about(query);
+    // Of those that are left over it tells nothing, and their leases stay.
+    Set<InodeId> told = answer instanceof Answer.Listings ? new HashSet<>() : about(query);
     switch (answer) {
       case Answer.Chain chain -> {
         chain.steps().forEach(step -> told.add(step.inode()));
         add(told, chain.page());
       }
-      case Answer.Listing listing -> add(told, listing.entries());
+      case Answer.Listing listing -> add(told, listing);
+      case Answer.Listings all -> all.listings().forEach(listing -> add(told, listing));
       case Answer.Refused _,
           Answer.Node _,
           Answer.Bytes _,
@@ -67,6 +70,11 @@ final class Told {
           Answer.Lock _ -> {}
     }
     return told;
+  }
+
+  private static void add(Set<InodeId> told, Answer.Listing listing) {
+    told.add(listing.directory().inode());
+    add(told, listing.entries());
   }
 
   private static void add(Set<InodeId> told, List<DirectoryEntry> entries) {

@@ -127,12 +127,14 @@ public final class MetaSession {
   }
 
   /**
-   * Sends a mutation behind all submitted before. Blocks only while too many are open. The future
-   * ends with the outcome (whatever its errno), or with FsException: ETIMEDOUT past the deadline or
-   * EIO when the session ended, outcome unknown both times.
+   * Sends a mutation behind all submitted before and, if it changes files, all that is dirty.
+   * Blocks only while too many are open. The future ends with the outcome (whatever its errno), or
+   * with FsException: ETIMEDOUT past the deadline or EIO when the session ended, outcome unknown
+   * both times.
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
-    boolean isInOrder = !(mutation instanceof Mutation.Claim);
+    boolean isInOrder =
+        !(mutation instanceof Mutation.Claim || mutation instanceof Mutation.ReportHeld);
     return send(pipeline.add(() -> mutation, clock.nanos() + deadline.toNanos(), isInOrder));
   }
 

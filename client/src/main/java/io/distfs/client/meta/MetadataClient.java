@@ -392,7 +392,7 @@ public final class MetadataClient implements AutoCloseable {
     return await(submitted, what);
   }
 
-  /** Waits for what goes on without a deadline, as long as a call may. ETIMEDOUT. */
+  /** Waits for what goes on in the background, as long as a call may. ETIMEDOUT. */
   public void awaitDirty(CompletableFuture<Void> over, String what) {
     long began = clock.nanos();
     try {
@@ -471,7 +471,7 @@ public final class MetadataClient implements AutoCloseable {
 
   private void tick() {
     guarded(keeper::tick);
-    guarded(orphans::tick);
+    guarded(() -> orphans.tick(keeper.ifAlive()));
   }
 
   /** A task that fails must not silence the timer, which drops a periodic task that throws. */

@@ -169,23 +169,28 @@ final class MutationPipeline {
   /** As many as there are numbers for; all of a session that has ended. */
   @GuardedBy("lock")
   private void numberAhead() {
-    while (ahead.hasWaiting() && (ended != null || hasRoom())) {
-      PartQueue.Piece piece = ahead.take();
-      Mutation mutation = piece.mutation();
-      PendingMutation entry =
-          new PendingMutation(nextSequence, () -> mutation, mutation, clock.nanos() + NEVER_NANOS);
-      entry.piece = piece;
-      var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
-      open.put(nextSequence, entry);
-      nextSequence++;
+    ahead.cut();
+    while (ahead.hasUntaken() && (ended != null || hasRoom())) {
+      number(ahead.take());
     }
+  }
+
+  @GuardedBy("lock")
+  private void number(PartQueue.Piece piece) {
+    Mutation mutation = piece.mutation();
+    PendingMutation entry =
+        new PendingMutation(nextSequence, () -> mutation, mutation, clock.nanos() + NEVER_NANOS);
+    entry.piece = piece;
+    var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
+    open.put(nextSequence, entry);
+    nextSequence++;
   }
 
   /** Has all that was changed ahead leave with the next round of sending; ends when it is over. */
   CompletableFuture<Void> pushAhead() {
     lock.lock();
     try {
-      numberAhead();
+      ahead.cut();
       return ahead.newest();
     } finally {
       lock.unlock();
@@ -229,7 +234,9 @@ final class MutationPipeline {
       if (halted || ended != null) {
         return null;
       }
-
+      if (ahead.hasSendable() && hasRoom()) {
+        number(ahead.take()); // no sooner: what is not in order passes those without a number
+      }
       Map.Entry<Long, PendingMutation> next = open.ceilingEntry(nextToSend);
       if (next == null) {
         return null;

@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
 final class OrphanReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReporter.class);
   private static final long COALESCE_NANOS = 100_000_000L;
+
+  /** A report takes all that is dirty along, which by then would have left by itself. */
+  private static final long BESIDE_DIRTY_NANOS = 1_000_000_000L;
+
   private static final int PAGE = 4096;
 
   /** Longer than a report takes that has to ask again. */
@@ -161,11 +165,12 @@ final class OrphanReporter {
     }
   }
 
-  /** Starts a report when one is due. */
-  void tick() {
+  /** Starts a report when one is due. The session is the one that lives, if any. */
+  void tick(@Nullable MetaSession alive) {
+    long ageNanos = alive != null && alive.dirty().isDue(0) ? BESIDE_DIRTY_NANOS : COALESCE_NANOS;
     lock.lock();
     try {
-      if (!wanted || running || clock.nanos() - wantedSince < COALESCE_NANOS) {
+      if (!wanted || running || clock.nanos() - wantedSince < ageNanos) {
         return;
       }
       begin();
@@ -245,6 +250,8 @@ final class OrphanReporter {
     Set<InodeId> told = new HashSet<>(held);
     told.addAll(held(before, false));
     boolean _ = setHeld(reporting, told);
+    // What is given up may have dirty changes. To be numbered behind these would put claims there.
+    Waiting.until(reporting.dirty().push());
     CompletableFuture<Outcome> sent =
         reporting.submit(new Mutation.ReportHeld(upTo, List.copyOf(told)));
     // A release between the check and here has not seen the new set.

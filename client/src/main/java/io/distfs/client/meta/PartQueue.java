@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The dirty changes of a session, in their order. Confined to the lock of its pipeline.
  *
  * <pre>
- *   add --> waiting -- take --> in a piece, which has a number and is sent in its turn --> remove
+ *   add --> waiting -- cut --> in a piece -- take --> that has a number, is sent in its turn --> remove
  * </pre>
  */
 final class PartQueue {
@@ -36,6 +36,10 @@ final class PartQueue {
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
   private final List<Piece> pieces = new ArrayList<>();
   private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
+
+  /** So many of the first pieces have their numbers. */
+  private int taken;
+
   private int count;
   private int bytes;
   private int waitingBytes;
@@ -98,8 +102,7 @@ final class PartQueue {
     return count;
   }
 
-  /** Whether some are in no piece yet. */
-  boolean hasWaiting() {
+  private boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
@@ -115,8 +118,29 @@ final class PartQueue {
         && (pieces.isEmpty() || pieces.getFirst().sinceNanos - beforeNanos > 0);
   }
 
-  /** Makes a piece of the next ones that wait. */
+  /** Makes pieces of all that wait. */
+  void cut() {
+    while (hasWaiting()) {
+      pieces.add(nextPiece());
+    }
+  }
+
+  /** Whether a piece has no number yet. */
+  boolean hasUntaken() {
+    return taken < pieces.size();
+  }
+
+  /** Whether one has none that could be sent now. */
+  boolean hasSendable() {
+    return hasUntaken() && taken < UNDER_WAY_MAX;
+  }
+
+  /** The next piece, to be given its number. */
   Piece take() {
+    return pieces.get(taken++);
+  }
+
+  private Piece nextPiece() {
     Piece piece = new Piece();
     piece.sinceNanos = waiting.getFirst().change().sinceNanos();
     do {
@@ -128,7 +152,6 @@ final class PartQueue {
         && piece.parts.size() < Mutation.Together.PARTS_MAX
         && piece.bytes + waiting.getFirst().change().bytes() <= PIECE_BYTES_MAX);
     waitingBytes -= piece.bytes;
-    pieces.add(piece);
     return piece;
   }
 
@@ -139,6 +162,7 @@ final class PartQueue {
   /** A piece has its outcome. */
   void remove(Piece piece) {
     pieces.remove(piece);
+    taken--;
     count -= piece.parts.size();
     bytes -= piece.bytes;
   }

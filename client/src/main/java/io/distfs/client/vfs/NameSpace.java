@@ -96,12 +96,32 @@ final class NameSpace implements FileParts.AttributeSink {
     if (!(metadata.query(query) instanceof Answer.Listing listing)) {
       throw new FsException(Errno.EPROTO, "unexpected answer to a listing of inode " + directory);
     }
-    learned(listing.directory(), asked);
-    learnEntries(directory, listing.entries(), stamp, asked);
-    if (isKept && listing.end()) {
-      complete.listed(listing, asked, () -> isBelieved(directory, stamp, asked));
-    }
+    learn(listing, isKept, stamp, asked);
     return listing;
+  }
+
+  /** Asks for the first pages of directories under leases; the answer has the first of them. */
+  List<Answer.Listing> listSome(List<InodeId> directories) {
+    int[] stamps = directories.stream().mapToInt(this::stamp).toArray();
+    long asked = clock.nanos();
+    if (!(metadata.query(new Query.ReadDirectories(directories)) instanceof Answer.Listings all)
+        || all.listings().isEmpty()
+        || all.listings().size() > stamps.length) {
+      throw new FsException(Errno.EPROTO, "unexpected answer to listings of " + directories);
+    }
+    for (int i = 0; i < all.listings().size(); i++) {
+      learn(all.listings().get(i), validity.isByLease(), stamps[i], asked);
+    }
+    return all.listings();
+  }
+
+  private void learn(Answer.Listing listing, boolean isKept, int stamp, long askedNanos) {
+    InodeId directory = listing.directory().inode();
+    learned(listing.directory(), askedNanos);
+    learnEntries(directory, listing.entries(), stamp, askedNanos);
+    if (isKept && listing.end()) {
+      complete.listed(listing, askedNanos, () -> isBelieved(directory, stamp, askedNanos));
+    }
   }
 
   /** All of a directory, if that may be believed without asking; else null. */

@@ -1,96 +1,72 @@
 package io.distfs.client.vfs;
 
-import io.distfs.client.call.Waiting;
-import io.distfs.shared.error.FsException;
+import io.distfs.client.lease.WriteLeases;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.SequencedSet;
+import java.util.Set;
 
 /**
- * Lists the directories of a tree ahead of whoever goes through it. Those asked for side by side
- * share a round trip, so a tree takes about as many as it is deep, not as it has directories.
- * Thread-safe; blocks its callers.
+ * Lists the directories of a tree for one walk through it. With each come those that the walk will
+ * meet next, so a round trip brings a thousand entries however small the directories are. Confined
+ * to the thread that walks; blocks it.
  */
 final class TreeListings {
-  private static final int TOGETHER_MAX = 64;
-
-  private static final Logger LOG = LoggerFactory.getLogger(TreeListings.class);
-
   private final NameSpace space;
+  private final WriteLeases leases;
 
-  TreeListings(NameSpace space) {
+  /** In the order of the walk; some may be known. */
+  private final Deque<InodeId> expected = new ArrayDeque<>();
+
+  /** Not asked for again: what is long, or brings no lease, would never be known. */
+  private final Set<InodeId> answered = new HashSet<>();
+
+  TreeListings(NameSpace space, WriteLeases leases) {
+    this.leases = leases;
     this.space = space;
   }
 
-  /**
-   * Has the caches know what lies below a directory, the upper levels first, until about so many
-   * entries have come. False if a listing failed.
-   */
-  boolean listBelow(Answer.Listing top, int entriesMax) {
-    Queue<InodeId> unknown = new ArrayDeque<>();
-    addUnknown(top, unknown);
-    int entries = 0;
-    while (!unknown.isEmpty() && entries < entriesMax) {
-      for (CompletableFuture<Answer.@Nullable Listing> answer : ask(unknown)) {
-        Answer.Listing listing = answer.join();
-        if (listing == null) {
-          return false;
-        }
-        entries += 1 + listing.entries().size();
-        addUnknown(listing, unknown);
-      }
-    }
-    return true;
-  }
-
-  /** The directory above one, with the entries first that follow it. Null if its listing failed. */
-  Answer.@Nullable Listing beside(Answer.Listing one) {
-    Answer.Listing above = list(one.parent());
-    if (above == null) {
-      return null;
-    }
-    List<DirectoryEntry> entries = new ArrayList<>(above.entries());
-    int at = entries.stream().map(DirectoryEntry::inode).toList().indexOf(one.directory().inode());
-    Collections.rotate(entries, -(at + 1));
-    return new Answer.Listing(above.directory(), above.parent(), entries, above.end());
-  }
-
-  private void addUnknown(Answer.Listing above, Queue<InodeId> unknown) {
-    for (DirectoryEntry entry : above.entries()) {
-      if (entry.type() == FileType.DIRECTORY && space.listed(entry.inode()) == null) {
-        unknown.add(entry.inode());
+  /** The directories in this one come next. */
+  void expect(Answer.Listing above) {
+    for (DirectoryEntry entry : above.entries().reversed()) {
+      if (entry.type() == FileType.DIRECTORY && !answered.contains(entry.inode())) {
+        expected.addFirst(entry.inode());
       }
     }
   }
 
-  /** Takes the first ones out; returns when all of them are answered. */
-  private List<CompletableFuture<Answer.@Nullable Listing>> ask(Queue<InodeId> directories) {
-    List<CompletableFuture<Answer.@Nullable Listing>> asked = new ArrayList<>();
-    while (!directories.isEmpty() && asked.size() < TOGETHER_MAX) {
-      InodeId directory = directories.remove();
-      asked.add(CompletableFuture.supplyAsync(() -> list(directory), Thread::startVirtualThread));
-    }
-    Waiting.until(CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new)));
-    return asked;
+  /** Whether it is unknown, and to be asked for: not where the program has overtaken the walk. */
+  boolean isMissing(InodeId directory) {
+    Attributes known = space.known(directory);
+    return !answered.contains(directory)
+        && known != null
+        && known.nlink() > 0
+        && !leases.isAhead(List.of(directory))
+        && space.listed(directory) == null;
   }
 
-  private Answer.@Nullable Listing list(InodeId directory) {
-    try {
-      return space.list(directory, 0, Query.PAGE_MAX);
-    } catch (FsException e) {
-      LOG.debug("inode {} is not listed with its tree: {}", directory, e.getMessage());
-      return null; // whoever comes there asks, and is told
+  /** Has the caches know of a directory, and of some that are expected. */
+  void fetch(InodeId directory) {
+    SequencedSet<InodeId> wanted = new LinkedHashSet<>(List.of(directory));
+    while (!expected.isEmpty() && wanted.size() < Query.DIRECTORIES_MAX) {
+      InodeId next = expected.remove();
+      if (isMissing(next)) {
+        wanted.add(next);
+      }
     }
+    List<InodeId> asked = List.copyOf(wanted);
+    List<Answer.Listing> listings = space.listSome(asked);
+    asked.subList(listings.size(), asked.size()).reversed().forEach(expected::addFirst);
+    answered.addAll(asked.subList(0, listings.size()));
+    listings.reversed().forEach(this::expect);
   }
 }

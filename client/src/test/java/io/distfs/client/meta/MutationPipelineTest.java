@@ -15,6 +15,7 @@ import io.distfs.shared.message.Result;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Numbers of mutations. */
@@ -63,6 +64,23 @@ class MutationPipelineTest {
             new CompletableFuture<>());
     assertThat(pipeline.addAhead(() -> change)).isNotNull();
     return change.outcome();
+  }
+
+  @Test
+  void whatIsNotInOrderPassesThePiecesThatAreNotUnderWay() {
+    for (int i = 1; i <= 6; i++) {
+      var _ = ahead(i);
+      var _ = pipeline.pushAhead();
+    }
+    List<PendingMutation> underWay = Stream.generate(() -> next().entry()).limit(4).toList();
+    assertThat(pipeline.next()).isNull();
+
+    PendingMutation claim =
+        pipeline.add(() -> new Mutation.Claim(List.of()), clock.nanos() + WAIT_NANOS, false);
+    assertThat(next().entry()).isSameAs(claim);
+    assertThat(add().sequence).as("behind the other two").isEqualTo(claim.sequence + 3);
+    assertThat(pipeline.resolve(underWay.getFirst())).isTrue();
+    assertThat(next().entry().sequence).isEqualTo(claim.sequence + 1);
   }
 
   @Test

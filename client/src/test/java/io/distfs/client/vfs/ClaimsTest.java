@@ -1,10 +1,12 @@
 package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -17,6 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,13 +64,17 @@ class ClaimsTest {
   /** A folder of folders of files, which another client has made. */
   private InodeId oldTree(int files) {
     try (TestClient other = new TestClient(cluster)) {
-      InodeId top = make(other, InodeId.ROOT, "top", FileType.DIRECTORY);
-      for (int i = 0; i < FOLDERS; i++) {
-        InodeId folder = make(other, top, "d" + i, FileType.DIRECTORY);
-        IntStream.range(0, files).forEach(j -> make(other, folder, "f" + j, FileType.REGULAR));
-      }
+      plant(other, InodeId.ROOT, files);
     }
     return client.lookup("top").inode();
+  }
+
+  private static void plant(TestClient by, InodeId parent, int files) {
+    InodeId top = make(by, parent, "top", FileType.DIRECTORY);
+    for (int i = 0; i < FOLDERS; i++) {
+      InodeId folder = make(by, top, "d" + i, FileType.DIRECTORY);
+      IntStream.range(0, files).forEach(j -> make(by, folder, "f" + j, FileType.REGULAR));
+    }
   }
 
   private static InodeId make(TestClient by, InodeId parent, String name, FileType type) {
@@ -115,6 +122,89 @@ class ClaimsTest {
     vfs.removeDirectory(InodeId.ROOT, FileName.of("top"), WHO);
     assertThat(waitedFor).isEmpty();
     assertThat(client.names(InodeId.ROOT)).isEmpty();
+  }
+
+  @Test
+  void soDoesAFolderThatHeldNothingButTheTree() {
+    try (TestClient other = new TestClient(cluster)) {
+      InodeId outer = make(other, InodeId.ROOT, "outer", FileType.DIRECTORY);
+      plant(other, outer, FILES);
+    }
+    InodeId outer = client.lookup("outer").inode();
+    assertThat(client.names(outer)).containsExactly("top");
+    removeBelow(lookup(outer, "top"), () -> {});
+    waitedFor.clear();
+    vfs.removeDirectory(outer, FileName.of("top"), WHO);
+    vfs.removeDirectory(InodeId.ROOT, FileName.of("outer"), WHO);
+    assertThat(waitedFor).isEmpty();
+  }
+
+  @Test
+  void aSingleOldFileDoesNotWaitBehindABurst() {
+    InodeId folder = lookup(oldTree(FILES), "d0");
+    InodeId burst = make(client, InodeId.ROOT, "burst", FileType.DIRECTORY);
+    clock.run(0); // nothing leaves for its age
+    for (int i = 0; i < 2 * Mutation.Together.PARTS_MAX; i++) {
+      InodeId _ = make(client, burst, "d" + i, FileType.DIRECTORY);
+    }
+    vfs.unlink(folder, FileName.of(client.names(folder).getFirst()), WHO);
+    assertThat(cluster.attributes(burst).nlink()).isEqualTo(2);
+  }
+
+  @Test
+  void anOldNameIsFoundWithoutACommitOfWhatIsDirtyBesideIt() {
+    InodeId top = oldTree(0);
+    InodeId _ = make(client, top, "leased", FileType.DIRECTORY);
+    clock.run(0); // nothing leaves for its age
+    int links = cluster.attributes(top).nlink();
+    TestClient.assertErrno(Errno.ENOENT, () -> lookup(top, "dirty"));
+    InodeId _ = make(client, top, "dirty", FileType.DIRECTORY);
+    InodeId _ = lookup(top, "d7");
+    assertThat(cluster.attributes(top).nlink()).isEqualTo(links);
+  }
+
+  @Test
+  void whatIsDirtyDoesNotLeaveEarlyForAReportOfWhatWasRemoved() {
+    InodeId folder = lookup(oldTree(FILES), "d0");
+    clock.run(0);
+    vfs.unlink(folder, FileName.of("f0"), WHO); // committed: to be reported
+    TestClient.assertErrno(Errno.ENOENT, () -> lookup(folder, "dirty"));
+    InodeId _ = make(client, folder, "dirty", FileType.DIRECTORY);
+    long since = clock.nanos();
+    AtomicLong leftNanos = new AtomicLong();
+    cluster.faults =
+        message -> {
+          if (message instanceof Command command
+              && command.mutation() instanceof Mutation.Together) {
+            leftNanos.compareAndSet(0, clock.nanos() - since);
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    clock.run(1);
+    await().untilAtomic(leftNanos, nanos -> assertThat(nanos).isPositive());
+    assertThat(leftNanos).hasValueGreaterThanOrEqualTo(1_000_000_000L);
+  }
+
+  @Test
+  void whoHasWaitedForAClaimInVainIsToldSo() {
+    InodeId folder = lookup(oldTree(FILES), "d0");
+    List<String> names = client.names(folder);
+    clock.run(0); // they are in a row
+    names.subList(0, 3).forEach(name -> vfs.unlink(folder, FileName.of(name), WHO));
+    cluster.faults =
+        message -> {
+          if (!(message instanceof Command command
+              && command.mutation() instanceof Mutation.Together)) {
+            return FakeCluster.Fault.NONE;
+          }
+          clock.run(1);
+          return FakeCluster.Fault.LOSE_REQUEST;
+        };
+    long begin = System.nanoTime();
+    TestClient.assertErrno(
+        Errno.ETIMEDOUT, () -> vfs.unlink(folder, FileName.of(names.get(3)), WHO));
+    assertThat(System.nanoTime() - begin).isLessThan(2 * TestClient.DEADLINE.toNanos());
+    cluster.faults = _ -> FakeCluster.Fault.NONE;
   }
 
   /** Of a claim that takes several commands, the later ones pass only when a file has gone. */

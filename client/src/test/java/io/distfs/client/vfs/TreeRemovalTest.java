@@ -22,7 +22,7 @@ class TreeRemovalTest {
   private final LeasingCluster cluster = new LeasingCluster(1);
 
   @Test
-  void directoriesAreListedAheadOfTheCallerAndEachAboutOnce() {
+  void directoriesAreListedAheadOfTheCallerAndManyAtOnce() {
     int directories;
     try (TestClient maker = new TestClient(cluster)) {
       directories = plant(maker.vfs, InodeId.ROOT, 4);
@@ -31,7 +31,7 @@ class TreeRemovalTest {
     Queue<Thread> asking = new ConcurrentLinkedQueue<>();
     cluster.faults =
         message -> {
-          if (message instanceof Query.ReadDirectory) {
+          if (message instanceof Query.ReadDirectory || message instanceof Query.ReadDirectories) {
             asking.add(Thread.currentThread());
           }
           return FakeCluster.Fault.NONE;
@@ -43,7 +43,7 @@ class TreeRemovalTest {
       assertThat(remover.names(InodeId.ROOT)).isEmpty();
     }
 
-    assertThat(asking).hasSizeBetween(directories, 2 * directories);
+    assertThat(asking).hasSizeLessThan(directories);
     assertThat(asking).filteredOn(Thread.currentThread()::equals).hasSizeLessThan(directories / 2);
   }
 

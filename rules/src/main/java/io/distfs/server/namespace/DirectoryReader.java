@@ -6,6 +6,7 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ final class DirectoryReader {
     throw new IllegalStateException("a walk of " + names.size() + " names did not end");
   }
 
-  static Answer list(Records records, Query.ReadDirectory query) {
+  static Answer.Listing list(Records records, Query.ReadDirectory query) {
     Refusal.when(query.entriesMax() < 1 || query.cookie() < 0, Errno.EINVAL);
     Inode directory = NamespaceReader.inode(records, query.directory());
     Refusal.when(!directory.isDirectory(), Errno.ENOTDIR);
@@ -67,6 +68,27 @@ final class DirectoryReader {
       }
     }
     return new Answer.Listing(directory.attributes(), new InodeId(directory.parent), entries, end);
+  }
+
+  /** Ends where the next might bring more inodes than one answer has leases for. */
+  static Answer listAll(Records records, Query.ReadDirectories query) {
+    Refusal.when(query.directories().isEmpty(), Errno.EINVAL);
+    List<Answer.Listing> listings = new ArrayList<>();
+    int inodes = 0;
+    for (InodeId directory : query.directories()) {
+      boolean isFull = inodes + 1 + Query.PAGE_MAX > Lease.LEASES_MAX;
+      if (isFull || (!listings.isEmpty() && !isDirectory(records, directory))) {
+        break;
+      }
+      listings.add(list(records, new Query.ReadDirectory(directory, 0, Query.PAGE_MAX, true)));
+      inodes += 1 + listings.getLast().entries().size();
+    }
+    return new Answer.Listings(listings);
+  }
+
+  private static boolean isDirectory(Records records, InodeId id) {
+    Inode inode = records.inode(id);
+    return inode != null && inode.isDirectory();
   }
 
   /** From a name on in name order, and from the first name on where there is room for more. */

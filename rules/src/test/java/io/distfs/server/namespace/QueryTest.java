@@ -98,6 +98,31 @@ class QueryTest {
         .isEqualTo(new Answer.Refused(Errno.ENOTDIR));
   }
 
+  private Answer listings(InodeId... directories) {
+    return ask(new Query.ReadDirectories(List.of(directories)));
+  }
+
+  private Answer.Listing firstPage(InodeId directory) {
+    return (Answer.Listing) ask(new Query.ReadDirectory(directory, 0, Query.PAGE_MAX, true));
+  }
+
+  @Test
+  void severalDirectoriesAreListedUpToOneThatIsRefused() {
+    assertThat(listings(b, a, c, ROOT))
+        .isEqualTo(new Answer.Listings(List.of(firstPage(b), firstPage(a))));
+    assertThat(listings(c, a)).isEqualTo(new Answer.Refused(Errno.ENOTDIR));
+    assertThat(listings()).isEqualTo(new Answer.Refused(Errno.EINVAL));
+  }
+
+  @Test
+  void listingsTellOfNoMoreInodesThanAnAnswerHasLeasesFor() {
+    for (int i = 0; i < Query.PAGE_MAX; i++) {
+      InodeId _ = scenario.create(b, "f" + i);
+    }
+    assertThat(listings(a, b, b))
+        .isEqualTo(new Answer.Listings(List.of(firstPage(a), firstPage(b))));
+  }
+
   @Test
   void rootIsItsOwnParent() {
     Answer.Listing listing = (Answer.Listing) ask(new Query.ReadDirectory(ROOT, 0, 9, false));

@@ -234,7 +234,7 @@ public final class MetadataService {
     int steps =
         switch (query) {
           case Query.Lookup lookup -> lookup.names().size();
-          case Query.ReadDirectory _ -> 1;
+          case Query.ReadDirectory _, Query.ReadDirectories _ -> 1;
           default -> 0;
         };
     ask(by, query, responder, replier, steps + 1);

@@ -22,6 +22,7 @@ final class ToldInodes {
     return switch (query) {
       case Query.Lookup lookup when answer instanceof Answer.Chain chain -> of(lookup, chain);
       case Query.ReadDirectory _ when answer instanceof Answer.Listing listing -> of(listing);
+      case Query.ReadDirectories _ when answer instanceof Answer.Listings all -> of(all);
       case Query.GetAttributes one -> of(one.inode(), answer);
       case Query.ReadLink one -> of(one.inode(), answer);
       case Query.GetXattr one -> of(one.inode(), answer);
@@ -29,6 +30,7 @@ final class ToldInodes {
       case Query.GetFileMap one -> of(one.inode(), answer);
       case Query.Lookup _,
           Query.ReadDirectory _,
+          Query.ReadDirectories _,
           Query.RoomFor _,
           Query.StatFilesystem _,
           Query.OrphansAfter _,
@@ -58,6 +60,12 @@ final class ToldInodes {
     Set<InodeId> told = new LinkedHashSet<>();
     told.add(listing.directory().inode());
     addAll(told, listing.entries());
+    return told;
+  }
+
+  private static Set<InodeId> of(Answer.Listings all) {
+    Set<InodeId> told = new LinkedHashSet<>();
+    all.listings().forEach(listing -> told.addAll(of(listing)));
     return told;
   }
 

@@ -47,6 +47,13 @@ public sealed interface Answer {
     }
   }
 
+  /** Pages of several directories, in the order in which they were asked for. */
+  record Listings(List<Listing> listings) implements Answer {
+    public Listings {
+      listings = List.copyOf(listings);
+    }
+  }
+
   /** A link target, a value, a path. */
   record Bytes(ByteString bytes) implements Answer {}
 

@@ -19,6 +19,9 @@ public sealed interface Query {
   /** Greatest number of entries in one page of a directory. */
   int PAGE_MAX = 1024;
 
+  /** Greatest number of directories asked for at once. */
+  int DIRECTORIES_MAX = 64;
+
   /**
    * Walks names from a directory and reports each step; symlinks are not followed. Answer {@link
    * Answer.Chain}.
@@ -45,6 +48,19 @@ public sealed interface Query {
    */
   record ReadDirectory(InodeId directory, long cookie, int entriesMax, boolean withAttributes)
       implements Query {}
+
+  /**
+   * The first pages of several directories, with attributes: of as many from the first on as one
+   * answer takes, and not past one that is refused. Answer {@link Answer.Listings}, or the refusal
+   * of the first.
+   *
+   * @param directories 1..{@link #DIRECTORIES_MAX}
+   */
+  record ReadDirectories(List<InodeId> directories) implements Query {
+    public ReadDirectories {
+      directories = List.copyOf(directories);
+    }
+  }
 
   /** readlink: answer {@link Answer.Bytes}; EINVAL if not a symlink. */
   record ReadLink(InodeId inode) implements Query {}

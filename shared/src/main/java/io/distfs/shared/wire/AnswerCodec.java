@@ -16,6 +16,7 @@ public final class AnswerCodec {
   private static final int ORPHANS = 9;
   private static final int LOCK = 16;
   private static final int ROOM = 13;
+  private static final int LISTINGS = 17;
 
   private AnswerCodec() {}
 
@@ -41,6 +42,7 @@ public final class AnswerCodec {
       case Answer.Chain chain -> AnswerFields.write(writer, chain);
       case Answer.Node node -> AttributesCodec.write(writer, node.attributes());
       case Answer.Listing listing -> AnswerFields.write(writer, listing);
+      case Answer.Listings listings -> AnswerFields.write(writer, listings);
       case Answer.Bytes bytes ->
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
       case Answer.Names names -> AnswerFields.write(writer, names);
@@ -63,6 +65,7 @@ public final class AnswerCodec {
       case CHAIN -> AnswerFields.readChain(reader);
       case NODE -> new Answer.Node(AttributesCodec.read(reader));
       case LISTING -> AnswerFields.readListing(reader);
+      case LISTINGS -> AnswerFields.readListings(reader);
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
       case NAMES -> AnswerFields.readNames(reader);
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
@@ -80,6 +83,7 @@ public final class AnswerCodec {
       case Answer.Chain _ -> CHAIN;
       case Answer.Node _ -> NODE;
       case Answer.Listing _ -> LISTING;
+      case Answer.Listings _ -> LISTINGS;
       case Answer.Bytes _ -> BYTES;
       case Answer.Names _ -> NAMES;
       case Answer.Map _ -> MAP;

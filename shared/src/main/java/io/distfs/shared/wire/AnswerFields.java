@@ -43,6 +43,16 @@ final class AnswerFields {
         reader.flag("end"));
   }
 
+  static void write(WireWriter writer, Answer.Listings listings) {
+    writer.count8("listings", listings.listings().size(), Query.DIRECTORIES_MAX);
+    Decoding.writeAll(writer, listings.listings(), AnswerFields::write);
+  }
+
+  static Answer.Listings readListings(WireReader reader) {
+    int count = reader.count8("listings", Query.DIRECTORIES_MAX, AttributesCodec.BYTES);
+    return new Answer.Listings(Decoding.readAll(reader, count, AnswerFields::readListing));
+  }
+
   static void write(WireWriter writer, Answer.Names names) {
     writer.count16("xattr names", names.names().size(), WireLimits.XATTR_NAMES_MAX);
     for (ByteString name : names.names()) {

@@ -22,6 +22,7 @@ public final class QueryCodec {
   private static final int GET_PATH = 10;
   private static final int FIND_LOCK = 20;
   private static final int ROOM_FOR = 15;
+  private static final int READ_DIRECTORIES = 21;
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -61,6 +62,11 @@ public final class QueryCodec {
         writer.i64(read.cookie());
         writer.u31("entries", read.entriesMax(), Query.PAGE_MAX);
         writer.flag(read.withAttributes());
+      }
+      case Query.ReadDirectories read -> {
+        writer.u8(READ_DIRECTORIES);
+        writer.count8("directories", read.directories().size(), Query.DIRECTORIES_MAX);
+        Decoding.writeAll(writer, read.directories(), IdCodec::write);
       }
       case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
       case Query.GetXattr get -> {
@@ -109,6 +115,7 @@ public final class QueryCodec {
               reader.i64(),
               reader.u31("entries", Query.PAGE_MAX),
               reader.flag("with attributes"));
+      case READ_DIRECTORIES -> readDirectories(reader);
       case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
       case GET_XATTR ->
           new Query.GetXattr(
@@ -129,6 +136,11 @@ public final class QueryCodec {
               IdCodec.readSession(reader), IdCodec.readInode(reader), LockCodec.read(reader));
       default -> throw reader.unknown("query", tag);
     };
+  }
+
+  private static Query.ReadDirectories readDirectories(WireReader reader) {
+    int count = reader.count8("directories", Query.DIRECTORIES_MAX, Long.BYTES);
+    return new Query.ReadDirectories(Decoding.readAll(reader, count, IdCodec::readInode));
   }
 
   private static Query.RoomFor readRoomFor(WireReader reader) {

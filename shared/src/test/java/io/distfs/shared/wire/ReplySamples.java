@@ -64,6 +64,7 @@ final class ReplySamples {
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
+    all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
     all.put("read-link", new Query.ReadLink(FILE_ID));
     all.put("get-xattr", new Query.GetXattr(FILE_ID, ByteString.of("user.k")));
     all.put("list-xattrs", new Query.ListXattrs(FILE_ID));
@@ -90,6 +91,8 @@ final class ReplySamples {
     all.put("node-bare", new Answer.Node(BARE_FILE));
     all.put("node-flags", new Answer.Node(FLAGGED_FILE));
     all.put("listing", new Answer.Listing(DIRECTORY, InodeId.ROOT, List.of(plain, full), true));
+    Answer.Listing empty = new Answer.Listing(DIRECTORY, InodeId.ROOT, List.of(), true);
+    all.put("listings", new Answer.Listings(List.of(empty)));
     all.put("bytes", new Answer.Bytes(ByteString.of("../x")));
     all.put("names", new Answer.Names(List.of(ByteString.of("user.k"), ByteString.of("user.l"))));
     all.put(
