@@ -271,7 +271,8 @@ public final class WriteBehind {
   /** Sends what is due. Does not block. */
   public void tick() {
     DirtyQueue queue = queue();
-    if (queue != null && queue.isDue(pace.leavingNanos())) {
+    // A burst has filled its pieces long before; sent late they would all be in the next job's way.
+    if (queue != null && queue.isDue(pace.leavingNanos() / (isInBurst() ? 2 : 1))) {
       endGathering(); // a new file leaves with its content
       var _ = queue.push();
     }

@@ -70,21 +70,23 @@ public final class LeasedCalls implements MetaCalls {
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
     if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
       // So who makes or removes files does not wait for a commit with each other name there.
-      return ask(to, query, deadline)
+      Query alone = new Query.Lookup(lookup.base(), lookup.names(), 0);
+      return ask(to, alone, deadline)
           .thenCompose(
               answer ->
                   leadsToNothingAhead(answer)
                       ? CompletableFuture.completedFuture(answer)
-                      : whole(to, query, answer, deadline));
+                      : whole(to, alone, answer, deadline));
     }
     return writes.isAhead(Told.asked(query))
         ? askAfterCommit(to, query, deadline)
         : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, deadline));
   }
 
+  /** Of a dirty directory the name is worth more at once than its neighbours after a commit. */
   private boolean isUntouched(Query.Lookup lookup) {
     return lookup.names().size() == 1
-        && lookup.pageEntries() == 0
+        && (lookup.pageEntries() == 0 || writes.isAhead(List.of(lookup.base())))
         && !writes.isAhead(new Name(lookup.base(), lookup.names().getFirst()));
   }
 

@@ -38,8 +38,13 @@ final class OrphanReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReporter.class);
   private static final long COALESCE_NANOS = 100_000_000L;
 
-  /** A report takes all that is dirty along, which by then would have left by itself. */
-  private static final long BESIDE_DIRTY_NANOS = 1_000_000_000L;
+  /**
+   * A report takes all that is dirty along, and gives the servers more work, so it waits for a
+   * pause in the changes, so long at most. Nothing is dirty where space is scarce.
+   */
+  private static final long BESIDE_DIRTY_NANOS = 10_000_000_000L;
+
+  private static final long PAUSE_NANOS = 300_000_000L;
 
   private static final int PAGE = 4096;
 
@@ -78,6 +83,9 @@ final class OrphanReporter {
   @GuardedBy("lock")
   private boolean replaced;
 
+  /** Confined to who ticks. */
+  private long pauseAtNanos;
+
   /** Removed by this client, and not reported as given up. */
   private final Set<InodeId> removedHere = ConcurrentHashMap.newKeySet();
 
@@ -87,6 +95,7 @@ final class OrphanReporter {
     this.queries = queries;
     this.clock = clock;
     this.background = background;
+    this.pauseAtNanos = clock.nanos();
   }
 
   /** The server speaks of orphans up to this number. */
@@ -167,10 +176,14 @@ final class OrphanReporter {
 
   /** Starts a report when one is due. The session is the one that lives, if any. */
   void tick(@Nullable MetaSession alive) {
-    long ageNanos = alive != null && alive.dirty().isDue(0) ? BESIDE_DIRTY_NANOS : COALESCE_NANOS;
+    long now = clock.nanos();
+    if (alive != null && alive.dirty().count() > 0) {
+      pauseAtNanos = now + PAUSE_NANOS;
+    }
+    long ageNanos = now - pauseAtNanos < 0 ? BESIDE_DIRTY_NANOS : COALESCE_NANOS;
     lock.lock();
     try {
-      if (!wanted || running || clock.nanos() - wantedSince < ageNanos) {
+      if (!wanted || running || now - wantedSince < ageNanos) {
         return;
       }
       begin();

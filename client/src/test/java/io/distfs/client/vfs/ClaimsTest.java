@@ -159,7 +159,7 @@ class ClaimsTest {
     int links = cluster.attributes(top).nlink();
     TestClient.assertErrno(Errno.ENOENT, () -> lookup(top, "dirty"));
     InodeId _ = make(client, top, "dirty", FileType.DIRECTORY);
-    InodeId _ = lookup(top, "d7");
+    IntStream.range(0, FILES).forEach(i -> lookup(top, "d" + i)); // in a row they ask for a page
     assertThat(cluster.attributes(top).nlink()).isEqualTo(links);
   }
 
