@@ -69,9 +69,7 @@ public final class MetadataClient implements AutoCloseable {
   private final Background background;
   private final ScheduledExecutorService timer;
   private volatile boolean closing;
-
   private final SessionKeeper keeper;
-
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
   private final OwnContents contents = new OwnContents();
@@ -124,7 +122,6 @@ public final class MetadataClient implements AutoCloseable {
             new SessionKeeper.Listener() {
               @Override
               public void lost(MetaSession session) {
-
                 background.execute(() -> owner.sessionLost(session));
               }
 
@@ -429,7 +426,12 @@ public final class MetadataClient implements AutoCloseable {
 
   /** An inode lost its last name by a command of this client. */
   public void unlinked(InodeId inode) {
-    orphans.unlinked(inode);
+    orphans.unlinked(inode, 0, 0);
+  }
+
+  /** The same by a change that went ahead: it is the orphan of this number, of so many bytes. */
+  public void unlinkedAhead(InodeId inode, long number, long bytes) {
+    orphans.unlinked(inode, number, bytes);
   }
 
   /** Whether the servers keep an inode without a name for this client, which has it open now. */

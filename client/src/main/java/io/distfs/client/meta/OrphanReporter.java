@@ -36,16 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class OrphanReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReporter.class);
-  private static final long COALESCE_NANOS = 100_000_000L;
-
-  /**
-   * A report takes all that is dirty along, and gives the servers more work, so it waits for a
-   * pause in the changes, so long at most. Nothing is dirty where space is scarce.
-   */
-  private static final long BESIDE_DIRTY_NANOS = 10_000_000_000L;
-
-  private static final long PAUSE_NANOS = 300_000_000L;
-
   private static final int PAGE = 4096;
 
   /** Longer than a report takes that has to ask again. */
@@ -59,6 +49,9 @@ final class OrphanReporter {
 
   @GuardedBy("lock")
   private @Nullable MetaSession session;
+
+  @GuardedBy("lock")
+  private final ReportPace pace;
 
   @GuardedBy("lock")
   private long reportedUpTo;
@@ -83,9 +76,6 @@ final class OrphanReporter {
   @GuardedBy("lock")
   private boolean replaced;
 
-  /** Confined to who ticks. */
-  private long pauseAtNanos;
-
   /** Removed by this client, and not reported as given up. */
   private final Set<InodeId> removedHere = ConcurrentHashMap.newKeySet();
 
@@ -95,7 +85,7 @@ final class OrphanReporter {
     this.queries = queries;
     this.clock = clock;
     this.background = background;
-    this.pauseAtNanos = clock.nanos();
+    this.pace = new ReportPace(clock.nanos());
   }
 
   /** The server speaks of orphans up to this number. */
@@ -109,23 +99,30 @@ final class OrphanReporter {
         reportedUpTo = 0;
         heldReported = Set.of();
         session = from;
-      }
-      if (begins || orphanSequence > reportedUpTo) {
         want();
+      }
+      pace.heard(orphanSequence, clock.nanos());
+      if (orphanSequence > reportedUpTo) {
+        wantInTime();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /** An inode lost its last name by a command of this client. */
-  void unlinked(InodeId inode) {
+  /** See {@link MetadataClient#unlinkedAhead}; the number is 0 for one that was waited for. */
+  void unlinked(InodeId inode, long number, long bytes) {
     if (removedHere.size() < Mutation.HELD_MAX) {
       boolean _ = removedHere.add(inode);
     }
     lock.lock();
     try {
-      want();
+      if (number == 0) {
+        want();
+      } else {
+        pace.removedAhead(number, bytes);
+        wantInTime();
+      }
     } finally {
       lock.unlock();
     }
@@ -176,14 +173,13 @@ final class OrphanReporter {
 
   /** Starts a report when one is due. The session is the one that lives, if any. */
   void tick(@Nullable MetaSession alive) {
-    long now = clock.nanos();
-    if (alive != null && alive.dirty().count() > 0) {
-      pauseAtNanos = now + PAUSE_NANOS;
-    }
-    long ageNanos = now - pauseAtNanos < 0 ? BESIDE_DIRTY_NANOS : COALESCE_NANOS;
+    boolean isDirty = alive != null && alive.dirty().count() > 0;
     lock.lock();
     try {
-      if (!wanted || running || now - wantedSince < ageNanos) {
+      if (isDirty) {
+        pace.dirty(clock.nanos());
+      }
+      if (!wanted || running || !pace.isDue(wantedSince, reportedUpTo, clock.nanos())) {
         return;
       }
       begin();
@@ -197,11 +193,18 @@ final class OrphanReporter {
   private void begin() {
     wanted = false;
     running = true;
+    pace.begin();
     report = new CompletableFuture<>();
   }
 
   @GuardedBy("lock")
   private void want() {
+    pace.press();
+    wantInTime();
+  }
+
+  @GuardedBy("lock")
+  private void wantInTime() {
     if (!wanted) {
       wanted = true;
       wantedSince = clock.nanos();

@@ -68,10 +68,20 @@ final class DirtyOutcomes {
         space.invalidate(one.inode());
       }
       if (one.nlink() == 0 && !(change.mutation() instanceof Mutation.WriteData)) {
-        metadata.unlinked(one.inode());
+        metadata.unlinkedAhead(
+            one.inode(), orphanNumber(outcome.result()), one.content().allocatedBytes());
         files.removed();
       }
     }
+  }
+
+  /** 0 if that is not known: a second answer tells nothing. */
+  private static long orphanNumber(Result result) {
+    return switch (result) {
+      case Result.Removed removed -> removed.orphanSequence();
+      case Result.Renamed renamed -> renamed.orphanSequence();
+      default -> 0;
+    };
   }
 
   /** Not where space was reserved or this clock is far off; a second answer tells nothing. */

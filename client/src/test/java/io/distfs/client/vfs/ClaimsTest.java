@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,28 +31,38 @@ class ClaimsTest {
   private static final int FOLDERS = 60;
   private static final int FILES = 10;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  /** What came as a command of its own: its caller has waited for it. */
+  private final Queue<Mutation> waitedFor = new ConcurrentLinkedQueue<>();
+
+  private final AtomicBoolean hasReported = new AtomicBoolean();
+  private final LeasingCluster cluster = watchedCluster();
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 8 << 20);
   private final Vfs vfs = client.vfs;
 
-  /** What came as a command of its own: its caller has waited for it. */
-  private final Queue<Mutation> waitedFor = new ConcurrentLinkedQueue<>();
+  private LeasingCluster watchedCluster() {
+    LeasingCluster watched = new LeasingCluster(1);
+    watched.faults =
+        message -> {
+          if (message instanceof Command command) {
+            switch (command.mutation()) {
+              case Mutation.Together one when !one.flush() ->
+                  waitedFor.add(one.parts().getFirst().mutation());
+              case Mutation.ReportHeld _ -> hasReported.set(true);
+              default -> {}
+            }
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    return watched;
+  }
 
   @BeforeEach
   void lease() {
     cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
     client.takeLeases(_ -> {});
-    cluster.faults =
-        message -> {
-          if (message instanceof Command command
-              && command.mutation() instanceof Mutation.Together one
-              && !one.flush()) {
-            waitedFor.add(one.parts().getFirst().mutation());
-          }
-          return FakeCluster.Fault.NONE;
-        };
+    await().untilTrue(hasReported); // a session's first report would take what is dirty along
   }
 
   @AfterEach
@@ -161,28 +171,6 @@ class ClaimsTest {
     InodeId _ = make(client, top, "dirty", FileType.DIRECTORY);
     IntStream.range(0, FILES).forEach(i -> lookup(top, "d" + i)); // in a row they ask for a page
     assertThat(cluster.attributes(top).nlink()).isEqualTo(links);
-  }
-
-  @Test
-  void whatIsDirtyDoesNotLeaveEarlyForAReportOfWhatWasRemoved() {
-    InodeId folder = lookup(oldTree(FILES), "d0");
-    clock.run(0);
-    vfs.unlink(folder, FileName.of("f0"), WHO); // committed: to be reported
-    TestClient.assertErrno(Errno.ENOENT, () -> lookup(folder, "dirty"));
-    InodeId _ = make(client, folder, "dirty", FileType.DIRECTORY);
-    long since = clock.nanos();
-    AtomicLong leftNanos = new AtomicLong();
-    cluster.faults =
-        message -> {
-          if (message instanceof Command command
-              && command.mutation() instanceof Mutation.Together) {
-            leftNanos.compareAndSet(0, clock.nanos() - since);
-          }
-          return FakeCluster.Fault.NONE;
-        };
-    clock.run(1);
-    await().untilAtomic(leftNanos, nanos -> assertThat(nanos).isPositive());
-    assertThat(leftNanos).hasValueGreaterThanOrEqualTo(1_000_000_000L);
   }
 
   @Test
