@@ -404,9 +404,7 @@ public final class MetaSession {
         if (pipeline.resolve(sending.entry()) && !sending.entry().outcome.complete(outcome)) {
           doubts.about(sending.mutation(), false); // past its deadline, and known only now
         }
-        if (sending.entry().piece != null) {
-          sendAll(); // others may have waited for it
-        }
+        sendAll(); // pieces may have waited for its place, or for a number
       }
     }
   }
