@@ -100,6 +100,7 @@ final class OutageIT {
                   "--servers",
                   cluster.addresses(),
                   "--wait=2m",
+                  "--pid-file=" + point + ".pid",
                   "--log-file=" + folder.resolve("late.log"))
               .redirectErrorStream(true)
               .redirectOutput(said.toFile())
@@ -113,7 +114,13 @@ final class OutageIT {
       cluster.startAll();
       assertThat(mounting.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(mounting.exitValue()).isZero();
-      Shell.bash("echo here > '%1$s/f' && umount '%1$s'".formatted(point));
+      // Its process outlives the umount, and would write its log while the folder is removed.
+      Shell.bash(
+          """
+          pid=$(cat '%1$s.pid'); echo here > '%1$s/f'; umount '%1$s'
+          timeout 30 tail --pid="$pid" -f /dev/null
+          """
+              .formatted(point));
     }
   }
 
