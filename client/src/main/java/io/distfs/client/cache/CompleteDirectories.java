@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * version, counted up by one per change, is then exactly the last one known plus one. A gap means
  * another client, and the knowledge runs out. Where it has run out with time, the version tells
  * whether it still holds: one question for all names.
+ *
+ * <p>A directory can be listed from here while all its names have their cookies. The servers count
+ * those up, one for each new name. So they are foreseen in a directory that was made here, until a
+ * name comes whose place in the order of changes is not known.
  */
 public final class CompleteDirectories {
   /** Greatest number of directories. */
@@ -36,6 +40,7 @@ public final class CompleteDirectories {
   public static final int NAMES_TOTAL_MAX = 1 << 18;
 
   private static final int AHEAD_MAX = 64;
+  private static final long NO_COOKIE = 0;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Validity validity;
@@ -49,11 +54,11 @@ public final class CompleteDirectories {
   @GuardedBy("lock")
   private int names;
 
-  /** A name, with its cookie if it came with a listing. */
+  /** A name, with its cookie while the directory can be listed. */
   public record Entry(FileName name, InodeId inode, long cookie) {}
 
-  /** The names of a directory in their order, and the one above if it can be listed by them. */
-  public record Names(List<Entry> entries, @Nullable InodeId parent) {}
+  /** The names of a directory in the order of their cookies, and the directory above. */
+  public record Names(List<Entry> entries, InodeId parent) {}
 
   private static final class Directory {
     final Map<FileName, Entry> names = new LinkedHashMap<>();
@@ -61,11 +66,23 @@ public final class CompleteDirectories {
     /** The one above, while all names have their cookies; else null. */
     @Nullable InodeId parent;
 
+    /** A listing does not tell it: the newest names may be gone. */
+    long nextCookie = NO_COOKIE;
+
     /** Versions seen beyond the next one: outcomes of own commands can overtake each other. */
     final TreeSet<Long> ahead = new TreeSet<>();
 
     long version;
     long askedNanos;
+
+    /** A name that is replaced keeps its cookie. */
+    long cookieFor(FileName name) {
+      Entry replaced = names.get(name);
+      if (replaced != null) {
+        return replaced.cookie;
+      }
+      return nextCookie == NO_COOKIE ? NO_COOKIE : nextCookie++;
+    }
   }
 
   public CompleteDirectories(Validity validity) {
@@ -73,18 +90,25 @@ public final class CompleteDirectories {
   }
 
   /** This client made the directory, which is empty. */
-  public void made(Attributes attributes, long askedNanos) {
+  public void made(Attributes attributes, InodeId parent, long askedNanos) {
     lock.lock();
     try {
-      Directory directory = new Directory();
-      directory.version = attributes.version();
-      directory.askedNanos = askedNanos;
-      drop(attributes.inode());
-      directories.put(attributes.inode(), directory);
+      begin(attributes, parent, askedNanos).nextCookie = DirectoryEntry.FIRST_COOKIE;
       makeRoom();
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private Directory begin(Attributes attributes, InodeId parent, long askedNanos) {
+    Directory directory = new Directory();
+    directory.parent = parent;
+    directory.version = attributes.version();
+    directory.askedNanos = askedNanos;
+    drop(attributes.inode());
+    directories.put(attributes.inode(), directory);
+    return directory;
   }
 
   /**
@@ -98,9 +122,7 @@ public final class CompleteDirectories {
       if (!isUnchanged.getAsBoolean()) {
         return;
       }
-      made(listing.directory(), askedNanos);
-      Directory directory = directories.lastEntry().getValue();
-      directory.parent = listing.parent();
+      Directory directory = begin(listing.directory(), listing.parent(), askedNanos);
       for (DirectoryEntry one : listing.entries()) {
         directory.names.put(one.name(), new Entry(one.name(), one.inode(), one.cookie()));
       }
@@ -111,25 +133,31 @@ public final class CompleteDirectories {
     }
   }
 
-  /** The first names of a directory, so many at most; null if they may not be believed. */
+  /**
+   * All names of a directory; null if they are more than that, or it cannot be listed from here.
+   */
   public @Nullable Names names(InodeId inode, int countMax) {
     lock.lock();
     try {
       Directory directory = directories.get(inode);
-      return directory == null || !validity.holds(inode, directory.askedNanos)
-          ? null
-          : new Names(directory.names.values().stream().limit(countMax).toList(), directory.parent);
+      if (directory == null
+          || directory.parent == null
+          || directory.names.size() > countMax
+          || !validity.holds(inode, directory.askedNanos)) {
+        return null;
+      }
+      return new Names(List.copyOf(directory.names.values()), directory.parent);
     } finally {
       lock.unlock();
     }
   }
 
-  /** A directory may lie in another one now. */
-  public void moved(InodeId inode) {
+  /** An own change gave a directory a name in that one. Not noted: outcomes overtake each other. */
+  public void moved(InodeId inode, InodeId parent) {
     lock.lock();
     try {
       Directory directory = directories.get(inode);
-      if (directory != null) {
+      if (directory != null && !parent.equals(directory.parent)) {
         directory.parent = null;
       }
     } finally {
@@ -196,24 +224,40 @@ public final class CompleteDirectories {
     }
   }
 
-  /** An own change made the name lead there, or with null removed it. */
-  public void change(InodeId parent, FileName name, @Nullable InodeId inode) {
+  /**
+   * An own change made the name lead there.
+   *
+   * @param isInOrder whether the servers will carry out such changes as they are told of here
+   */
+  public void added(InodeId parent, FileName name, InodeId inode, boolean isInOrder) {
     lock.lock();
     try {
       Directory directory = directories.get(parent);
       if (directory == null) {
         return;
       }
-      if (inode != null) {
-        directory.parent = null; // the servers give the cookie
-        names += directory.names.put(name, new Entry(name, inode, 0)) == null ? 1 : 0;
-      } else {
-        names -= directory.names.remove(name) != null ? 1 : 0;
+      long cookie = isInOrder ? directory.cookieFor(name) : NO_COOKIE;
+      if (cookie == NO_COOKIE) {
+        directory.parent = null;
       }
+      names += directory.names.put(name, new Entry(name, inode, cookie)) == null ? 1 : 0;
       if (directory.names.size() > NAMES_MAX) {
         drop(parent);
       }
       makeRoom();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** An own change removed the name. */
+  public void removed(InodeId parent, FileName name) {
+    lock.lock();
+    try {
+      Directory directory = directories.get(parent);
+      if (directory != null && directory.names.remove(name) != null) {
+        names--;
+      }
     } finally {
       lock.unlock();
     }

@@ -61,7 +61,11 @@ final class Judge {
               Result.Node told = NewNode.made(wish, directory, behind.now(directory));
               return new Foreseen(wish, List.of(told.attributes(), told.parent()), now);
             });
-    return made == null ? null : named(made, parent, name);
+    if (made == null) {
+      return null;
+    }
+    space.made(parent, made.subject(), now);
+    return named(made, parent, name);
   }
 
   /** link(2). */
@@ -80,7 +84,7 @@ final class Judge {
   }
 
   private Attributes named(Foreseen change, InodeId parent, FileName name) {
-    space.added(parent, name, change.subject(), change.sinceNanos());
+    space.addedAhead(parent, name, change.subject(), change.sinceNanos());
     space.learnParent(change.after().get(1), change.sinceNanos());
     return change.subject();
   }

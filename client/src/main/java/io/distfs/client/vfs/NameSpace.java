@@ -81,14 +81,14 @@ final class NameSpace implements FileParts.AttributeSink {
 
   /**
    * So many entries of a directory behind a cookie. Under a lease the first page is a whole one,
-   * and where that is all there is it is not asked for again.
+   * and a directory that is all known is not asked for.
    */
   Answer.Listing list(InodeId directory, long cookie, int entries) {
-    boolean isKept = cookie == 0 && validity.isByLease();
-    Answer.Listing known = isKept ? listed(directory) : null;
+    Answer.Listing known = validity.isByLease() ? listed(directory, cookie) : null;
     if (known != null) {
       return known;
     }
+    boolean isKept = cookie == 0 && validity.isByLease();
     int stamp = stamp(directory);
     long asked = clock.nanos();
     Query query =
@@ -126,14 +126,20 @@ final class NameSpace implements FileParts.AttributeSink {
 
   /** All of a directory, if that may be believed without asking; else null. */
   Answer.@Nullable Listing listed(InodeId directory) {
+    return listed(directory, 0);
+  }
+
+  private Answer.@Nullable Listing listed(InodeId directory, long behindCookie) {
     CompleteDirectories.Names all = complete.names(directory, Query.PAGE_MAX);
-    InodeId parent = all == null ? null : all.parent();
     Attributes own = attributes.get(directory);
-    if (all == null || parent == null || own == null) {
+    if (all == null || own == null) {
       return null;
     }
     List<DirectoryEntry> entries = new ArrayList<>(all.entries().size());
     for (CompleteDirectories.Entry entry : all.entries()) {
+      if (entry.cookie() <= behindCookie) {
+        continue;
+      }
       Attributes known = attributes.get(entry.inode());
       if (known == null) {
         return null;
@@ -141,7 +147,7 @@ final class NameSpace implements FileParts.AttributeSink {
       entries.add(
           new DirectoryEntry(entry.name(), entry.cookie(), entry.inode(), known.type(), known));
     }
-    return new Answer.Listing(own, parent, entries, true);
+    return new Answer.Listing(own, all.parent(), entries, true);
   }
 
   /** The inode a name leads to. ENOENT, ENOTDIR. */
@@ -255,19 +261,31 @@ final class NameSpace implements FileParts.AttributeSink {
     }
   }
 
-  /** An own command made a name. */
+  /** An own command that was waited for made a name. */
   void added(InodeId parent, FileName name, Attributes made, long askedNanos) {
+    add(parent, name, made, askedNanos, false);
+  }
+
+  /** The newest dirty change makes a name. */
+  void addedAhead(InodeId parent, FileName name, Attributes made, long nowNanos) {
+    add(parent, name, made, nowNanos, true);
+  }
+
+  private void add(
+      InodeId parent, FileName name, Attributes made, long askedNanos, boolean isInOrder) {
     names.change(parent, name, made.inode(), askedNanos);
-    complete.change(parent, name, made.inode());
+    complete.added(parent, name, made.inode(), isInOrder);
     if (made.type() == FileType.DIRECTORY) {
-      complete.moved(made.inode());
+      complete.moved(made.inode(), parent);
     }
     Attributes _ = learn(made, askedNanos);
   }
 
-  /** An own command made an empty directory. */
-  void madeDirectory(Attributes made, long askedNanos) {
-    complete.made(made, askedNanos);
+  /** An own change made an inode. To be told before its name, by which others would fill it. */
+  void made(InodeId parent, Attributes made, long askedNanos) {
+    if (made.type() == FileType.DIRECTORY) {
+      complete.made(made, parent, askedNanos);
+    }
   }
 
   /** An own command removed a directory: what is remembered of it would be in others' way. */
@@ -278,7 +296,7 @@ final class NameSpace implements FileParts.AttributeSink {
   /** An own command sent at that time removed a name. */
   void removed(InodeId parent, FileName name, long askedNanos) {
     names.change(parent, name, null, askedNanos);
-    complete.change(parent, name, null);
+    complete.removed(parent, name);
   }
 
   /** An own command about this name failed: whatever was believed of it is in doubt. */

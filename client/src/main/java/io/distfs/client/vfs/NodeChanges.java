@@ -215,7 +215,6 @@ final class NodeChanges {
   }
 
   private void removed(InodeId parent, FileName name, Mutation mutation) {
-
     long asked = clock.nanos();
     Result result = send(mutation, parent, name);
     if (!(result instanceof Result.Removed removed)) {
@@ -437,17 +436,12 @@ final class NodeChanges {
     long asked = clock.nanos();
     Attributes told =
         isUsual ? behind.<Attributes>ahead(() -> judge.make(parent, name, make)) : null;
-    Attributes made;
     try {
-      made = told != null ? told : made(parent, name, make, asked).attributes();
+      return told != null ? told : made(parent, name, make, asked).attributes();
     } catch (FsException e) {
       space.doubt(parent, name);
       throw e;
     }
-    if (made.type() == FileType.DIRECTORY) {
-      space.madeDirectory(made, asked);
-    }
-    return made;
   }
 
   /** What is told of it is remembered when this returns. */
@@ -457,6 +451,7 @@ final class NodeChanges {
         List.of(parent),
         () -> {
           Result.Node node = node(metadata.make(make::apply));
+          space.made(parent, node.attributes(), asked);
           learn(node, parent, name, asked);
           return node;
         });

@@ -21,7 +21,7 @@ class CompleteDirectoriesTest {
 
   @BeforeEach
   void make() {
-    directories.made(version(1), clock.nanos());
+    directories.made(version(1), InodeId.ROOT, clock.nanos());
   }
 
   @Test
@@ -29,7 +29,7 @@ class CompleteDirectoriesTest {
     for (int i = 2; i < 100; i++) {
       FileName name = FileName.of("f" + i);
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.CERTAIN);
-      directories.change(DIRECTORY, name, new InodeId(8));
+      directories.added(DIRECTORY, name, new InodeId(8), false);
       directories.changed(version(i), clock.nanos());
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.UNKNOWN);
       clock.advance(Duration.ofMillis(900));
@@ -94,9 +94,9 @@ class CompleteDirectoriesTest {
   }
 
   private void fill(InodeId directory, int names) {
-    directories.made(attributes(directory, 1), clock.nanos());
+    directories.made(attributes(directory, 1), InodeId.ROOT, clock.nanos());
     for (int i = 0; i < names; i++) {
-      directories.change(directory, FileName.of("f" + i), new InodeId(8));
+      directories.added(directory, FileName.of("f" + i), new InodeId(8), false);
     }
   }
 
