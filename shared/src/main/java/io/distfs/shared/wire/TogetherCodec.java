@@ -1,5 +1,7 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -8,6 +10,7 @@ import java.util.List;
 /** Bytes of changes that go together, and of what became of them. Stateless. */
 final class TogetherCodec {
   private static final int PART_BYTES_MIN = 13;
+  private static final int PART_BYTES_USUAL = 128;
   private static final int OUTCOME_BYTES_MIN = 2;
 
   private TogetherCodec() {}
@@ -17,10 +20,23 @@ final class TogetherCodec {
     writer.count16("commands over", together.over().size(), Mutation.Together.OVER_MAX);
     together.over().forEach(sequence -> writer.u63("sequence", sequence));
     writer.count16("changes", together.parts().size(), Mutation.Together.PARTS_MAX);
+    writer.expect(bytesAbout(together.parts()));
     for (Mutation.Together.Part part : together.parts()) {
       TimestampCodec.write(writer, part.time());
       MutationCodec.write(writer, part.mutation());
     }
+  }
+
+  private static long bytesAbout(List<Mutation.Together.Part> parts) {
+    long bytes = (long) parts.size() * PART_BYTES_USUAL;
+    for (Mutation.Together.Part part : parts) {
+      if (part.mutation() instanceof Mutation.WriteData write) {
+        for (Segment segment : write.segments()) {
+          bytes += segment instanceof InlineSegment ? segment.length() : 0;
+        }
+      }
+    }
+    return bytes;
   }
 
   static Mutation.Together read(WireReader reader) {

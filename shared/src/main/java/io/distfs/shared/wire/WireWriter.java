@@ -153,6 +153,11 @@ public final class WireWriter {
     return new FsException(Errno.E2BIG, what + " " + value + " is outside 0.." + limit);
   }
 
+  /** About so much comes next: what grows step by step is copied twice over. */
+  void expect(long bytes) {
+    var _ = room((int) Math.min(bytes, BYTES_MAX - size()));
+  }
+
   private ByteBuffer room(int bytes) {
     if (buffer.remaining() < bytes) {
       grow(bytes);
