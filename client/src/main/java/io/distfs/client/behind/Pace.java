@@ -1,8 +1,8 @@
 package io.distfs.client.behind;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.lease.WriteLeases;
 import io.distfs.shared.fs.Extent;
-import io.distfs.shared.message.Mutation;
 
 /**
  * How old what is dirty may get. A burst runs at the speed of memory, a long load at that of the
@@ -59,7 +59,7 @@ public final class Pace {
    * Somebody waits for all that is dirty. Who finds next to nothing is beside no burst any more.
    */
   void await(int changeCount, Runnable wait) {
-    if (changeCount > Mutation.Together.PARTS_MAX) {
+    if (WriteLeases.isBurst(changeCount)) {
       hurryFor(wait);
       return;
     }

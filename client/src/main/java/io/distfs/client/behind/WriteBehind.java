@@ -102,10 +102,10 @@ public final class WriteBehind {
     return isUsed() && leases.haveRoom();
   }
 
-  /** Whether so much is dirty that what has to come behind it would take several commits. */
+  /** Whether what is dirty now is a {@linkplain WriteLeases#isBurst burst}. */
   public boolean isInBurst() {
     DirtyQueue queue = queue();
-    return queue != null && queue.count() > Mutation.Together.PARTS_MAX;
+    return queue != null && WriteLeases.isBurst(queue.count());
   }
 
   /** The time of a change that meets these: none of theirs goes back. */
@@ -315,7 +315,6 @@ public final class WriteBehind {
       lock.lock();
       try {
         leases.settled(inodes, names);
-
         owner.ended(change, outcome);
       } finally {
         lock.unlock();

@@ -5,6 +5,7 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Lease;
+import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,9 +42,6 @@ public final class WriteLeases {
    * to what they began with: git to its index, tar to its directories.
    */
   private static final long BURST_IDLE_NANOS = 10_000_000_000L;
-
-  /** With changes of so many inodes uncommitted it is a burst, until there is a pause. */
-  private static final int BURST_INODES_MIN = 256;
 
   private static final long NOT_ANSWERED = Long.MAX_VALUE;
   private static final int PLACES = 1 << 12;
@@ -112,6 +110,11 @@ public final class WriteLeases {
     this.clock = clock;
     this.burstUntilNanos = clock.nanos();
     Arrays.fill(stoppedNanos, clock.nanos());
+  }
+
+  /** Whether so much is dirty that what has to come behind it would take several commits. */
+  public static boolean isBurst(int dirtyCount) {
+    return dirtyCount > Mutation.Together.PARTS_MAX;
   }
 
   /** While this is locked, which is to be brief, no lease comes or goes and no change ends. */
@@ -253,7 +256,7 @@ public final class WriteLeases {
       for (InodeId inode : inodes) {
         Objects.requireNonNull(held.get(inode), "changed without a lease").changedNanos = now;
       }
-      if (dirty.size() >= BURST_INODES_MIN) {
+      if (isBurst(dirty.size())) {
         burstUntilNanos = now + IDLE_NANOS;
       }
     } finally {

@@ -426,12 +426,12 @@ public final class MetadataClient implements AutoCloseable {
 
   /** An inode lost its last name by a command of this client. */
   public void unlinked(InodeId inode) {
-    orphans.unlinked(inode, 0, 0);
+    orphans.unlinked(inode);
   }
 
   /** The same by a change that went ahead: it is the orphan of this number, of so many bytes. */
   public void unlinkedAhead(InodeId inode, long number, long bytes) {
-    orphans.unlinked(inode, number, bytes);
+    orphans.unlinkedAhead(inode, number, bytes);
   }
 
   /** Whether the servers keep an inode without a name for this client, which has it open now. */

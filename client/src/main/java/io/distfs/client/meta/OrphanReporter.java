@@ -110,21 +110,32 @@ final class OrphanReporter {
     }
   }
 
-  /** See {@link MetadataClient#unlinkedAhead}; the number is 0 for one that was waited for. */
-  void unlinked(InodeId inode, long number, long bytes) {
-    if (removedHere.size() < Mutation.HELD_MAX) {
-      boolean _ = removedHere.add(inode);
-    }
+  /** See {@link MetadataClient#unlinked}. */
+  void unlinked(InodeId inode) {
+    removed(inode);
     lock.lock();
     try {
-      if (number == 0) {
-        want();
-      } else {
-        pace.removedAhead(number, bytes);
-        wantInTime();
-      }
+      want();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** See {@link MetadataClient#unlinkedAhead}. */
+  void unlinkedAhead(InodeId inode, long number, long bytes) {
+    removed(inode);
+    lock.lock();
+    try {
+      pace.removedAhead(number, bytes);
+      wantInTime();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void removed(InodeId inode) {
+    if (removedHere.size() < Mutation.HELD_MAX) {
+      boolean _ = removedHere.add(inode);
     }
   }
 

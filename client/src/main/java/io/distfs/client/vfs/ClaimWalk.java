@@ -154,13 +154,14 @@ final class ClaimWalk {
   }
 
   private void below(InodeId directory) {
-    if (tree.isMissing(directory)) {
+    Answer.Listing listing = space.listed(directory);
+    if (listing == null && tree.isWorthAsking(directory)) {
       if (gathering().isAwaited || gathering().inodes.size() >= EARLY_MIN) {
         send();
       }
       tree.fetch(directory); // who removes the tree will ask for it anyway
+      listing = space.listed(directory);
     }
-    Answer.Listing listing = space.listed(directory);
     if (listing != null) {
       boolean _ = through(listing);
     }

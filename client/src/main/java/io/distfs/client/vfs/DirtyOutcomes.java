@@ -68,20 +68,20 @@ final class DirtyOutcomes {
         space.invalidate(one.inode());
       }
       if (one.nlink() == 0 && !(change.mutation() instanceof Mutation.WriteData)) {
-        metadata.unlinkedAhead(
-            one.inode(), orphanNumber(outcome.result()), one.content().allocatedBytes());
-        files.removed();
+        unlinked(one, outcome.result());
       }
     }
   }
 
-  /** 0 if that is not known: a second answer tells nothing. */
-  private static long orphanNumber(Result result) {
-    return switch (result) {
-      case Result.Removed removed -> removed.orphanSequence();
-      case Result.Renamed renamed -> renamed.orphanSequence();
-      default -> 0;
-    };
+  private void unlinked(Attributes orphan, Result result) {
+    InodeId inode = orphan.inode();
+    long bytes = orphan.content().allocatedBytes();
+    switch (result) {
+      case Result.Removed removed -> metadata.unlinkedAhead(inode, removed.orphanSequence(), bytes);
+      case Result.Renamed renamed -> metadata.unlinkedAhead(inode, renamed.orphanSequence(), bytes);
+      default -> metadata.unlinked(inode); // a second answer does not tell its number
+    }
+    files.removed();
   }
 
   /** Not where space was reserved or this clock is far off; a second answer tells nothing. */

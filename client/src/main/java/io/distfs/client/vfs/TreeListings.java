@@ -44,14 +44,13 @@ final class TreeListings {
     }
   }
 
-  /** Whether it is unknown, and to be asked for: not where the program has overtaken the walk. */
-  boolean isMissing(InodeId directory) {
+  /** Of one that is unknown: not where the program has overtaken the walk. */
+  boolean isWorthAsking(InodeId directory) {
     Attributes known = space.known(directory);
     return !answered.contains(directory)
         && known != null
         && known.nlink() > 0
-        && !leases.isAhead(List.of(directory))
-        && space.listed(directory) == null;
+        && !leases.isAhead(List.of(directory));
   }
 
   /** Has the caches know of a directory, and of some that are expected. */
@@ -59,7 +58,7 @@ final class TreeListings {
     SequencedSet<InodeId> wanted = new LinkedHashSet<>(List.of(directory));
     while (!expected.isEmpty() && wanted.size() < Query.DIRECTORIES_MAX) {
       InodeId next = expected.remove();
-      if (isMissing(next)) {
+      if (isWorthAsking(next) && space.listed(next) == null) {
         wanted.add(next);
       }
     }
