@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
@@ -100,7 +101,6 @@ final class OutageIT {
                   "--servers",
                   cluster.addresses(),
                   "--wait=2m",
-                  "--pid-file=" + point + ".pid",
                   "--log-file=" + folder.resolve("late.log"))
               .redirectErrorStream(true)
               .redirectOutput(said.toFile())
@@ -114,13 +114,8 @@ final class OutageIT {
       cluster.startAll();
       assertThat(mounting.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(mounting.exitValue()).isZero();
-      // Its process outlives the umount, and would write its log while the folder is removed.
-      Shell.bash(
-          """
-          pid=$(cat '%1$s.pid'); echo here > '%1$s/f'; umount '%1$s'
-          timeout 30 tail --pid="$pid" -f /dev/null
-          """
-              .formatted(point));
+      Shell.bash("echo here > '%1$s/f' && umount '%1$s'".formatted(point));
+      MountProcesses.awaitEnd(folder);
     }
   }
 

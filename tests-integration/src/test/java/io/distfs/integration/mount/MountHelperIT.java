@@ -2,6 +2,7 @@ package io.distfs.integration.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +19,11 @@ final class MountHelperIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
+
+  @AfterEach
+  void awaitTheMounts() {
+    MountProcesses.awaitEnd(folder);
+  }
 
   @Test
   void mountMountsWithItsOptionsAndReturnsWhenItWorks() throws Exception {

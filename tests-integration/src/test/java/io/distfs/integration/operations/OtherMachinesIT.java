@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +29,11 @@ final class OtherMachinesIT {
   private static final String HERE = "127.0.0.1:7400";
 
   @TempDir private Path folder;
+
+  @AfterEach
+  void awaitTheMounts() {
+    MountProcesses.awaitEnd(folder);
+  }
 
   @Test
   void machineMountsOnceItHasShownATokenAndAsLongAsItsKeyCounts() throws Exception {

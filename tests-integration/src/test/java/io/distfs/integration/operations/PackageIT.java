@@ -3,6 +3,7 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.BuiltPackages;
+import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.Shell;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,11 @@ class PackageIT {
     Shell.ok(List.of("dpkg-deb", "-x", built.debian().toString(), root.toString()));
     Shell.ok(List.of("dpkg-deb", "-e", built.debian().toString(), root + "/DEBIAN"));
     Shell.ok(List.of("gunzip", "-r", root + "/usr/share/man"));
+  }
+
+  @AfterEach
+  void awaitTheMounts() {
+    MountProcesses.awaitEnd(folder);
   }
 
   @Test

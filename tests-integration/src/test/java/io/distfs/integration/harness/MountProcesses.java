@@ -1,0 +1,28 @@
+package io.distfs.integration.harness;
+
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The processes of mounts that a test has started by a script, and knows no id of. */
+public final class MountProcesses {
+  private static final Duration END_MAX = Duration.ofMinutes(2);
+
+  private MountProcesses() {}
+
+  /**
+   * Returns when none has its log in this folder any more. A mount outlives its umount, and would
+   * write there while the folder is removed.
+   */
+  public static void awaitEnd(Path folder) {
+    await()
+        .atMost(END_MAX)
+        .until(() -> ProcessHandle.allProcesses().noneMatch(each -> logsTo(each, folder)));
+  }
+
+  private static boolean logsTo(ProcessHandle process, Path folder) {
+    String line = process.info().commandLine().orElse("");
+    return line.contains("log-file=" + folder + "/") || line.contains("log-file " + folder + "/");
+  }
+}
