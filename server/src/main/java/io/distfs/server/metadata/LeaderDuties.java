@@ -53,6 +53,7 @@ public final class LeaderDuties {
   private final MetadataState state;
   private final MetadataService service;
   private final SystemCommands commands;
+  private final CollectionPace pace;
   private final ReportBoard board;
   private final LongSupplier nanoClock;
   private final Supplier<Timestamp> clock;
@@ -82,6 +83,7 @@ public final class LeaderDuties {
     this.state = parts.state();
     this.service = service;
     this.commands = new SystemCommands(service);
+    this.pace = service.collectionPace();
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
     this.clock = parts.clock();
@@ -163,13 +165,13 @@ public final class LeaderDuties {
   }
 
   private void collectOrphans(StateFacts facts, MetadataState.ToFree toFree) {
-    if (toFree.index() == barrenIndex) {
-      return;
-    }
-    if (toFree.orphan() > 0 && toFree.orphan() <= facts.orphansReportedByAll()) {
+    if (toFree.index() != barrenIndex
+        && toFree.orphan() > 0
+        && toFree.orphan() <= facts.orphansReportedByAll()) {
       collect();
     } else {
       barrenIndex = toFree.index();
+      pace.done(nanoClock.getAsLong());
     }
   }
 
@@ -180,8 +182,10 @@ public final class LeaderDuties {
         collections,
         outcome -> {
           boolean more = outcome.result() instanceof Result.Collected collected && collected.more();
-          if (more && mayCollect()) { // else the next round goes on
-            collect();
+          if (!more) {
+            pace.done(nanoClock.getAsLong());
+          } else if (mayCollect() && !pace.givesWay(nanoClock.getAsLong())) {
+            collect(); // else the next round goes on
           }
         });
   }

@@ -48,6 +48,7 @@ public final class MetadataService {
   private final ReadGate keepAlives;
   private final LeaseDesk leases;
   private final SessionWatch watch;
+  private final CollectionPace collectionPace;
   private final ReportBoard board;
   private final SpacePromises promises = new SpacePromises();
   private final LongSupplier nanoClock;
@@ -80,6 +81,7 @@ public final class MetadataService {
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
     this.leases = new LeaseDesk(parts, batcher);
     this.watch = new SessionWatch();
+    this.collectionPace = new CollectionPace(parts.nanoClock().getAsLong());
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
     this.sessionMillis = Math.toIntExact(parts.session().toMillis());
@@ -118,6 +120,10 @@ public final class MetadataService {
     return watch;
   }
 
+  CollectionPace collectionPace() {
+    return collectionPace;
+  }
+
   MetadataRoom room() {
     return room;
   }
@@ -148,6 +154,7 @@ public final class MetadataService {
       if (!(command.mutation() instanceof Mutation.OpenSession)) {
         watch.heardIfKnown(command.session(), now);
       }
+      collectionPace.heard(command.mutation(), now);
       Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
       arrival = new Arrival(parts, responder, leased, leases.gate(), now);
     } catch (FsException e) {
