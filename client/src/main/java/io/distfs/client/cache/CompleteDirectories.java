@@ -152,7 +152,10 @@ public final class CompleteDirectories {
     }
   }
 
-  /** An own change gave a directory a name in that one. Not noted: outcomes overtake each other. */
+  /**
+   * An own change gave a directory a name in this parent. Another than before is not remembered,
+   * but asked for again: the outcomes of two moves can overtake each other.
+   */
   public void moved(InodeId inode, InodeId parent) {
     lock.lock();
     try {
