@@ -3,7 +3,6 @@ package io.distfs.mount.point;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -24,9 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class KillWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KillWatch.class);
-
-  /** Not mounted in some containers: then there is nothing to tell the kernel by. */
-  private static final Path CONNECTIONS = Path.of("/sys/fs/fuse/connections");
 
   /** The launcher is bash already. It starts nothing: a look each second costs some 0.2 ms. */
   private static final String SCRIPT =
@@ -55,10 +51,9 @@ public final class KillWatch implements AutoCloseable {
    * @param device the mount's, as {@code major:minor}; null if it is not known
    */
   public static KillWatch of(@Nullable String device) {
-    String number = device == null ? "" : device.substring(device.indexOf(':') + 1);
-    Path abort = CONNECTIONS.resolve(number).resolve("abort");
-    if (Files.isWritable(abort)) {
+    if (device != null) {
       try {
+        Path abort = FuseConnections.abort(device.substring(device.indexOf(':') + 1));
         return watch(ProcessHandle.current().pid(), abort);
       } catch (IOException e) {
         LOG.info("nobody will free the users of this mount if it is killed: {}", e.toString());
