@@ -69,7 +69,8 @@ class ToyState implements ReplicatedState {
     if (word.equals("poison")) {
       throw new IllegalStateException("poison at " + index);
     }
-    words.add(word);
+    // Large words come by the dozen, to three members in one heap: one copy of each does.
+    words.add(word.intern());
     appliedIndex = index;
     applied++;
     return words.size();
