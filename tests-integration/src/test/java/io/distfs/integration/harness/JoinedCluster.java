@@ -178,5 +178,6 @@ public final class JoinedCluster implements AutoCloseable {
       Shell.bash("! mountpoint -q '%1$s' || umount '%1$s' || umount -l '%1$s'".formatted(mount));
     }
     all.stream().map(Server::process).filter(ServerProcess::isStarted).forEach(ServerProcess::kill);
+    MountProcesses.kill(folder);
   }
 }
