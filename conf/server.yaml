@@ -22,8 +22,8 @@
 # Memory outside the Java heap for metadata read from disk; more helps many small files.
 #metadata-cache: 64MiB
 
-# Memory outside the Java heap for changed metadata before it is sorted to disk.
-#metadata-buffer: 32MiB
+# Memory outside the Java heap for changed metadata before it is sorted to disk; auto is 128MiB, less on a disk below 4GiB.
+#metadata-buffer: auto
 
 # How long a mount that is not heard of keeps its locks and unlinked open files; a new time counts when all servers' files have it.
 #session-timeout: 20s

@@ -73,11 +73,7 @@ import org.slf4j.LoggerFactory;
  * A whole server, wired by hand from top to bottom. Closed in the reverse order; {@link #close} is
  * to be called once.
  *
- * <p>Memory outside the heap, at the defaults: state store 64 MiB cache + 2 x 32 MiB memtables + 16
- * MiB of RocksDB's own; Raft log 1 MiB, 16 more at a start; network buffers at most what {@code
- * -XX:MaxDirectMemorySize} allows (256 MiB in the launcher): together 420 MiB at most. The index of
- * blocks grows with their number: 21 to 43 bytes each. Mapped block files are page cache: the
- * kernel takes those pages back when it needs them.
+ * <p>What its parts take of memory is summed up in {@code docs/SERVER.md}.
  */
 public final class ServerAssembly implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerAssembly.class);

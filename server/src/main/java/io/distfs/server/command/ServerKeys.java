@@ -82,9 +82,10 @@ final class ServerKeys {
   static final ConfigKey<Long> METADATA_BUFFER =
       ConfigKey.of(
           "metadata-buffer",
-          ConfigType.bytes(8 * MIB, 16 * 1024 * MIB),
-          ByteSize.text(StoreSettings.DEFAULT.memtableBytes()),
-          "Memory outside the Java heap for changed metadata before it is sorted to disk.");
+          ConfigType.orWord(AUTO, StoreSettings.AUTO, ConfigType.bytes(8 * MIB, 16 * 1024 * MIB)),
+          AUTO,
+          "Memory outside the Java heap for changed metadata before it is sorted to disk; auto is"
+              + " 128MiB, less on a disk below 4GiB.");
 
   static final ConfigKey<Duration> SESSION_TIMEOUT =
       ConfigKey.of(

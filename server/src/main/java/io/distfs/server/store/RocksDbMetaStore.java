@@ -50,7 +50,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
    */
   public static RocksDbMetaStore open(Path folder, StoreSettings settings) {
     StateFolders folders = new StateFolders(folder);
-    RocksTuning tuning = new RocksTuning(settings);
+    RocksTuning tuning = new RocksTuning(settings, diskBytes(folder));
     try {
       return new RocksDbMetaStore(folders, tuning, Generation.open(folders.current(), tuning));
     } catch (IOException e) {
@@ -59,6 +59,14 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     } catch (FsException e) {
       tuning.close();
       throw e;
+    }
+  }
+
+  private static long diskBytes(Path folder) {
+    try {
+      return Files.getFileStore(Files.createDirectories(folder)).getTotalSpace();
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "opening the state in " + folder + ": " + e, e);
     }
   }
 

@@ -69,9 +69,11 @@ final class RocksTuning implements AutoCloseable {
   private final DBOptions database;
   private final List<ColumnFamilyOptions> tables = new ArrayList<>();
 
-  RocksTuning(StoreSettings settings) {
-    cache = new LRUCache(settings.cacheBytes(), CACHE_SHARD_BITS);
-    memtables = new WriteBufferManager(settings.memtableBytes(), cache, false);
+  RocksTuning(StoreSettings settings, long diskBytes) {
+    long memtableBytes = settings.memtableBytesOn(diskBytes);
+    // Memtables are charged to the cache, and would else leave it nothing.
+    cache = new LRUCache(settings.cacheBytes() + memtableBytes, CACHE_SHARD_BITS);
+    memtables = new WriteBufferManager(memtableBytes, cache, false);
     database =
         new DBOptions()
             .setCreateIfMissing(true)
@@ -89,9 +91,9 @@ final class RocksTuning implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setMaxManifestFileSize(MANIFEST_BYTES_MAX);
-    tables.add(options(Table.META, settings.memtableBytes())); // of RocksDB's own "default"
+    tables.add(options(Table.META, memtableBytes)); // of RocksDB's own "default"
     for (Table table : Table.values()) {
-      tables.add(options(table, settings.memtableBytes()));
+      tables.add(options(table, memtableBytes));
     }
   }
 

@@ -38,7 +38,7 @@ class SerializedBatchTest {
         changes.add(new Change(table, bytes(1 + length % 300), null));
       }
     }
-    RocksTuning tuning = new RocksTuning(SMALL);
+    RocksTuning tuning = new RocksTuning(SMALL, 1L << 30);
     Generation generation = Generation.open(folder, tuning);
     try (WriteBatch expected = new WriteBatch()) {
       for (Change change : changes) {
