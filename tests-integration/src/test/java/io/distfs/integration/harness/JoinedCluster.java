@@ -30,6 +30,7 @@ public final class JoinedCluster implements AutoCloseable {
   private final TestHosts hosts;
   private final List<Server> all = new ArrayList<>();
   private final List<Path> mounts = new ArrayList<>();
+  private final List<ProcessHandle> mountProcesses = new ArrayList<>();
 
   /** A server, and the machine it runs on. */
   public record Server(Host host, ServerProcess process) {
@@ -165,9 +166,17 @@ public final class JoinedCluster implements AutoCloseable {
     }
     List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-mount"), point.toString()));
     words.addAll(List.of("-o", "key=" + key(host), "--log-file", point + ".log"));
+    Path pidFile = Path.of(point + ".pid");
+    words.addAll(List.of("--pid-file", pidFile.toString()));
     words.addAll(List.of(options));
     Shell.ok(host.command(words));
     mounts.add(point);
+    try {
+      ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
+          .ifPresent(mountProcesses::add);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     return point;
   }
 
@@ -178,6 +187,8 @@ public final class JoinedCluster implements AutoCloseable {
       Shell.bash("! mountpoint -q '%1$s' || umount '%1$s' || umount -l '%1$s'".formatted(mount));
     }
     all.stream().map(Server::process).filter(ServerProcess::isStarted).forEach(ServerProcess::kill);
-    MountProcesses.kill(folder);
+    // They would wait for the servers, and write their logs while the folder is removed.
+    mountProcesses.forEach(ProcessHandle::destroyForcibly);
+    await().atMost(LIMIT).until(() -> mountProcesses.stream().noneMatch(ProcessHandle::isAlive));
   }
 }

@@ -21,14 +21,6 @@ public final class MountProcesses {
         .until(() -> ProcessHandle.allProcesses().noneMatch(each -> logsTo(each, folder)));
   }
 
-  /** As {@link #awaitEnd} for mounts whose servers may be gone: they would wait for them first. */
-  static void kill(Path folder) {
-    ProcessHandle.allProcesses()
-        .filter(each -> logsTo(each, folder))
-        .forEach(ProcessHandle::destroyForcibly);
-    awaitEnd(folder);
-  }
-
   private static boolean logsTo(ProcessHandle process, Path folder) {
     String line = process.info().commandLine().orElse("");
     return line.contains("log-file=" + folder + "/") || line.contains("log-file " + folder + "/");
