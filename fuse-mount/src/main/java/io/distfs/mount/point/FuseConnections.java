@@ -28,12 +28,9 @@ final class FuseConnections {
   private static final long CLOSE_ON_EXEC = 1;
   private static final long CREATE = 6;
 
-  private static final MethodHandle SYSCALL =
-      LibC.variadic(
-          "syscall",
-          FunctionDescriptor.of(
-              JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-          1);
+  private static final FunctionDescriptor SYSCALL =
+      FunctionDescriptor.of(
+          JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
   private FuseConnections() {}
 
@@ -47,20 +44,25 @@ final class FuseConnections {
     return Files.isWritable(usual) ? usual : mounted().resolve(number).resolve("abort");
   }
 
-  /** Its two descriptors stay open until the process ends. */
+  /**
+   * Its two descriptors stay open until the process ends. Linked here: that takes milliseconds of a
+   * start, and most machines do not need it.
+   */
   private static Path mounted() throws IOException {
+    MethodHandle syscall = LibC.variadic("syscall", SYSCALL, 1);
     try (Arena arena = Arena.ofConfined()) {
-      long context = call(FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC);
-      long _ = call(FSCONFIG, context, CREATE);
-      long mount = call(FSMOUNT, context, CLOSE_ON_EXEC);
+      long context = call(syscall, FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC);
+      long _ = call(syscall, FSCONFIG, context, CREATE);
+      long mount = call(syscall, FSMOUNT, context, CLOSE_ON_EXEC);
       return Path.of("/proc/" + ProcessHandle.current().pid() + "/fd/" + mount);
     }
   }
 
-  private static long call(long number, long first, long second) throws IOException {
+  private static long call(MethodHandle syscall, long number, long first, long second)
+      throws IOException {
     long result;
     try {
-      result = (long) SYSCALL.invokeExact(LibC.state(), number, first, second, 0L, 0L, 0L);
+      result = (long) syscall.invokeExact(LibC.state(), number, first, second, 0L, 0L, 0L);
     } catch (Throwable e) {
       throw LibC.unexpected(e);
     }
