@@ -14,10 +14,6 @@ final class Counts<K> {
     }
   }
 
-  int size() {
-    return counts.size();
-  }
-
   boolean has(K key) {
     return counts.containsKey(key);
   }

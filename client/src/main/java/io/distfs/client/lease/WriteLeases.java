@@ -70,6 +70,9 @@ public final class WriteLeases {
   private final long[] stoppedNanos = new long[PLACES];
 
   @GuardedBy("lock")
+  private int dirtyChanges;
+
+  @GuardedBy("lock")
   private long burstUntilNanos;
 
   private volatile boolean room;
@@ -112,9 +115,9 @@ public final class WriteLeases {
     Arrays.fill(stoppedNanos, clock.nanos());
   }
 
-  /** Whether so much is dirty that what has to come behind it would take several commits. */
-  public static boolean isBurst(int dirtyCount) {
-    return dirtyCount > Mutation.Together.PARTS_MAX;
+  /** Whether so many changes are dirty that what has to come behind would take several commits. */
+  public static boolean isBurst(int changeCount) {
+    return changeCount > Mutation.Together.PARTS_MAX;
   }
 
   /** While this is locked, which is to be brief, no lease comes or goes and no change ends. */
@@ -256,7 +259,7 @@ public final class WriteLeases {
       for (InodeId inode : inodes) {
         Objects.requireNonNull(held.get(inode), "changed without a lease").changedNanos = now;
       }
-      if (isBurst(dirty.size())) {
+      if (isBurst(++dirtyChanges)) {
         burstUntilNanos = now + IDLE_NANOS;
       }
     } finally {
@@ -268,6 +271,7 @@ public final class WriteLeases {
   public void settled(List<InodeId> inodes, List<Name> names) {
     lock.lock();
     try {
+      dirtyChanges--;
       dirty.add(inodes, -1);
       dirtyNames.add(names, -1);
     } finally {

@@ -101,8 +101,8 @@ class WriteLeasesTest {
   private void burst() {
     List<InodeId> many = LongStream.range(1000, 1300).mapToObj(InodeId::new).toList();
     many.forEach(writes::born);
-    writes.dirtied(many, List.of());
-    writes.settled(many, List.of());
+    many.forEach(inode -> writes.dirtied(List.of(inode), List.of()));
+    many.forEach(inode -> writes.settled(List.of(inode), List.of()));
   }
 
   @Test
