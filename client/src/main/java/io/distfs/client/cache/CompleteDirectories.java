@@ -152,16 +152,31 @@ public final class CompleteDirectories {
     }
   }
 
-  /**
-   * An own change gave a directory a name in this parent. Another than before is not remembered,
-   * but asked for again: the outcomes of two moves can overtake each other.
-   */
-  public void moved(InodeId inode, InodeId parent) {
+  /** The directory above one that can be listed from here; else null. */
+  public @Nullable InodeId parent(InodeId inode) {
     lock.lock();
     try {
       Directory directory = directories.get(inode);
-      if (directory != null && !parent.equals(directory.parent)) {
-        directory.parent = null;
+      return directory != null && validity.holds(inode, directory.askedNanos)
+          ? directory.parent
+          : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * An own change gave a directory a name in this parent.
+   *
+   * @param isInOrder as for {@link #added}; else another parent than before is asked for again, as
+   *     the outcomes of two moves can overtake each other
+   */
+  public void moved(InodeId inode, InodeId parent, boolean isInOrder) {
+    lock.lock();
+    try {
+      Directory directory = directories.get(inode);
+      if (directory != null && directory.parent != null && !parent.equals(directory.parent)) {
+        directory.parent = isInOrder ? parent : null;
       }
     } finally {
       lock.unlock();

@@ -24,7 +24,6 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.wire.WireLimits;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,6 @@ final class DistfsVfs implements Vfs {
   private final Locks locks;
   private final NameSpace space;
   private final HeldLeases leases;
-
   private final NodeChanges changes;
   private final RefusedOpens refusedOpens;
   private final XattrValues xattrs;
@@ -70,7 +68,6 @@ final class DistfsVfs implements Vfs {
     this.locks = locks;
     this.space = caches.space();
     this.leases = caches.leases();
-
     this.access = caches.access();
     ClientClock clock = closing.clock();
     this.deadline = closing.deadline();
@@ -106,6 +103,11 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes lookup(InodeId parent, FileName name) {
     return merged(refusedOpens.lookup(parent, name));
+  }
+
+  @Override
+  public boolean isKnownAbsent(InodeId parent, FileName name) {
+    return space.isFree(parent, name);
   }
 
   @Override
@@ -443,9 +445,7 @@ final class DistfsVfs implements Vfs {
   public void setXattr(
       InodeId inode, ByteString name, ByteString value, int flags, Credentials credentials) {
     XattrNames.requireChangeable(name);
-    if (value.length() > WireLimits.XATTR_VALUE_BYTES_MAX) {
-      throw new FsException(Errno.E2BIG, "attribute value of " + value);
-    }
+    XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
     Mutation set = new Mutation.SetXattr(inode, name, value, known, credentials);
     changes.xattr(inode, set);

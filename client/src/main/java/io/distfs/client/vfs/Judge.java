@@ -17,7 +17,10 @@ import io.distfs.shared.rules.NewAttributes;
 import io.distfs.shared.rules.NewNode;
 import io.distfs.shared.rules.TakenName;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * WriteBehind#ahead}.
  */
 final class Judge {
+  /** Of a directory that has none inside: its name, and its own ".". */
+  private static final int LINKS_OF_A_LEAF = 2;
+
   private final WriteBehind behind;
   private final WriteLeases leases;
   private final NameSpace space;
@@ -84,7 +90,7 @@ final class Judge {
   }
 
   private Attributes named(Foreseen change, InodeId parent, FileName name) {
-    space.addedAhead(parent, name, change.subject(), change.sinceNanos());
+    space.added(parent, name, change.subject(), change.sinceNanos(), NameSpace.MadeBy.DIRTY_CHANGE);
     space.learnParent(change.after().get(1), change.sinceNanos());
     return change.subject();
   }
@@ -133,7 +139,7 @@ final class Judge {
     return space.learn(gone, now);
   }
 
-  /** rename(2) of anything within a directory, and of what is no directory between two. */
+  /** rename(2), unless it replaces a directory. */
   @Nullable Attributes rename(Mutation.Rename rename) {
     long now = clock.nanos();
     boolean within = rename.parent().equals(rename.newParent());
@@ -144,15 +150,19 @@ final class Judge {
     }
     Attributes moved = removable(source, rename.name(), rename.credentials());
     Attributes replaced = removable(target, rename.newName(), rename.credentials());
-    if (moved == null || (isDirectory(moved) && !within) || !mayLead(rename, moved, replaced)) {
+    if (moved == null || !mayLead(rename, moved, replaced)) {
+      return null;
+    }
+    int leaving = isDirectory(moved) && !within ? 1 : 0; // with the link that its ".." is
+    if (leaving > 0 && mayLieWithin(rename, moved)) {
       return null;
     }
     Timestamp time = behind.now(source, target, moved);
     List<Attributes> after =
         new ArrayList<>(
-            List.of(TakenName.moved(moved, time), TakenName.directory(target, 0, time)));
+            List.of(TakenName.moved(moved, time), TakenName.directory(target, -leaving, time)));
     if (!within) {
-      after.add(TakenName.directory(source, 0, time));
+      after.add(TakenName.directory(source, leaving, time));
     }
     if (replaced != null) {
       after.add(TakenName.victim(replaced, time));
@@ -181,6 +191,28 @@ final class Judge {
             && !replaced.inode().equals(moved.inode())
             && !isDirectory(moved)
             && !isDirectory(replaced);
+  }
+
+  /**
+   * Whether a directory might be moved into itself when its turn comes. Not if it has none inside;
+   * nor if the ways up from its old place and its new one meet, and only this client can change
+   * them.
+   */
+  private boolean mayLieWithin(Mutation.Rename rename, Attributes moved) {
+    Set<InodeId> fromTarget = wayUp(rename.newParent());
+    return fromTarget.contains(moved.inode())
+        || (moved.nlink() > LINKS_OF_A_LEAF
+            && Collections.disjoint(fromTarget, wayUp(rename.parent())));
+  }
+
+  /** A directory and those above it, as far as each stays where it is. */
+  private Set<InodeId> wayUp(InodeId directory) {
+    Set<InodeId> way = new HashSet<>();
+    InodeId at = directory;
+    while (at != null && way.add(at) && leases.mayChange(at)) {
+      at = space.above(at);
+    }
+    return way;
   }
 
   private @Nullable Attributes changeable(InodeId inode) {

@@ -57,7 +57,7 @@ final class NameSpace implements FileParts.AttributeSink {
     return names.get(parent, name) instanceof NameCache.Known.Absent;
   }
 
-  /** Whether it is certain, while nobody else may change the directory, that a name is free. */
+  /** As {@link #isAbsent}, also by knowing all names of the directory. */
   boolean isFree(InodeId parent, FileName name) {
     return switch (names.get(parent, name)) {
       case NameCache.Known.Absent _ -> true;
@@ -77,6 +77,11 @@ final class NameSpace implements FileParts.AttributeSink {
   /** Whether it is certain that a directory has no entries. */
   boolean isEmpty(InodeId directory) {
     return complete.isEmpty(directory);
+  }
+
+  /** The directory above another, if that is known. */
+  @Nullable InodeId above(InodeId directory) {
+    return complete.parent(directory);
   }
 
   /**
@@ -261,22 +266,21 @@ final class NameSpace implements FileParts.AttributeSink {
     }
   }
 
-  /** An own command that was waited for made a name. */
-  void added(InodeId parent, FileName name, Attributes made, long askedNanos) {
-    add(parent, name, made, askedNanos, false);
+  /** Which change of this client made a name. */
+  enum MadeBy {
+    /** One that was waited for: others may have been carried out before it, or after. */
+    COMMAND,
+    /** The newest dirty one. */
+    DIRTY_CHANGE
   }
 
-  /** The newest dirty change makes a name. */
-  void addedAhead(InodeId parent, FileName name, Attributes made, long nowNanos) {
-    add(parent, name, made, nowNanos, true);
-  }
-
-  private void add(
-      InodeId parent, FileName name, Attributes made, long askedNanos, boolean isInOrder) {
+  /** An own change made a name. */
+  void added(InodeId parent, FileName name, Attributes made, long askedNanos, MadeBy by) {
+    boolean isInOrder = by == MadeBy.DIRTY_CHANGE;
     names.change(parent, name, made.inode(), askedNanos);
     complete.added(parent, name, made.inode(), isInOrder);
     if (made.type() == FileType.DIRECTORY) {
-      complete.moved(made.inode(), parent);
+      complete.moved(made.inode(), parent, isInOrder);
     }
     Attributes _ = learn(made, askedNanos);
   }

@@ -1,5 +1,7 @@
 package io.distfs.client.vfs;
 
+import static io.distfs.client.vfs.NameSpace.MadeBy.COMMAND;
+
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
@@ -301,13 +303,13 @@ final class NodeChanges {
             && renamed.moved().type() != FileType.DIRECTORY
             && renamed.moved().nlink() > 1;
     if ((rename.flags() & Mutation.Rename.EXCHANGE) != 0 && replaced != null) {
-      space.added(rename.parent(), rename.name(), replaced, asked);
+      space.added(rename.parent(), rename.name(), replaced, asked, COMMAND);
     } else if (maybeSame || whiteout) {
       space.doubt(rename.parent(), rename.name());
     } else {
       space.removed(rename.parent(), rename.name(), asked);
     }
-    space.added(rename.newParent(), rename.newName(), renamed.moved(), asked);
+    space.added(rename.newParent(), rename.newName(), renamed.moved(), asked, COMMAND);
     space.invalidate(rename.parent());
     space.invalidate(rename.newParent());
     if (replaced != null) {
@@ -463,7 +465,7 @@ final class NodeChanges {
   }
 
   private void learn(Result.Node node, InodeId parent, FileName name, long asked) {
-    space.added(parent, name, node.attributes(), asked);
+    space.added(parent, name, node.attributes(), asked, COMMAND);
     space.learnParent(node.parent(), asked);
   }
 

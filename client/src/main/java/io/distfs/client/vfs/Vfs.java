@@ -39,6 +39,14 @@ public interface Vfs extends AutoCloseable {
   Attributes lookup(InodeId parent, FileName name);
 
   /**
+   * Whether {@link #lookup} would say ENOENT, as far as that is known without asking. Most lookups
+   * of a program that makes files end so, and an exception costs more than the answer.
+   */
+  default boolean isKnownAbsent(InodeId parent, FileName name) {
+    return false;
+  }
+
+  /**
    * What a name led to when a server was last heard, for who cannot wait for one; null if that is
    * not remembered. Asks nobody.
    */

@@ -10,6 +10,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.wire.LayoutAttribute;
+import io.distfs.shared.wire.WireLimits;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +26,13 @@ final class XattrValues {
     this.space = space;
     this.cache = cache;
     this.clock = clock;
+  }
+
+  /** E2BIG unless an attribute may have this value. */
+  static void requireFitting(ByteString value) {
+    if (value.length() > WireLimits.XATTR_VALUE_BYTES_MAX) {
+      throw new FsException(Errno.E2BIG, "attribute value of " + value);
+    }
   }
 
   /** The value, empty if there is none. */

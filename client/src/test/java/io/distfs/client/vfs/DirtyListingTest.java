@@ -1,9 +1,13 @@
 package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -106,8 +110,61 @@ class DirtyListingTest {
   void aFolderThatWasMovedTellsOfTheNewOneAbove() {
     InodeId above = folder(InodeId.ROOT, "above");
     InodeId folder = folder(InodeId.ROOT, "folder");
-    rename(InodeId.ROOT, "folder", above, "folder", 0);
-    assertThat(list(vfs, folder, 0).get(1).inode()).isEqualTo(above);
+
+    List<Listed> foreseen =
+        withoutServers(
+            () -> {
+              rename(InodeId.ROOT, "folder", above, "folder", 0);
+              return list(vfs, folder, 0);
+            });
+
+    assertThat(foreseen.get(1).inode()).isEqualTo(above);
+    assertThat(foreseen).isEqualTo(committed(folder));
+  }
+
+  @Test
+  void aTreeIsMovedWithoutServersAndTakesItsLinkAlong() {
+    InodeId from = folder(InodeId.ROOT, "from");
+    InodeId to = folder(folder(InodeId.ROOT, "beside"), "to");
+    InodeId tree = folder(from, "tree");
+    InodeId _ = folder(tree, "inner");
+    List<InodeId> touched = List.of(from, to, tree);
+
+    List<Attributes> foreseen =
+        withoutServers(
+            () -> {
+              rename(from, "tree", to, "tree", 0);
+              return touched.stream().map(vfs::getAttributes).toList();
+            });
+
+    vfs.syncDirectory(InodeId.ROOT);
+    assertThat(foreseen).extracting(Attributes::nlink).containsExactly(2, 3, 3);
+    assertThat(foreseen).isEqualTo(touched.stream().map(cluster::attributes).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFolderIsNotMovedIntoItselfWhetherTheWayUpIsKnownOrNot(boolean isKnown) {
+    InodeId tree = folder(InodeId.ROOT, "tree");
+    InodeId between = folder(tree, "between");
+    InodeId inner = folder(between, "inner");
+    if (!isKnown) { // the servers number this name, and the folder is not listed from here any more
+      var _ = vfs.makeNode(between, FileName.of("p"), NewMode.of(FileType.FIFO.modeBits()), 0, WHO);
+    }
+
+    for (InodeId target : List.of(inner, tree)) {
+      assertThatThrownBy(() -> rename(InodeId.ROOT, "tree", target, "loop", 0))
+          .isInstanceOfSatisfying(
+              FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EINVAL));
+    }
+  }
+
+  @Test
+  void aNameIsKnownToBeAbsentUntilItIsMade() {
+    InodeId folder = folder(InodeId.ROOT, "folder");
+    assertThat(vfs.isKnownAbsent(folder, FileName.of("a"))).isTrue();
+    make(folder, "a");
+    assertThat(vfs.isKnownAbsent(folder, FileName.of("a"))).isFalse();
   }
 
   @Test

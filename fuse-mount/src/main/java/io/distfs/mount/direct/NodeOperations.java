@@ -93,11 +93,15 @@ final class NodeOperations {
       return;
     }
     FileName name = FileName.of(bytes);
+    if (vfs.isKnownAbsent(parent, name)) {
+      replies.absent(exchange);
+      return;
+    }
     Attributes found;
     try {
       found = vfs.lookup(parent, name);
     } catch (FsException e) {
-      if (e.errno() == Errno.ENOENT && replies.remembersAbsence()) {
+      if (e.errno() == Errno.ENOENT) {
         replies.absent(exchange);
         return;
       }

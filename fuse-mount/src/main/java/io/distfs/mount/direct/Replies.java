@@ -8,6 +8,7 @@ import static io.distfs.mount.direct.KernelStructs.OPEN_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.mount.adapter.Beliefs;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
@@ -98,17 +99,17 @@ final class Replies {
     boolean _ = send(exchange, ENTRY_OUT.byteSize());
   }
 
-  /** Answers that a name does not exist, and will not for a while. */
+  /** Answers that a name does not exist; and will not for a while, where that may be believed. */
   void absent(Exchange exchange) {
+    long believedNanos = beliefs.absenceNanos();
+    if (believedNanos == 0) {
+      exchange.error(Errno.ENOENT);
+      return;
+    }
     Fields body = exchange.body();
     body.clear(0, ENTRY_OUT.byteSize());
-    putNanos(body, ENTRY_VALID, ENTRY_VALID_NANOS, beliefs.absenceNanos());
+    putNanos(body, ENTRY_VALID, ENTRY_VALID_NANOS, believedNanos);
     boolean _ = exchange.reply(ENTRY_OUT.byteSize());
-  }
-
-  /** Whether absent names may be believed at all. */
-  boolean remembersAbsence() {
-    return beliefs.absenceNanos() > 0;
   }
 
   /** Answers a create; false if the caller is gone, so that nobody will release the handle. */

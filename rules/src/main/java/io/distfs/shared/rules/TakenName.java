@@ -58,7 +58,7 @@ public final class TakenName {
   /**
    * A directory in which names have changed.
    *
-   * @param lost how many directories it has lost
+   * @param lost how many directories it has lost; negative if it has got some
    */
   public static Attributes directory(Attributes known, int lost, Timestamp now) {
     Attributes.Times times = known.times();
