@@ -344,6 +344,7 @@ public final class ServerAssembly implements AutoCloseable {
     looks.every(LOOK_PERIOD, "looking at the servers' room", duties::lookAtRoom);
     Chores room = closing.add("room", new Chores("distfs-room")); // a round may take minutes
     room.every(REPORT_PERIOD, "making room on the disk", disk::makeRoom);
+    room.every(REPORT_PERIOD, "writing out the metadata", store::flushInPause);
     chores.every(REPORT_PERIOD, "reporting to the leader", reporter::run);
     chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
     closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);

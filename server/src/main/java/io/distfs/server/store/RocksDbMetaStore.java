@@ -33,6 +33,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
 
   private final StateFolders folders;
   private final RocksTuning tuning;
+  private final FlushPace pace;
   private final WriteOptions writing = new WriteOptions().setDisableWAL(true);
   private volatile Generation current;
   private volatile boolean closed;
@@ -40,6 +41,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
   private RocksDbMetaStore(StateFolders folders, RocksTuning tuning, Generation current) {
     this.folders = folders;
     this.tuning = tuning;
+    this.pace = new FlushPace(tuning.memtableBytes());
     this.current = current;
   }
 
@@ -111,6 +113,13 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
       generation.flush();
     } finally {
       generation.release();
+    }
+  }
+
+  /** As {@link #flush} if that is in nobody's way. About once a second, always by one thread. */
+  public void flushInPause() {
+    if (pace.isDue(unwrittenBytes())) {
+      flush();
     }
   }
 

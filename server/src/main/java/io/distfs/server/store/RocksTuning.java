@@ -63,6 +63,7 @@ final class RocksTuning implements AutoCloseable {
     RocksDB.loadLibrary();
   }
 
+  private final long memtableBytes;
   private final Cache cache;
   private final WriteBufferManager memtables;
   private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY, false);
@@ -70,7 +71,7 @@ final class RocksTuning implements AutoCloseable {
   private final List<ColumnFamilyOptions> tables = new ArrayList<>();
 
   RocksTuning(StoreSettings settings, long diskBytes) {
-    long memtableBytes = settings.memtableBytesOn(diskBytes);
+    memtableBytes = settings.memtableBytesOn(diskBytes);
     // Memtables are charged to the cache, and would else leave it nothing.
     cache = new LRUCache(settings.cacheBytes() + memtableBytes, CACHE_SHARD_BITS);
     memtables = new WriteBufferManager(memtableBytes, cache, false);
@@ -91,10 +92,14 @@ final class RocksTuning implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setMaxManifestFileSize(MANIFEST_BYTES_MAX);
-    tables.add(options(Table.META, memtableBytes)); // of RocksDB's own "default"
+    tables.add(options(Table.META)); // of RocksDB's own "default"
     for (Table table : Table.values()) {
-      tables.add(options(table, memtableBytes));
+      tables.add(options(table));
     }
+  }
+
+  long memtableBytes() {
+    return memtableBytes;
   }
 
   DBOptions database() {
@@ -120,7 +125,7 @@ final class RocksTuning implements AutoCloseable {
     };
   }
 
-  private ColumnFamilyOptions options(Table table, long memtableBytes) {
+  private ColumnFamilyOptions options(Table table) {
     ColumnFamilyOptions options =
         new ColumnFamilyOptions()
             .setTableFormatConfig(blocks())

@@ -52,6 +52,15 @@ class RocksDbMetaStoreTest extends MetaStoreContract {
   }
 
   @Test
+  void whatWasChangedIsWrittenOutInAPause() {
+    store.write(List.of(put(Table.INLINE, "inode--1x", "y".repeat(2 << 20))));
+    store.flushInPause();
+    assertThat(store.unwrittenBytes()).isGreaterThan(2 << 20);
+    store.flushInPause();
+    assertThat(store.unwrittenBytes()).isLessThan(1 << 20);
+  }
+
+  @Test
   void checkpointIsFlatAndLoadsElsewhere() throws IOException {
     store.write(
         List.of(put(Table.INODE, "a", "1"), put(Table.INLINE, "inode--1x", "y".repeat(3000))));
