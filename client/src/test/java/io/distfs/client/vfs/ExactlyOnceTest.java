@@ -164,6 +164,8 @@ class ExactlyOnceTest {
   @Test
   void whatTheLostSessionNeverCarriedOutHappensInTheNext() {
     try (TestClient client = new TestClient(cluster)) {
+      // Behind the calls that a session begins with: the outcome of one beside them is unknown.
+      client.vfs.release(client.create("warm"));
       cluster.forgetSessions();
       client.vfs.release(client.create("made"));
       cluster.forgetSessions();
