@@ -71,7 +71,11 @@ final class LeasingClient implements AutoCloseable {
   }
 
   LeasedQuery.Reply query(Query query) {
-    ByteBuffer message = LeaseCodec.encodeQuery(new LeasedQuery(session, query));
+    return query(generation, query);
+  }
+
+  LeasedQuery.Reply query(Generation sureOf, Query query) {
+    ByteBuffer message = LeaseCodec.encodeQuery(new LeasedQuery(session, sureOf, query));
     return LeaseCodec.decodeAnswer(client.callLeader(MessageKind.LEASED_QUERY, message));
   }
 

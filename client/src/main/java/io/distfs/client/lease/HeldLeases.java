@@ -62,6 +62,9 @@ public final class HeldLeases implements Validity {
   /** What there is while the servers speak of leases; null if they do not. */
   private volatile @Nullable Term term;
 
+  /** When an outcome came that is not of the term's leader, unless that was the leader after it. */
+  private volatile @Nullable Long strayNanos;
+
   /**
    * The time in which leases of one generation count.
    *
@@ -142,6 +145,31 @@ public final class HeldLeases implements Validity {
   }
 
   /**
+   * The generation whose leader knows all that this client may have seen happen, or {@link
+   * Generation#NONE}. No later leader lets changes of others in while these leases count; the own
+   * ones it does.
+   */
+  Generation sureOf() {
+    Term now = term;
+    return now == null || strayNanos != null || clock.nanos() - now.untilNanos >= 0
+        ? Generation.NONE
+        : now.generation;
+  }
+
+  /** An outcome has come, and nobody has read it yet. */
+  void outcomeIn(Generation generation) {
+    lock.lock();
+    try {
+      Term now = term;
+      if (now == null || generation.equals(Generation.NONE) || !generation.equals(now.generation)) {
+        strayNanos = clock.nanos();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
    * The leader has answered a sign of life.
    *
    * @param sentNanos when that was sent
@@ -153,6 +181,10 @@ public final class HeldLeases implements Validity {
     try {
       Term before = term;
       long untilNanos = sentNanos + believedNanos;
+      Long stray = strayNanos;
+      if (stray != null && sentNanos - stray > 0) {
+        strayNanos = null; // who led then is this term's leader, or begins a new one below
+      }
       if (before == null
           || !session.equals(before.session)
           || generation.compareTo(before.generation) > 0) {

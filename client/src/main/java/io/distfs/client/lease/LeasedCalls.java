@@ -16,6 +16,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
@@ -121,8 +122,9 @@ public final class LeasedCalls implements MetaCalls {
       return plain.query(to, query, deadline);
     }
     long asked = clock.nanos();
+    Generation sureOf = Told.about(query).isEmpty() ? Generation.NONE : held.sureOf();
     return orPlain(
-        leased.query(to, new LeasedQuery(session, query), deadline),
+        leased.query(to, new LeasedQuery(session, sureOf, query), deadline),
         reply -> {
           // What only this client may change stays true, also while it is wanted back.
           List<InodeId> told =
@@ -130,7 +132,6 @@ public final class LeasedCalls implements MetaCalls {
                   .filter(inode -> !writes.isHeldSince(inode, asked))
                   .toList();
           held.answered(reply.generation(), reply.leases(), told, asked);
-
           return reply.answer();
         },
         () -> plain.query(to, query, deadline));
@@ -146,6 +147,7 @@ public final class LeasedCalls implements MetaCalls {
     return orPlain(
         leased.mutateLeased(to, dressed, deadline),
         reply -> {
+          held.outcomeIn(reply.generation());
           Result result = reply.outcome().result();
           if (dressed.mutation() instanceof Mutation.Together
               && !(result instanceof Result.OutOfOrder)) {
@@ -159,7 +161,11 @@ public final class LeasedCalls implements MetaCalls {
   private CompletableFuture<Outcome> plainly(HostPort to, Command command, Duration deadline) {
     return plain
         .mutate(to, command, deadline)
-        .thenApply(outcome -> undressed(command.mutation(), outcome));
+        .thenApply(
+            outcome -> {
+              held.outcomeIn(Generation.NONE);
+              return undressed(command.mutation(), outcome);
+            });
   }
 
   /** Asks with a change for the lease to go on changing the same inodes ahead. */

@@ -27,8 +27,10 @@ final class Turns {
 
   private static final long REST_NANOS = 250_000_000L;
 
-  /** So far an outcome is behind a recall at most, as a rule. */
-  private static final Duration OUTCOME = Duration.ofMillis(2);
+  /** An outcome is two milliseconds behind a recall at most, as a rule; mostly it is there. */
+  private static final int OUTCOME_LOOKS_MAX = 8;
+
+  private static final Duration OUTCOME_PAUSE = Duration.ofNanos(200_000);
 
   private static final int PLACES = 1 << 10;
 
@@ -65,8 +67,8 @@ final class Turns {
   /** Returns when this mount's turn is over. */
   void awaitEnd(AwaitRecall.Recall recall) {
     InodeId inode = recall.inode();
-    if (isComing(recall)) {
-      Waiting.pause(OUTCOME);
+    for (int looks = 0; looks < OUTCOME_LOOKS_MAX && isComing(recall); looks++) {
+      Waiting.pause(OUTCOME_PAUSE);
     }
     long begun = clock.nanos();
     for (long left = leftNanos(inode); left > 0; left = leftNanos(inode)) {

@@ -134,4 +134,26 @@ class HeldLeasesTest {
     clock.advance(Duration.ofNanos(SECOND));
     assertThat(held.holds(INODE, asked)).isFalse();
   }
+
+  @Test
+  void aGenerationIsSureForAsLongAsItsLeasesCount() {
+    held.outcomeIn(FIRST);
+    assertThat(held.sureOf()).isEqualTo(FIRST);
+    clock.advance(Duration.ofNanos(BELIEVED));
+    assertThat(held.sureOf()).isEqualTo(Generation.NONE);
+  }
+
+  @Test
+  void anOutcomeOfAnotherLeaderLeavesADoubtUntilALaterSignOfLifeIsAnswered() {
+    for (Generation other : List.of(new Generation(2, 0), Generation.NONE)) {
+      long sentBefore = clock.nanos();
+      clock.advance(Duration.ofNanos(1));
+      held.outcomeIn(other);
+      held.heard(SESSION, FIRST, sentBefore, BELIEVED);
+      assertThat(held.sureOf()).isEqualTo(Generation.NONE);
+      clock.advance(Duration.ofNanos(1));
+      held.heard(SESSION, FIRST, clock.nanos(), BELIEVED);
+      assertThat(held.sureOf()).isEqualTo(FIRST);
+    }
+  }
 }

@@ -65,6 +65,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** How often the leases of a session have lapsed. */
   public volatile int lapses;
 
+  /** What the last question said of its generation. */
+  public volatile Generation sureOf = Generation.NONE;
+
   /** How many were given back. */
   public final AtomicInteger givenBack = new AtomicInteger();
 
@@ -103,6 +106,7 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   @Override
   public CompletableFuture<LeasedQuery.Reply> query(
       HostPort to, LeasedQuery message, Duration deadline) {
+    sureOf = message.sureOf();
     return known(
         () ->
             query(to, message.query(), deadline)

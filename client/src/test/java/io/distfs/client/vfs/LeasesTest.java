@@ -10,8 +10,10 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Generation;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -174,5 +176,23 @@ class LeasesTest {
     one.vfs.unlink(InodeId.ROOT, FileName.of("f"), Credentials.ROOT);
     pass(2 * SECOND_NANOS);
     TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("f"));
+  }
+
+  @Test
+  void whoHadAnOutcomeOfAnotherGenerationAsksNoMoreAsOneOfTheOld() {
+    one.takeLeases(_ -> {});
+    Generation first = new Generation(1, 0);
+    AtomicInteger names = new AtomicInteger();
+    await()
+        .until(
+            () -> {
+              InodeId planted = cluster.plant("p" + names.incrementAndGet());
+              var _ = one.vfs.getAttributes(planted);
+              return cluster.sureOf.equals(first);
+            });
+    cluster.lapses = 1;
+    one.vfs.release(one.create("f"));
+    var _ = one.vfs.getAttributes(cluster.plant("last"));
+    assertThat(cluster.sureOf).isNotEqualTo(first);
   }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,22 +58,21 @@ public final class LeaseTable {
   private final RecentChanges recent;
   private final UnderWay underWay = new UnderWay();
   private final Believed believed = new Believed();
-
   private final Writers writers = new Writers();
-  private final Map<InodeId, Wish> wishes = new HashMap<>();
+  private final HandOvers handOvers = new HandOvers();
+  private final Outbox outbox;
+
+  /** Who is about to change an inode: nobody else gets a lease of it for a while. */
+  private final Wishes wishes = new Wishes(WANTED_NANOS);
 
   /** Who waits for a writer to tell what it has changed. */
-  private final Map<InodeId, Wish> askers = new HashMap<>();
+  private final Wishes askers = new Wishes(ASKED_NANOS);
 
-  /** Sessions that are to be told what to give back. */
-  private final Set<SessionId> due = new LinkedHashSet<>();
+  /** When a writer last said that all it had dirty is committed, by whichever leader. */
+  private long writerHeardNanos;
 
   private int lastHolder;
-  private int lastRecall;
   private int swept;
-
-  /** Somebody is about to change an inode: nobody else gets a lease of it for a while. */
-  private record Wish(SessionId session, long sinceNanos) {}
 
   /**
    * What a leader knows when it begins: nothing.
@@ -100,6 +98,8 @@ public final class LeaseTable {
     this.unconfirmed = new HashSet<>(before);
     this.beganNanos = nowNanos;
     this.leasesMax = leasesMax;
+    this.outbox = new Outbox(term);
+    this.writerHeardNanos = nowNanos;
   }
 
   /**
@@ -139,6 +139,7 @@ public final class LeaseTable {
     LeaseSession session = sessions.get(told.session());
     for (InodeId inode : told.inodes()) {
       recent.changed(inode, told.session(), told.index());
+      handOvers.changedAhead(inode);
       if (session != null && !session.silent) {
         holders.add(inode, session.holder);
       }
@@ -160,8 +161,8 @@ public final class LeaseTable {
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         shared = false;
-        askers.put(inode, new Wish(by, nowNanos));
-        recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
+        askers.note(inode, by, nowNanos);
+        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
     }
     return shared;
@@ -175,6 +176,21 @@ public final class LeaseTable {
       }
     }
     return true;
+  }
+
+  /**
+   * Whether a session that was sure of its generation when it asked has missed nothing of these
+   * inodes, even if another server leads by now. That one lets no change in before the session has
+   * heard of it. It only commits what this one had let in, and what writers have dirty; so their
+   * word that they are done counts when this one has been the leader since.
+   *
+   * @param ledNanos when this server was the leader for certain
+   */
+  public boolean isCurrent(Told told, Generation sureOf, long ledNanos) {
+    return sureOf.equals(generation(told.session()))
+        && ledNanos - writerHeardNanos > 0
+        && !told.inodes().isEmpty()
+        && told.inodes().stream().allMatch(inode -> underWay.isAlone(told.session(), inode));
   }
 
   private LeaseSession begin(SessionId id, long nowNanos) {
@@ -240,22 +256,19 @@ public final class LeaseTable {
         lapsed.add(session.id);
         dropAll(session);
       }
-      session.recalls.tick(nowNanos);
-      if (session.recalls.hasUnsent()) {
-        due.add(session.id);
-      }
+      outbox.tick(session, nowNanos);
     }
     underWay.tick(nowNanos);
     believed.tick(nowNanos);
-
-    wishes.values().removeIf(wish -> nowNanos - wish.sinceNanos() > WANTED_NANOS);
-    askers.values().removeIf(asker -> nowNanos - asker.sinceNanos() > ASKED_NANOS);
+    wishes.tick(nowNanos);
+    askers.tick(nowNanos);
     if (holders.size() > leasesMax / 8 * 7) {
       swept =
           holders.forSome(
               swept,
               SWEPT_PLACES,
-              (inode, one) -> recall(byHolder.get(one), inode, AwaitRecall.Kind.DROP, nowNanos));
+              (inode, one) ->
+                  outbox.recall(byHolder.get(one), inode, AwaitRecall.Kind.DROP, nowNanos));
     }
     return lapsed;
   }
@@ -274,9 +287,8 @@ public final class LeaseTable {
     }
     List<Lease> leases = new ArrayList<>(told.inodes().size());
     for (InodeId inode : told.inodes()) {
-      fulfil(askers, inode, session.id);
+      askers.fulfil(inode, session.id);
       if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
-
         holders.add(inode, session.holder);
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
@@ -288,8 +300,23 @@ public final class LeaseTable {
     return !recent.isAsOf(inode, session.id, index)
         || !underWay.isAlone(session.id, inode)
         || writers.other(session.id, inode) != null
-        || isOthers(wishes.get(inode), session.id)
+        || wishes.isOthers(inode, session.id)
         || session.recalls.isAsked(inode);
+  }
+
+  /**
+   * Takes back at once, of the leases that come with an outcome, those that the next change is
+   * likely to find in its way; gives the others.
+   */
+  public List<Lease> passOn(Entrant landed, List<Lease> given, long nowNanos) {
+    List<Lease> kept = new ArrayList<>(given);
+    for (InodeId inode : landed.change().inodes()) {
+      handOvers.changed(inode, landed.by(), nowNanos);
+      if (handOvers.isPassedOn(inode) && kept.remove(new Lease(inode, Lease.Kind.READ))) {
+        outbox.recall(sessions.get(landed.by()), inode, AwaitRecall.Kind.DROP, nowNanos);
+      }
+    }
+    return kept;
   }
 
   /**
@@ -304,9 +331,7 @@ public final class LeaseTable {
     List<InodeId> writable = new ArrayList<>();
     for (Lease lease : given) {
       InodeId inode = lease.inode();
-      if (remembered.contains(inode)
-          && others(by, inode) == 0
-          && !isOthers(askers.get(inode), by)) {
+      if (remembered.contains(inode) && others(by, inode) == 0 && !askers.isOthers(inode, by)) {
         long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
         leases.add(new Lease(inode, Lease.Kind.WRITE, Math.toIntExact(namedMillis)));
         writable.add(inode);
@@ -335,16 +360,8 @@ public final class LeaseTable {
         .anyMatch(
             inode ->
                 !underWay.isAlone(by, inode)
-                    || isOthers(wishes.get(inode), by)
-                    || isOthers(askers.get(inode), by));
-  }
-
-  private static boolean isOthers(@Nullable Wish wish, SessionId by) {
-    return wish != null && !wish.session().equals(by);
-  }
-
-  private static void fulfil(Map<InodeId, Wish> all, InodeId inode, SessionId by) {
-    all.computeIfPresent(inode, (_, wish) -> isOthers(wish, by) ? wish : null);
+                    || wishes.isOthers(inode, by)
+                    || askers.isOthers(inode, by));
   }
 
   /** Whether nobody else believes anything of these inodes. */
@@ -378,30 +395,18 @@ public final class LeaseTable {
   public void clear(SessionId by, List<Wanted> wanted, long nowNanos) {
     for (Wanted one : wanted) {
       InodeId inode = one.inode();
-      wishes.put(inode, new Wish(by, nowNanos));
-
+      wishes.note(inode, by, nowNanos);
       holders.forEach(
           inode,
           holder -> {
             if (!isOf(holder, by)) {
-              recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
+              outbox.recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
             }
           });
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
-        recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
+        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
       }
-    }
-  }
-
-  /** A silent session is asked when it is heard again: whoever waits for it comes here again. */
-  private void recall(
-      @Nullable LeaseSession session, InodeId inode, AwaitRecall.Kind kind, long nowNanos) {
-    if (session != null && !session.silent && !session.recalls.covers(inode, kind)) {
-      // With the term in front no number is ever another leader's.
-      long number = ((term << Integer.SIZE) | (++lastRecall & 0xFFFF_FFFFL)) & Long.MAX_VALUE;
-      session.recalls.ask(new Recall(number, inode, kind), nowNanos);
-      due.add(session.id);
     }
   }
 
@@ -429,23 +434,18 @@ public final class LeaseTable {
     underWay.end(entrant);
     for (Wanted one : entrant.touched()) {
       recent.changed(one.inode(), entrant.by(), index);
-      fulfil(wishes, one.inode(), entrant.by());
+      wishes.fulfil(one.inode(), entrant.by());
     }
   }
 
   /** Sessions that are to be told what to give back. */
   public List<SessionId> recalled() {
-    return List.copyOf(due);
+    return outbox.due();
   }
 
   /** What a session is to give back, to be sent to it now. */
   public List<Recall> recalls(SessionId id, long nowNanos) {
-    LeaseSession session = sessions.get(id);
-    List<Recall> sent = session == null ? List.of() : session.recalls.send(nowNanos);
-    if (session == null || !session.recalls.hasUnsent()) {
-      due.remove(id);
-    }
-    return sent;
+    return outbox.send(id, sessions.get(id), nowNanos);
   }
 
   /** A session has given leases back. */
@@ -457,6 +457,9 @@ public final class LeaseTable {
     for (Recalled.Done one : done) {
       Recall recall = session.recalls.done(one.number());
       if (recall != null) {
+        if (writers.lastBy(id, recall.inode()) != 0) {
+          writerHeardNanos = nowNanos;
+        }
         writers.gaveUp(id, recall.inode());
         if (recall.kind() == AwaitRecall.Kind.DROP) {
           holders.remove(recall.inode(), session.holder);

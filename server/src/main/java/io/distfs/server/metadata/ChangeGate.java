@@ -288,12 +288,16 @@ final class ChangeGate {
               }
               long now = nanoClock.getAsLong();
               List<Lease> given = leases.look(table, changed, now);
+              // Where others wait here already, turns of many changes bring more.
+              if (entrant != null && !given.isEmpty() && idle) {
+                given = table.passOn(entrant, given, now);
+              }
               return new Granted(
                   table.generation(session),
                   written == null ? given : table.widen(given, written, now));
             });
-    if (!idle) {
-      lookSoon.run(); // somebody may wait for just these names
+    if (!idle || (granted != null && granted.leases().size() < all.size())) {
+      lookSoon.run(); // somebody may wait for just these names, or is to give a lease back
     }
     return granted == null ? Granted.NOTHING : granted;
   }

@@ -150,7 +150,7 @@ public final class LeaseService {
     request.payload().close();
     LeasedQuery query = LeaseCodec.decodeQuery(request.header());
     if (isServed(responder)) {
-      metadata.ask(query.session(), query.query(), responder, this::withLeases);
+      metadata.ask(query, responder, this::withLeases);
     }
   }
 

@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
+import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,9 +108,16 @@ final class Leases {
     return counter;
   }
 
+  /** As {@link LeaseTable#isCurrent}, where the table has seen all that is under way. */
+  boolean isCurrent(Told told, Generation sureOf, long ledNanos) {
+    Boolean current =
+        with(
+            now -> unseen.get() == 0 && misled.get() == 0 && now.isCurrent(told, sureOf, ledNanos));
+    return current != null && current;
+  }
+
   /** As {@link LeaseTable#look}, where the table has seen all changes since that index. */
   List<Lease> look(LeaseTable by, Told told, long nowNanos) {
-
     lock.lock();
     try {
       Long from = seenFrom;

@@ -17,7 +17,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Payload;
@@ -222,7 +224,10 @@ public final class MetadataService {
       return;
     }
     // Nobody: who asks so is not known.
-    ask(SessionId.SYSTEM, query, responder, (answer, _) -> AnswerCodec.encode(answer));
+    ask(
+        new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
+        responder,
+        (answer, _) -> AnswerCodec.encode(answer));
   }
 
   /** Lays out an answer. */
@@ -237,29 +242,44 @@ public final class MetadataService {
    * each round. What turns up after the last step has come there since, and to wait for it would
    * have no end beside a writer.
    */
-  void ask(SessionId by, Query query, Responder responder, Replier replier) {
+  void ask(LeasedQuery asked, Responder responder, Replier replier) {
     int steps =
-        switch (query) {
+        switch (asked.query()) {
           case Query.Lookup lookup -> lookup.names().size();
           case Query.ReadDirectory _, Query.ReadDirectories _ -> 1;
           default -> 0;
         };
-    ask(by, query, responder, replier, steps + 1);
+    ask(asked, responder, replier, steps + 1, !asked.sureOf().equals(Generation.NONE));
   }
 
-  private void ask(SessionId by, Query query, Responder responder, Replier replier, int rounds) {
-    gate.enter(
+  /**
+   * One round.
+   *
+   * @param isBold whether to try without a read barrier, which takes longer than all else
+   */
+  private void ask(
+      LeasedQuery asked, Responder responder, Replier replier, int rounds, boolean isBold) {
+    ReadGate.Read read =
         (snapshot, to) -> {
-          Answer answer = answer(query, snapshot);
-          List<InodeId> inodes = List.copyOf(ToldInodes.of(query, answer));
-          Told told = new Told(by, inodes, new StateFacts(snapshot).appliedIndex());
-          Runnable again = () -> ask(by, query, responder, replier, rounds - 1);
+          Answer answer = answer(asked.query(), snapshot);
+          List<InodeId> inodes = List.copyOf(ToldInodes.of(asked.query(), answer));
+          Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
+          Runnable again = () -> ask(asked, to, replier, rounds - 1, false);
           var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
-          if (rounds == 0 || !leases.questions().hold(question)) {
+          if (rounds > 0 && leases.questions().hold(question)) {
+            return;
+          }
+          if (isBold && !leases.leases().isCurrent(told, asked.sureOf(), gate.ledNanos())) {
+            ask(asked, to, replier, rounds, false);
+          } else {
             to.reply(replier.reply(answer, told), Payload.empty());
           }
-        },
-        responder);
+        };
+    if (isBold) {
+      gate.bypass(read, responder);
+    } else {
+      gate.enter(read, responder);
+    }
   }
 
   /** What a view of the state says. */

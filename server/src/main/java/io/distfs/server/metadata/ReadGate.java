@@ -50,6 +50,8 @@ final class ReadGate {
   @GuardedBy("lock")
   private boolean inFlight;
 
+  private volatile long ledNanos;
+
   /** A gate whose reads run on a bounded pool, which may reject. */
   ReadGate(
       RaftEngine raft, Supplier<MetaStore.Snapshot> store, Executor pool, LongSupplier nanoClock) {
@@ -57,6 +59,7 @@ final class ReadGate {
     this.store = store;
     this.pool = pool;
     this.nanoClock = nanoClock;
+    this.ledNanos = nanoClock.getAsLong();
   }
 
   /** A read: answers its responder, or throws FsException. */
@@ -87,6 +90,16 @@ final class ReadGate {
     }
   }
 
+  /** Runs a read without a barrier: what it sees may be out of date, which it has to rule out. */
+  void bypass(Read read, Responder responder) {
+    dispatch(List.of(new Item(read, responder, nanoClock.getAsLong())));
+  }
+
+  /** When the last barrier began that was passed. */
+  long ledNanos() {
+    return ledNanos;
+  }
+
   private void beginNext() {
     List<Item> items;
     lock.lock();
@@ -100,6 +113,7 @@ final class ReadGate {
     } finally {
       lock.unlock();
     }
+    long begun = nanoClock.getAsLong();
     CompletableFuture<Void> barrier;
     try {
       barrier = raft.readBarrier();
@@ -107,10 +121,13 @@ final class ReadGate {
       LOG.error("the Raft engine could not be asked whether this server leads", e);
       barrier = CompletableFuture.failedFuture(e);
     }
-    var _ = barrier.whenComplete((nothing, error) -> passed(items, error));
+    var _ = barrier.whenComplete((nothing, error) -> passed(items, begun, error));
   }
 
-  private void passed(List<Item> items, @Nullable Throwable error) {
+  private void passed(List<Item> items, long begunNanos, @Nullable Throwable error) {
+    if (error == null) {
+      ledNanos = begunNanos;
+    }
     lock.lock();
     try {
       inFlight = false;

@@ -19,6 +19,7 @@ class LeaseTableTest {
   private static final long SECOND = 1_000_000_000L;
   private static final LeaseTimes TIMES = new LeaseTimes(8 * SECOND, 10 * SECOND);
   private static final long TERM = 7;
+  private static final Generation NOW = new Generation(TERM, 0);
   private static final SessionId READER = new SessionId(1);
   private static final SessionId WRITER = new SessionId(2);
   private static final InodeId INODE = new InodeId(34);
@@ -236,5 +237,85 @@ class LeaseTableTest {
     assertThat(table.look(new Told(READER, List.of(new InodeId(9)), 100), 0)).isEmpty();
     table.tick(0);
     assertThat(table.recalls(READER, 0)).isNotEmpty();
+  }
+
+  private boolean isCurrent(Generation sureOf, long ledNanos) {
+    return table.isCurrent(new Told(READER, List.of(INODE), 100), sureOf, ledNanos);
+  }
+
+  @Test
+  void onlyWhoIsSureOfThisGenerationIsAnsweredWithoutABarrier() {
+    table.heard(READER, Generation.NONE, 0);
+    assertThat(isCurrent(NOW, 1)).isTrue();
+    assertThat(isCurrent(Generation.NONE, 1)).isFalse();
+    assertThat(isCurrent(new Generation(TERM + 1, 0), 1)).isFalse();
+    assertThat(table.isCurrent(new Told(READER, List.of(), 100), NOW, 1))
+        .as("what no lease covers")
+        .isFalse();
+  }
+
+  @Test
+  void whatIsUnderWayMayHaveBeenCommittedByAnotherLeader() {
+    table.heard(READER, Generation.NONE, 0);
+    table.begin(change(WRITER));
+    assertThat(isCurrent(NOW, 1)).isFalse();
+  }
+
+  @Test
+  void aWriterMayHaveToldAnotherLeaderWhatItHadDirty() {
+    table.heard(READER, Generation.NONE, 0);
+    table.heard(WRITER, Generation.NONE, 0);
+    look(0);
+    recallAndGiveBack(2);
+    assertThat(isCurrent(NOW, 1)).as("after a reader").isTrue();
+
+    table.written(WRITER, 7, List.of(INODE));
+    table.isShared(READER, List.of(INODE), 3);
+    long number = table.recalls(WRITER, 3).getFirst().number();
+    table.givenBack(WRITER, List.of(new Recalled.Done(number, 0)), 4);
+    assertThat(isCurrent(NOW, 3)).isFalse();
+    assertThat(isCurrent(NOW, 5)).isTrue();
+  }
+
+  private static Entrant change(SessionId by) {
+    return new Entrant(by, new Change(List.of(INODE), List.of(), List.of()), CHANGED);
+  }
+
+  /** Whether who changes the inode then keeps its lease. */
+  private boolean keeps(SessionId by, long now) {
+    table.heard(by, Generation.NONE, now);
+    return !table.passOn(change(by), List.of(new Lease(INODE, Lease.Kind.READ)), now).isEmpty();
+  }
+
+  /** Two change it in turns, until the next hand-over would be the fourth. */
+  private void handOverThreeTimes() {
+    for (SessionId by : List.of(READER, WRITER, READER, WRITER)) {
+      assertThat(keeps(by, 0)).isTrue();
+    }
+  }
+
+  @Test
+  void whatChangesHandsAfterEachChangeIsTakenBackAtOnce() {
+    handOverThreeTimes();
+    assertThat(table.recalled()).isEmpty();
+    assertThat(keeps(READER, 0)).isFalse();
+    assertThat(table.recalls(READER, 0))
+        .extracting(Recall::kind)
+        .containsExactly(AwaitRecall.Kind.DROP);
+    assertThat(keeps(WRITER, 0)).isFalse();
+    assertThat(keeps(WRITER, 0)).as("who goes on alone").isTrue();
+  }
+
+  @Test
+  void whoUsesItsWriteLeaseEndsTheHandOvers() {
+    handOverThreeTimes();
+    table.flushed(new Told(WRITER, List.of(INODE), 100), 7);
+    assertThat(keeps(READER, 0)).isTrue();
+  }
+
+  @Test
+  void aPauseEndsTheHandOvers() {
+    handOverThreeTimes();
+    assertThat(keeps(READER, SECOND)).isTrue();
   }
 }

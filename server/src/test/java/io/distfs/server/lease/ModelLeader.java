@@ -6,6 +6,7 @@ import io.distfs.server.lease.ModelWorld.Outcome;
 import io.distfs.server.lease.ModelWorld.Session;
 import io.distfs.server.lease.ModelWorld.Wish;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall.Recall;
@@ -32,8 +33,12 @@ final class ModelLeader {
   private List<Entry> queue = new ArrayList<>();
   private List<Entry> flying = List.of();
 
-  /** Another one may lead: no question passes the barrier, nothing gets into the log. */
+  /** Another one may lead: nothing passes a barrier, nothing gets into the log. */
   private boolean deposed;
+
+  private long deposedNanos;
+  private long deposedIndex;
+  private Map<Integer, Map<String, Integer>> lastKnown = Map.of();
 
   /** And it knows. */
   private boolean ended;
@@ -70,6 +75,9 @@ final class ModelLeader {
   /** What is in the log may or may not be there for the next leader; this one hears late. */
   void depose() {
     deposed = true;
+    deposedNanos = world.now();
+    deposedIndex = world.index;
+    lastKnown = world.contents();
     int kept = world.random.nextInt(flying.size() + 1);
     for (int i = 0; i < flying.size(); i++) {
       Entry entry = flying.get(i);
@@ -80,7 +88,7 @@ final class ModelLeader {
         table.doubt(entry.entrant(), world.now());
       }
     }
-    world.at((long) (world.random.nextDouble() * 2 * ModelWorld.SECOND), () -> ended = true);
+    world.at((long) (world.random.nextDouble() * 12 * ModelWorld.SECOND), () -> ended = true);
   }
 
   private void tick() {
@@ -110,30 +118,31 @@ final class ModelLeader {
   }
 
   /** A look at a name and what it leads to, or at a file by its number. */
-  void query(SessionId by, int asked, @Nullable String name, Consumer<Answer> reply) {
-    if (deposed) {
-      return;
-    }
+  void query(
+      SessionId by, Generation sureOf, int asked, @Nullable String name, Consumer<Answer> reply) {
+    boolean passedBarrier = !deposed;
     Map<Integer, Map<String, Integer>> told = new HashMap<>();
-    told.put(asked, world.content(asked));
-    Integer file = name == null ? null : world.file(asked, name);
+    told.put(asked, content(asked));
+    Integer file = name == null ? null : content(asked).get(name);
     if (file != null) {
-      told.put(file, world.content(file));
+      told.put(file, content(file));
     }
-    long index = world.index;
+    List<InodeId> inodes = told.keySet().stream().map(ModelWorld::inode).toList();
+    Told what = new Told(by, inodes, deposed ? deposedIndex : world.index);
     long pause = world.random.nextInt(3) == 0 ? world.random.nextLong(ModelWorld.SECOND / 5) : 0;
     world.at(
         pause,
         () -> {
-          if (!ended) {
-            List<Lease> leases =
-                table.look(
-                    new Told(by, told.keySet().stream().map(ModelWorld::inode).toList(), index),
-                    world.now());
+          if (!ended && (passedBarrier || table.isCurrent(what, sureOf, deposedNanos))) {
+            List<Lease> leases = table.look(what, world.now());
             Answer answer = new Answer(table.generation(by), told, leases, null);
             world.send(() -> reply.accept(answer));
           }
         });
+  }
+
+  private Map<String, Integer> content(int inode) {
+    return deposed ? lastKnown.getOrDefault(inode, Map.of()) : world.content(inode);
   }
 
   void command(SessionId by, long number, Wish wish, Consumer<Answer> reply) {
@@ -227,6 +236,7 @@ final class ModelLeader {
                   entry.entrant().touched().stream().map(Wanted::inode).toList(),
                   world.index),
               world.now());
+      leases = table.passOn(entry.entrant(), leases, world.now());
     }
     answer(entry.by(), outcome, leases, entry.reply());
   }

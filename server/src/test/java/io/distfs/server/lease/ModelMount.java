@@ -34,6 +34,10 @@ final class ModelMount {
   private Generation generation = Generation.NONE;
   private long forgottenAt;
   private long trustedUntil = -1;
+
+  /** When an outcome of another generation came; -1 if a later sign of life was answered. */
+  private long strayAt = -1;
+
   private long order;
   private long lastCommand;
   private long stillUntil;
@@ -90,6 +94,16 @@ final class ModelMount {
     }
   }
 
+  /** Also to one that does not know yet that it leads no more. */
+  private void toAnyLeader(Consumer<ModelLeader> message) {
+    ModelLeader deposed = world.deposed;
+    if (deposed == null || world.isWell() || world.random.nextBoolean()) {
+      toLeader(message);
+    } else if (world.now() >= cutUntil) {
+      world.send(() -> message.accept(deposed));
+    }
+  }
+
   private void heard(Runnable action) {
     if (world.now() >= cutUntil) {
       here(action);
@@ -106,6 +120,9 @@ final class ModelMount {
   }
 
   private void keptAlive(Generation now, long sent) {
+    if (sent > strayAt) {
+      strayAt = -1;
+    }
     if (now.compareTo(generation) > 0) {
       cache.clear();
       generation = now;
@@ -223,10 +240,12 @@ final class ModelMount {
     long at = ++order;
     long sent = world.now();
     boolean[] answered = new boolean[1];
-    toLeader(
+    Generation sureOf = believes() && strayAt < 0 ? generation : Generation.NONE;
+    toAnyLeader(
         leader ->
             leader.query(
                 session,
+                sureOf,
                 asked,
                 name,
                 answer ->
@@ -318,6 +337,9 @@ final class ModelMount {
   }
 
   private void changed(Wish wish, Answer answer, long at, Runnable done) {
+    if (!answer.generation().equals(generation)) {
+      strayAt = world.now();
+    }
     if (wish.what().equals("drop")) {
       kernel.remove(wish.directory() + wish.name()); // as a kernel does with what it unlinked
     }

@@ -51,6 +51,10 @@ final class ModelWorld {
   private int lastFile = 100;
   private int busy;
   @Nullable ModelLeader leader;
+
+  /** The last one, which questions may still reach. */
+  @Nullable ModelLeader deposed;
+
   long index;
   long term = 1;
 
@@ -145,6 +149,7 @@ final class ModelWorld {
     ModelLeader old = leader;
     if (old != null) {
       leader = null;
+      deposed = old;
       old.depose();
       term++;
       at((long) (random.nextDouble(0.3, 3) * SECOND), () -> leader = new ModelLeader(this));
@@ -171,6 +176,14 @@ final class ModelWorld {
 
   @Nullable Integer value(int file) {
     return values.get(file);
+  }
+
+  /** The {@link #content} of all inodes. */
+  Map<Integer, Map<String, Integer>> contents() {
+    Map<Integer, Map<String, Integer>> all = new HashMap<>();
+    directories.forEach(directory -> all.put(directory, content(directory)));
+    values.keySet().forEach(file -> all.put(file, content(file)));
+    return all;
   }
 
   /** What an inode holds: names of a directory, the value of a file. */

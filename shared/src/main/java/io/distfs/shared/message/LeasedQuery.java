@@ -6,8 +6,11 @@ import java.util.List;
 /**
  * A {@link Query} of a session that takes leases; errnos as of {@link LeasedKeepAlive}. What others
  * have changed and not committed is committed first.
+ *
+ * @param sureOf the generation whose leases the session may believe as it asks, if it has had no
+ *     outcome from another since; else {@link Generation#NONE}. It spares the leader a read barrier
  */
-public record LeasedQuery(SessionId session, Query query) {
+public record LeasedQuery(SessionId session, Generation sureOf, Query query) {
 
   /**
    * The answer, and what of it may be believed for longer.

@@ -116,6 +116,7 @@ public final class LeaseCodec {
         query,
         (writer, value) -> {
           IdCodec.write(writer, value.session());
+          write(writer, value.sureOf());
           QueryCodec.write(writer, value.query());
         });
   }
@@ -129,7 +130,9 @@ public final class LeaseCodec {
     return Decoding.decode(
         "query with leases",
         bytes,
-        reader -> new LeasedQuery(IdCodec.readSession(reader), QueryCodec.read(reader)));
+        reader ->
+            new LeasedQuery(
+                IdCodec.readSession(reader), readGeneration(reader), QueryCodec.read(reader)));
   }
 
   /** An answer as a message. */

@@ -55,7 +55,7 @@ final class LeaseSamples {
             LeaseCodec::decodeKept),
         new Sample<>(
             "lease/query",
-            new LeasedQuery(SESSION, new Query.GetAttributes(FILE_ID)),
+            new LeasedQuery(SESSION, GENERATION, new Query.GetAttributes(FILE_ID)),
             LeaseCodec::encodeQuery,
             LeaseCodec::decodeQuery),
         new Sample<>(
