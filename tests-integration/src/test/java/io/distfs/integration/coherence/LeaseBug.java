@@ -69,7 +69,7 @@ enum LeaseBug {
     String writes = "client/lease/WriteLeases";
     String keeper = "client/lease/LeaseKeeper";
     return switch (this) {
-      case NOFLUSH -> List.of(new Edit(service, "rounds == 0 ||", "true ||"));
+      case NOFLUSH -> List.of(new Edit(service, "rounds > 0 &&", "false &&"));
       case ONCE -> List.of(new Edit(service, "steps + 1", "1"));
       case NOGIVE -> List.of(new Edit(table, "|| writers.other(by, one.inode()) != null", ""));
       case NOREAD -> List.of(new Edit(table, "others(by, one.inode()) != 0", "false"));
