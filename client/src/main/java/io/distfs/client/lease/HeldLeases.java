@@ -63,7 +63,8 @@ public final class HeldLeases implements Validity {
   private volatile @Nullable Term term;
 
   /** When an outcome came that is not of the term's leader, unless that was the leader after it. */
-  private volatile @Nullable Long strayNanos;
+  @GuardedBy("lock")
+  private @Nullable Long strayNanos;
 
   /**
    * The time in which leases of one generation count.
@@ -150,10 +151,15 @@ public final class HeldLeases implements Validity {
    * ones it does.
    */
   Generation sureOf() {
-    Term now = term;
-    return now == null || strayNanos != null || clock.nanos() - now.untilNanos >= 0
-        ? Generation.NONE
-        : now.generation;
+    lock.lock(); // the sign of life that ends a doubt may end the term too
+    try {
+      Term now = term;
+      return now == null || strayNanos != null || clock.nanos() - now.untilNanos >= 0
+          ? Generation.NONE
+          : now.generation;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** An outcome has come, and nobody has read it yet. */
@@ -181,8 +187,7 @@ public final class HeldLeases implements Validity {
     try {
       Term before = term;
       long untilNanos = sentNanos + believedNanos;
-      Long stray = strayNanos;
-      if (stray != null && sentNanos - stray > 0) {
+      if (strayNanos != null && sentNanos - strayNanos > 0) {
         strayNanos = null; // who led then is this term's leader, or begins a new one below
       }
       if (before == null
