@@ -38,6 +38,10 @@ import java.nio.ByteBuffer;
 final class FileOperations {
   private static final int OPEN_KILL_SUIDGID = 1;
   private static final int WRITE_CACHE = 1;
+
+  /** FUSE_READ_LOCKOWNER: only a read past the page cache has one. */
+  private static final int READ_OWNED = 1 << 1;
+
   private static final int WRITE_KILL_SUIDGID = 1 << 2;
   private static final int FSYNC_DATA_ONLY = 1;
 
@@ -54,13 +58,6 @@ final class FileOperations {
   /** The bit that O_SYNC has beside it: attributes are to be durable as well. */
   private static final int O_SYNC_ONLY = 04000000;
 
-  /**
-   * Whether the kernel drops pages after a write past them too. Linux 6 may do so only before, and
-   * who follows the file meanwhile keeps zeros. The protocol has no flag for it.
-   */
-  private static final boolean DROPS_AFTER_WRITES =
-      !System.getProperty("os.version").matches("[0-6]\\..*");
-
   private static final long OPEN_FLAGS = at(OPEN_IN, "flags");
   private static final long OPEN_BITS = at(OPEN_IN, "open_flags");
   private static final long FLUSH_HANDLE = at(FLUSH_IN, "fh");
@@ -69,6 +66,7 @@ final class FileOperations {
   private static final long READ_HANDLE = at(READ_IN, "fh");
   private static final long READ_OFFSET = at(READ_IN, "offset");
   private static final long READ_SIZE = at(READ_IN, "size");
+  private static final long READ_FLAGS = at(READ_IN, "read_flags");
   private static final long WRITE_HANDLE = at(WRITE_IN, "fh");
   private static final long WRITE_OFFSET = at(WRITE_IN, "offset");
   private static final long WRITE_SIZE = at(WRITE_IN, "size");
@@ -101,6 +99,7 @@ final class FileOperations {
   private final LeasedKernel leased;
   private final NamelessInodes nameless;
   private final WritesUnderWay writes = new WritesUnderWay();
+  private final UncachedWriters uncached = new UncachedWriters();
   private final SetIdCallers callers;
 
   /** Whether writes past the page cache drop what is cached, and such files can be mapped. */
@@ -182,6 +181,9 @@ final class FileOperations {
   /** Gives the kernel a handle of an open file; what it does not take is released at once. */
   private void handOut(OpenFile file, int flags, OpenAnswer answer) {
     long handle = files.add(file);
+    if (writesUncached(file)) {
+      uncached.opened(file.inode());
+    }
     boolean taken = false;
     long begun = System.nanoTime();
     try {
@@ -191,10 +193,10 @@ final class FileOperations {
       // another mount appends could come between; it would also keep the record where it believes
       // the file to end. With O_DIRECT alone it truncates the file after a write behind the end
       // that failed, to where it believes that end to be: what another mount wrote would be cut.
-      if (isUncached(flags)) {
+      if (isUncached(flags) || (isOnlyRead(flags) && uncached.hasAny(file.inode()))) {
         bits |= Replies.FOPEN_DIRECT_IO;
       }
-      if (closesAlone && (flags & O_ACCMODE) == O_RDONLY) {
+      if (closesAlone && isOnlyRead(flags)) {
         bits |= Replies.FOPEN_NOFLUSH;
       }
       boolean sameContent = pageCache.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
@@ -208,9 +210,25 @@ final class FileOperations {
     } finally {
       if (!taken) {
         pageCache.notOpened(handle, file.inode());
-        vfs.release(files.remove(handle));
+        release(handle);
       }
     }
+  }
+
+  private void release(long handle) {
+    OpenFile file = files.remove(handle);
+    if (writesUncached(file)) {
+      uncached.released(file.inode());
+    }
+    vfs.release(file);
+  }
+
+  private static boolean isOnlyRead(int openFlags) {
+    return (openFlags & O_ACCMODE) == O_RDONLY;
+  }
+
+  private boolean writesUncached(OpenFile file) {
+    return !isOnlyRead(file.openFlags()) && isUncached(file.openFlags());
   }
 
   private boolean isUncached(int openFlags) {
@@ -223,8 +241,7 @@ final class FileOperations {
    * to be seen here. Past them the kernel saves a copy, and its question about capabilities.
    */
   private boolean isOnlyFilled(int openFlags) {
-    return DROPS_AFTER_WRITES
-        && (openFlags & (O_CREAT | O_ACCMODE)) == (O_CREAT | O_WRONLY)
+    return (openFlags & (O_CREAT | O_ACCMODE)) == (O_CREAT | O_WRONLY)
         && vfs.awaitsReadsOfWritten();
   }
 
@@ -234,9 +251,10 @@ final class FileOperations {
     pageCache.used(handle);
     int size = exchange.intAt(READ_SIZE);
     long offset = exchange.longAt(READ_OFFSET);
-    if (isUncached(file.openFlags())) {
+    if ((exchange.intAt(READ_FLAGS) & READ_OWNED) != 0) {
       boolean _ = exchange.reply(UncachedReads.read(vfs, file, offset, exchange.bodyRoom(size)));
     } else {
+      uncached.paging(file.inode());
       writes.await(file.inode(), offset, size);
       leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
     }
@@ -246,19 +264,24 @@ final class FileOperations {
     long handle = exchange.longAt(WRITE_HANDLE);
     OpenFile file = files.get(handle);
     pageCache.used(handle);
+    long offset = exchange.longAt(WRITE_OFFSET);
     if (isUncached(file.openFlags()) && (exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) == 0) {
-      write(exchange, file);
+      int count = write(exchange, file);
+      if (uncached.isPaged(file.inode())) {
+        notifications.drop(file.inode(), offset, count);
+      }
+      written(exchange, count);
       return;
     }
     leased.write(
         file.inode(),
-        exchange.longAt(WRITE_OFFSET),
+        offset,
         exchange.intAt(WRITE_SIZE),
-        () -> write(exchange, file),
+        () -> written(exchange, write(exchange, file)),
         () -> pageCache.wasDroppedLately(handle, file.inode()));
   }
 
-  private void write(Exchange exchange, OpenFile file) {
+  private int write(Exchange exchange, OpenFile file) {
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_KILL_SUIDGID) != 0) {
       dropPrivileges(exchange, file.inode());
     } else if (isUncached(file.openFlags())) {
@@ -279,6 +302,10 @@ final class FileOperations {
     if ((openFlags & O_DSYNC) != 0) {
       vfs.sync(file, (openFlags & O_SYNC_ONLY) == 0);
     }
+    return count;
+  }
+
+  private static void written(Exchange exchange, int count) {
     exchange.body().putLong(0, 0);
     exchange.body().putInt(0, count);
     boolean _ = exchange.reply(WRITE_OUT.byteSize());
@@ -297,7 +324,7 @@ final class FileOperations {
     try {
       pageCache.used(handle);
     } finally {
-      vfs.release(files.remove(handle)); // in any case: the kernel does not ask again
+      release(handle); // in any case: the kernel does not ask again
     }
     boolean _ = exchange.ok();
   }

@@ -124,7 +124,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   }
 
   /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
-  private void drop(InodeId inode, long offset, long length) {
+  void drop(InodeId inode, long offset, long length) {
     await(
         () -> {
           boolean _ = send(inode, offset, length);

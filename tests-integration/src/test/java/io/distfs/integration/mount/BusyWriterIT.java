@@ -8,6 +8,8 @@ import io.distfs.integration.harness.TestMount;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a mount does to answer a program sooner, and that others lose nothing by it. */
 final class BusyWriterIT {
@@ -38,6 +40,38 @@ final class BusyWriterIT {
               """
                   .formatted(mount.point()));
       assertThat(output).isEqualTo("0 True\n");
+    }
+  }
+
+  /** Asking for the last record and the next keeps the last page cached, if anything does. */
+  @ParameterizedTest
+  @CsvSource({"os.O_CREAT, False", "os.O_CREAT | os.O_APPEND, False", "os.O_APPEND, True"})
+  void whoSpinsAtTheEndOfAFileReadsNoZeros(String flags, String isReaderFirst) throws Exception {
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount mount = TestMount.of(cluster, folder.resolve("one"))) {
+      String output =
+          Shell.bash(
+              """
+              cd '%s'; python3 - <<'END'
+              import os
+              record, count = b'x' * 37, 30000
+              early = %s and os.open('log', os.O_RDONLY | os.O_CREAT)
+              written = os.open('log', os.O_WRONLY | %s)
+              followed = early or os.open('log', os.O_RDONLY)
+              if os.fork() == 0:
+                  for _ in range(count):
+                      os.write(written, record)
+                  os._exit(0)
+              end = wrong = 0
+              while end < count * len(record):
+                  at = max(0, end - len(record))
+                  seen = os.pread(followed, 2 * len(record), at)
+                  end, wrong = at + len(seen), wrong + (0 in seen)
+              print(os.wait()[1], wrong)
+              END
+              """
+                  .formatted(mount.point(), isReaderFirst, flags));
+      assertThat(output).isEqualTo("0 0\n");
     }
   }
 
