@@ -1,7 +1,10 @@
 package io.distfs.client.vfs;
 
+import static io.distfs.client.cache.FollowedDirectories.PAGE_ENTRIES;
+
 import io.distfs.client.cache.AttributeCache;
 import io.distfs.client.cache.CompleteDirectories;
+import io.distfs.client.cache.FollowedDirectories;
 import io.distfs.client.cache.NameCache;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
@@ -33,6 +36,7 @@ final class NameSpace implements FileParts.AttributeSink {
   private final AttributeCache attributes;
   private final NameCache names;
   private final CompleteDirectories complete;
+  private final FollowedDirectories followed;
   private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
   private final Consumer<Attributes> onLearned;
@@ -49,6 +53,7 @@ final class NameSpace implements FileParts.AttributeSink {
     this.attributes = new AttributeCache(clock, validity);
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
+    this.followed = new FollowedDirectories(validity);
     this.onLearned = onLearned;
   }
 
@@ -63,7 +68,8 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Absent _ -> true;
       case NameCache.Known.Found _ -> false;
       case NameCache.Known.Unknown _ ->
-          complete.absence(parent, name) == CompleteDirectories.Absence.CERTAIN;
+          complete.absence(parent, name) == CompleteDirectories.Absence.CERTAIN
+              || followed.isAbsent(parent, name);
     };
   }
 
@@ -96,11 +102,8 @@ final class NameSpace implements FileParts.AttributeSink {
     boolean isKept = cookie == 0 && validity.isByLease();
     int stamp = stamp(directory);
     long asked = clock.nanos();
-    Query query =
-        new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true);
-    if (!(metadata.query(query) instanceof Answer.Listing listing)) {
-      throw new FsException(Errno.EPROTO, "unexpected answer to a listing of inode " + directory);
-    }
+    Answer.Listing listing =
+        page(new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true));
     learn(listing, isKept, stamp, asked);
     return listing;
   }
@@ -201,7 +204,25 @@ final class NameSpace implements FileParts.AttributeSink {
     if (known != null) {
       return known;
     }
-    return askAttributes(inode, clock.nanos());
+    long asked = clock.nanos();
+    FollowedDirectories.Place place = followed.next(inode);
+    return place == null ? askAttributes(inode, asked) : catchUp(inode, place, asked);
+  }
+
+  /** Asks for a directory's attributes together with its newest names. */
+  private Attributes catchUp(InodeId directory, FollowedDirectories.Place from, long asked) {
+    Answer.Listing page =
+        page(new Query.ReadDirectory(directory, from.cookie(), PAGE_ENTRIES, false));
+    followed.listed(from, page, asked);
+    return learn(page.directory(), asked);
+  }
+
+  private Answer.Listing page(Query.ReadDirectory query) {
+    if (metadata.query(query) instanceof Answer.Listing listing) {
+      return listing;
+    }
+    throw new FsException(
+        Errno.EPROTO, "unexpected answer to a listing of inode " + query.directory());
   }
 
   private Attributes askAttributes(InodeId inode, long asked) {
@@ -213,11 +234,7 @@ final class NameSpace implements FileParts.AttributeSink {
 
   /** The directory above a directory. ENOTDIR, ESTALE. */
   InodeId parentOf(InodeId directory) {
-    Query query = new Query.ReadDirectory(directory, 0, 1, false);
-    if (metadata.query(query) instanceof Answer.Listing listing) {
-      return listing.parent();
-    }
-    throw new FsException(Errno.EPROTO, "unexpected answer to a listing of inode " + directory);
+    return page(new Query.ReadDirectory(directory, 0, 1, false)).parent();
   }
 
   /** Attributes that may still be believed, or null. */
@@ -279,6 +296,7 @@ final class NameSpace implements FileParts.AttributeSink {
     boolean isInOrder = by == MadeBy.DIRTY_CHANGE;
     names.change(parent, name, made.inode(), askedNanos);
     complete.added(parent, name, made.inode(), isInOrder);
+    followed.added(parent, name);
     if (made.type() == FileType.DIRECTORY) {
       complete.moved(made.inode(), parent, isInOrder);
     }
@@ -307,6 +325,7 @@ final class NameSpace implements FileParts.AttributeSink {
   void doubt(InodeId parent, FileName name) {
     names.forget(parent, name);
     complete.forget(parent);
+    followed.forget(parent);
     attributes.invalidate(parent);
   }
 
@@ -320,6 +339,7 @@ final class NameSpace implements FileParts.AttributeSink {
   void forget(InodeId inode) {
     attributes.forget(inode);
     complete.forget(inode);
+    followed.forget(inode);
   }
 
   /** See {@link NameCache#paths}. */
@@ -336,6 +356,7 @@ final class NameSpace implements FileParts.AttributeSink {
   void forgetNames() {
     names.forgetAll();
     complete.forgetAll();
+    followed.forgetAll();
   }
 
   private @Nullable Attributes cached(InodeId parent, FileName name) {
@@ -343,7 +364,7 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Found found -> attributes.get(found.inode());
       case NameCache.Known.Absent _ -> throw absent(parent, name);
       case NameCache.Known.Unknown _ -> {
-        if (isAbsentFromComplete(parent, name)) {
+        if (followed.isAbsent(parent, name) || isAbsentFromComplete(parent, name)) {
           throw absent(parent, name);
         }
         yield null;
@@ -404,11 +425,18 @@ final class NameSpace implements FileParts.AttributeSink {
     FileName missing = path.get(chain.steps().size());
     if (chain.stop() == Errno.ENOENT && chain.steps().isEmpty()) {
       names.learn(base, missing, null, stamps[0], asked);
-      if (validity.isByLease() && validity.holds(base, asked) && misses.areMany(base)) {
-        Answer.Listing _ = list(base, 0, Query.PAGE_MAX); // tells of all other names that are free
+      if (validity.isByLease() && validity.holds(base, asked)) {
+        missed(base);
       }
     }
     throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
+  }
+
+  private void missed(InodeId directory) {
+    followed.missed(directory);
+    if (misses.areMany(directory)) {
+      Answer.Listing _ = list(directory, 0, Query.PAGE_MAX); // tells of all other free names
+    }
   }
 
   private static FsException absent(InodeId parent, FileName name) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Path walks and listings. Stateless. */
 final class DirectoryReader {
+  /** So many entries are got one by one sooner than a cursor is opened. */
+  private static final int FEW_COOKIES = 8;
+
   private DirectoryReader() {}
 
   static Answer lookup(Records records, Query.Lookup query) {
@@ -50,24 +53,36 @@ final class DirectoryReader {
     Refusal.when(!directory.isDirectory(), Errno.ENOTDIR);
     int limit = Math.min(query.entriesMax(), Query.PAGE_MAX);
     List<DirectoryEntry> entries = new ArrayList<>();
-    boolean end = true;
-    byte[] from =
-        query.cookie() == Long.MAX_VALUE
-            ? Keys.after(directory.id)
-            : Keys.cookie(directory.id, query.cookie() + 1);
-    try (MetaReader.Cursor cursor =
-        records.reader().scan(Table.COOKIE, from, Keys.after(directory.id))) {
-      while (end && cursor.next()) {
-        if (entries.size() == limit) {
-          end = false;
-        } else {
-          long cookie = Keys.numberAt(cursor.key(), Long.BYTES);
-          Dentry dentry = DentryCodec.decodeCookie(cookie, cursor.value());
-          entries.add(entry(records, dentry, query.withAttributes()));
+    List<Dentry> found = behind(records, directory, query.cookie(), limit + 1);
+    for (Dentry dentry : found.subList(0, Math.min(limit, found.size()))) {
+      entries.add(entry(records, dentry, query.withAttributes()));
+    }
+    boolean end = found.size() <= limit;
+    return new Answer.Listing(directory.attributes(), new InodeId(directory.parent), entries, end);
+  }
+
+  /** The first entries behind a cookie. */
+  private static List<Dentry> behind(Records records, Inode directory, long cookie, int countMax) {
+    long last = directory.nextCookie - 1;
+    List<Dentry> found = new ArrayList<>();
+    if (last - cookie <= FEW_COOKIES) {
+      for (long before = cookie; before < last && found.size() < countMax; before++) {
+        Dentry dentry = records.entryAt(directory.id, before + 1);
+        if (dentry != null) {
+          found.add(dentry);
         }
       }
+      return found;
     }
-    return new Answer.Listing(directory.attributes(), new InodeId(directory.parent), entries, end);
+    byte[] from = Keys.cookie(directory.id, cookie + 1);
+    try (MetaReader.Cursor cursor =
+        records.reader().scan(Table.COOKIE, from, Keys.after(directory.id))) {
+      while (found.size() < countMax && cursor.next()) {
+        long at = Keys.numberAt(cursor.key(), Long.BYTES);
+        found.add(DentryCodec.decodeCookie(at, cursor.value()));
+      }
+    }
+    return found;
   }
 
   /** Ends where the next might bring more inodes than one answer has leases for. */
