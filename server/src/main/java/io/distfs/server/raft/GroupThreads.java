@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * a new entry, JRaft has each replicator woken by a task of its own, two thread hops for every
  * entry with three servers. That task only makes a message and hands it to the network, so it runs
  * in place, and the entry is on its way before the leader's own disk gets it. Followers without
- * whom there is a majority too are woken {@link #LATE_NANOS} later; see {@link WakeOrder}.
+ * whom there is a majority too are woken later; see {@link WakeOrder}.
  *
  * <p>It is known by the thread that takes entries and by the class that made the task; if JRaft
  * changed either name, the task would take a hop again, no worse. Thread-safe; one for each group,
@@ -28,11 +28,11 @@ final class GroupThreads extends ThreadPoolExecutor {
   private static final int THREADS_MAX = 64;
   private static final long IDLE_SECONDS = 60;
 
-  /**
-   * By how much the copies beyond the majority may lag. Also what a commit now and then takes
-   * longer if a follower is slow, so no more than a few forces of a disk.
-   */
-  private static final long LATE_NANOS = 5_000_000;
+  /** What a commit now and then takes longer if a follower is slow: a few forces of a disk. */
+  private static final long PATIENCE_NANOS = 5_000_000;
+
+  /** By how much the copies beyond the majority may lag: long enough for several lone entries. */
+  private static final long LATE_NANOS = 30_000_000;
 
   /** The one thread of a leader that appends entries, as JRaft calls it. */
   private static final String APPENDING = "JRaft-NodeImpl-Disruptor-";
@@ -53,6 +53,7 @@ final class GroupThreads extends ThreadPoolExecutor {
       ThreadLocal.withInitial(() -> new WakeOrder(this::needed));
 
   private volatile int needed;
+  private volatile long landedNanos = System.nanoTime();
 
   /** Without threads of its own. */
   private GroupThreads() {
@@ -90,6 +91,14 @@ final class GroupThreads extends ThreadPoolExecutor {
     threads.needed = members / 2;
   }
 
+  /** An entry that was proposed in this group has its outcome. */
+  static void landed(String group) {
+    GroupThreads threads = BY_GROUP.get(group);
+    if (threads != null) {
+      threads.landedNanos = System.nanoTime();
+    }
+  }
+
   /** Followers that make a majority with the leader. */
   private int needed() {
     return needed;
@@ -111,15 +120,10 @@ final class GroupThreads extends ThreadPoolExecutor {
       return JOBS.submit(task);
     }
     WakeOrder followers = order.get();
-    if (!followers.isNeeded(System.nanoTime())) {
-      long entry = followers.entry();
+    long now = System.nanoTime();
+    if (!followers.isNeeded(now)) {
       return LATE.schedule(
-          () -> {
-            followers.toldLate(entry, System.nanoTime());
-            task.run();
-          },
-          LATE_NANOS,
-          TimeUnit.NANOSECONDS);
+          () -> wakeLate(task, followers, now), PATIENCE_NANOS, TimeUnit.NANOSECONDS);
     }
     FutureTask<?> inPlace = new FutureTask<>(task, null);
     waking.set(true);
@@ -130,6 +134,16 @@ final class GroupThreads extends ThreadPoolExecutor {
     }
     followers.woke(System.nanoTime());
     return inPlace;
+  }
+
+  private void wakeLate(Runnable task, WakeOrder followers, long sinceNanos) {
+    boolean isWaiting = landedNanos - sinceNanos < 0;
+    followers.lateOnesAreDue(isWaiting, System.nanoTime());
+    if (isWaiting) {
+      task.run();
+    } else {
+      var _ = LATE.schedule(task, LATE_NANOS - PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    }
   }
 
   private static boolean wakesReplicator(Runnable task) {

@@ -204,7 +204,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     // A copy, because JRaft keeps the bytes in memory long after they are in the log.
     byte[] bytes = new byte[entry.remaining()];
     entry.duplicate().get(bytes);
-    Proposal proposal = new Proposal(this::leader);
+    Proposal proposal = new Proposal(this::leader, () -> GroupThreads.landed(names.group()));
     try {
       // With the term: an entry made in one term of ours must not slip into a later one.
       node.apply(new Task(ByteBuffer.wrap(bytes), proposal, term));

@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class Proposal implements Closure {
   private final CompletableFuture<Object> future = new CompletableFuture<>();
   private final Supplier<@Nullable ServerId> leader;
+  private final Runnable onApplied;
 
   /**
    * @param leader where to send the proposer when this server turned out not to lead
+   * @param onApplied runs before the proposer hears of it, who may propose the next at once
    */
-  Proposal(Supplier<@Nullable ServerId> leader) {
+  Proposal(Supplier<@Nullable ServerId> leader, Runnable onApplied) {
+    this.onApplied = onApplied;
     this.leader = leader;
   }
 
@@ -29,6 +32,7 @@ final class Proposal implements Closure {
 
   /** The entry was committed and applied. */
   void applied(Object result) {
+    onApplied.run();
     future.complete(result);
   }
 

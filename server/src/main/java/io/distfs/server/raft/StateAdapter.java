@@ -39,6 +39,12 @@ final class StateAdapter extends StateMachineAdapter {
 
   private static final long ANSWER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A follower that has applied for less than this had next to nothing to do. */
+  private static final long BRIEF_NANOS = 2_000_000;
+
+  /** So long it then lets entries gather. */
+  private static final long GATHERING_NANOS = 30_000_000;
+
   private final ReplicatedState state;
   private final SnapshotTrigger trigger;
   private final Consumer<Throwable> onFailure;
@@ -75,6 +81,7 @@ final class StateAdapter extends StateMachineAdapter {
 
   @Override
   public void onApply(Iterator entries) {
+    long begun = System.nanoTime();
     while (entries.hasNext()) {
       long index = entries.getIndex();
       // After a restart JRaft replays from the last snapshot; the state may be ahead of that.
@@ -85,6 +92,11 @@ final class StateAdapter extends StateMachineAdapter {
       entries.next();
     }
     trigger.check();
+    if (leadingTerm == NOT_LEADING && System.nanoTime() - begun < BRIEF_NANOS) {
+      // JRaft wakes this thread just before it answers the leader, who would wait for each entry
+      // that is applied here on the same core. Several in a row also cost a third each.
+      LockSupport.parkNanos(GATHERING_NANOS);
+    }
   }
 
   /** What was proposed just now cannot be in the state already, unless the log has lost entries. */

@@ -7,10 +7,10 @@ import java.util.function.IntSupplier;
  * The others hear of it a moment later, and of those that came meanwhile with it: an entry costs a
  * message, a force of the disk and a reply, whatever it holds.
  *
- * <p>Which of them are first is chance, so it may be a slow one. If no other entry has come by the
- * time the last ones hear, the commit may have waited for them: all hear at once for a while.
+ * <p>Which of them are first is chance, so it may be a slow one. Where two commits in a row have
+ * waited for the last ones, all hear at once for a while.
  *
- * <p>Pure. Confined to the thread that wakes, but for {@link #toldLate}.
+ * <p>Pure. Confined to the thread that wakes, but for {@link #lateOnesAreDue}.
  */
 final class WakeOrder {
   /**
@@ -25,7 +25,7 @@ final class WakeOrder {
   private final IntSupplier needed;
   private int woken;
   private long lastNanos;
-  private volatile long entry;
+  private volatile boolean hasWaited;
   private volatile boolean hurried;
   private volatile long hurryBeganNanos;
 
@@ -40,8 +40,6 @@ final class WakeOrder {
   boolean isNeeded(long nowNanos) {
     if (nowNanos - lastNanos > SAME_ENTRY_NANOS) {
       woken = 0;
-      long next = entry + 1;
-      entry = next;
     }
     if (hurried && nowNanos - hurryBeganNanos > HURRY_NANOS) {
       hurried = false;
@@ -55,16 +53,12 @@ final class WakeOrder {
     lastNanos = nowNanos;
   }
 
-  /** Number of the entry that is being told. */
-  long entry() {
-    return entry;
-  }
-
-  /** A follower hears late of the entry with this number. Any thread. */
-  void toldLate(long number, long nowNanos) {
-    if (number == entry) {
+  /** A commit has had its time without them. One that waits may be a hiccup. Another thread. */
+  void lateOnesAreDue(boolean isWaiting, long nowNanos) {
+    if (isWaiting && hasWaited) {
       hurryBeganNanos = nowNanos;
       hurried = true;
     }
+    hasWaited = isWaiting;
   }
 }

@@ -37,16 +37,17 @@ class WakeOrderTest {
   }
 
   @Test
-  void allHearAtOnceForAWhileWhereACommitWaitedForTheLast() {
+  void allHearAtOnceForAWhileWhereTwoCommitsInARowWaitedForTheLast() {
     WakeOrder order = new WakeOrder(() -> 1);
     assertThat(told(order, MILLISECOND)).isEqualTo(1);
-    long waiting = order.entry();
-    order.toldLate(waiting, 6 * MILLISECOND);
+    order.lateOnesAreDue(true, 2 * MILLISECOND);
+    order.lateOnesAreDue(false, 3 * MILLISECOND);
+    order.lateOnesAreDue(true, 4 * MILLISECOND);
+    assertThat(told(order, 5 * MILLISECOND)).isEqualTo(1);
+    order.lateOnesAreDue(true, 6 * MILLISECOND);
     assertThat(told(order, 7 * MILLISECOND)).isEqualTo(4);
     assertThat(told(order, 900 * MILLISECOND)).isEqualTo(4);
     assertThat(told(order, 1100 * MILLISECOND)).isEqualTo(1);
-    order.toldLate(waiting, 1101 * MILLISECOND);
-    assertThat(told(order, 1102 * MILLISECOND)).as("others have come since").isEqualTo(1);
   }
 
   @Test
