@@ -19,6 +19,7 @@ import io.distfs.shared.message.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class WriteBehind {
   private @Nullable Gathering gathering;
 
   private volatile @Nullable DirtyQueue lastUsed;
+  private volatile Consumer<List<InodeId>> beforeWaited = _ -> {};
 
   /** The rest of the client. */
   public interface Owner {
@@ -80,6 +82,13 @@ public final class WriteBehind {
     this.owner = owner;
     this.pace = new Pace(clock);
     this.lock = leases.lock();
+  }
+
+  /**
+   * From now on this hears of the inodes of each change that is {@linkplain #waited waited} for.
+   */
+  public void beforeWaited(Consumer<List<InodeId>> listener) {
+    beforeWaited = listener;
   }
 
   /** What may be changed here alone. */
@@ -185,6 +194,7 @@ public final class WriteBehind {
     }
     boolean isKnown = false;
     try {
+      beforeWaited.accept(inodes);
       T result = change.get();
       isKnown = true;
       return result;

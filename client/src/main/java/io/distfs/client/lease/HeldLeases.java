@@ -10,6 +10,7 @@ import io.distfs.shared.message.Lease;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +66,9 @@ public final class HeldLeases implements Validity {
   /** When an outcome came that is not of the term's leader, unless that was the leader after it. */
   @GuardedBy("lock")
   private @Nullable Long strayNanos;
+
+  /** The last lease that came with a number. */
+  private volatile @Nullable Lease lent;
 
   /**
    * The time in which leases of one generation count.
@@ -285,6 +289,9 @@ public final class HeldLeases implements Validity {
             && askedNanos - since >= 0) {
           leases.put(inode, since);
           bare.remove(inode);
+          if (lease.number() != 0) {
+            lent = lease;
+          }
         }
       }
       bare.forEach(this::giveUp);
@@ -292,6 +299,12 @@ public final class HeldLeases implements Validity {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** The lease of one of these that can be given back unasked, if there is one. */
+  @Nullable Lease lent(List<InodeId> inodes) {
+    Lease last = lent;
+    return last != null && inodes.contains(last.inode()) ? last : null;
   }
 
   /** An inode was made here, and nobody else can know it yet. */
@@ -322,6 +335,10 @@ public final class HeldLeases implements Validity {
   private void giveUp(InodeId inode) {
     givenUpNanos.set(place(inode), clock.nanos());
     leases.remove(inode);
+    Lease last = lent;
+    if (last != null && last.inode().equals(inode)) {
+      lent = null;
+    }
   }
 
   @GuardedBy("lock")

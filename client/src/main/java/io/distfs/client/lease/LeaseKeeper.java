@@ -74,6 +74,9 @@ public final class LeaseKeeper {
      */
     long forget(InodeId inode);
 
+    /** As {@link #forget}, for who is about to change a name in it. */
+    long forgetDirectory(InodeId directory);
+
     /**
      * Has it answer nothing out of its caches any more that it has of the content of open files.
      * Nobody takes that back: leases from before a new leader, or from before they lapsed, are
@@ -131,6 +134,11 @@ public final class LeaseKeeper {
     wanted = true;
     Waiting.until(
         firstAnswer.completeOnTimeout(null, ALIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  /** These are about to be changed by a command that is waited for; on its caller's thread. */
+  public void changing(List<InodeId> inodes) {
+    recalls.giveBackLent(inodes);
   }
 
   /** Sends what is due. */

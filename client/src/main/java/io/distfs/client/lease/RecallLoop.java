@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.List;
@@ -112,22 +113,38 @@ final class RecallLoop {
   private void giveBack(Line on, List<AwaitRecall.Recall> recalls, List<WriteLeases.Held> stopped) {
     try {
       commit(stopped);
-      Recalled done = new Recalled(on.session, recalls.stream().map(this::forget).toList());
-      var _ =
-          parts
-              .calls()
-              .giveBack(on.leader, done, ANSWER_LIMIT)
-              .whenComplete(
-                  (_, thrown) -> {
-                    if (thrown != null) {
-                      parts.metadata().failed(on.leader, Waiting.failure(thrown));
-                    }
-                  });
+      answer(on, recalls.stream().map(this::forget).toList());
     } catch (FsException e) {
       LOG.debug("leases not given back, the leader will ask again: {}", e.getMessage());
     } finally {
       recalls.forEach(one -> begun.remove(one.number()));
     }
+  }
+
+  /**
+   * Gives a directory back unasked that is about to be changed here, and by another mount next: the
+   * leader would recall it with the outcome, which costs as much as half a commit.
+   */
+  void giveBackLent(List<InodeId> changed) {
+    Lease lent = parts.held().lent(changed);
+    Line on = line;
+    if (lent != null && on != null && !parts.writes().has(lent.inode())) {
+      parts.held().drop(lent.inode());
+      answer(on, List.of(done(lent.number(), parts.frontEnd().forgetDirectory(lent.inode()))));
+    }
+  }
+
+  private void answer(Line on, List<Recalled.Done> done) {
+    var _ =
+        parts
+            .calls()
+            .giveBack(on.leader, new Recalled(on.session, done), ANSWER_LIMIT)
+            .whenComplete(
+                (_, thrown) -> {
+                  if (thrown != null) {
+                    parts.metadata().failed(on.leader, Waiting.failure(thrown));
+                  }
+                });
   }
 
   private void commit(List<WriteLeases.Held> stopped) {
@@ -144,7 +161,10 @@ final class RecallLoop {
     }
     parts.frontEnd().awaitUsers(recall.inode());
     parts.held().drop(recall.inode());
-    long named = parts.frontEnd().forget(recall.inode());
-    return new Recalled.Done(recall.number(), (int) Math.ceilDiv(named, NANOS_PER_MILLI));
+    return done(recall.number(), parts.frontEnd().forget(recall.inode()));
+  }
+
+  private static Recalled.Done done(long number, long namedNanos) {
+    return new Recalled.Done(number, (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
   }
 }

@@ -37,6 +37,11 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
   }
 
   @Override
+  public long forgetDirectory(InodeId directory) {
+    return invalidations.directoryRecalled(directory);
+  }
+
+  @Override
   public void awaitUsers(InodeId inode) {
     invalidations.beforeRecall(inode);
   }

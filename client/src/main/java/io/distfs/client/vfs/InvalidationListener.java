@@ -37,6 +37,11 @@ public interface InvalidationListener {
     return 0;
   }
 
+  /** As {@link #recalled} of a directory, within an operation that changes it. */
+  default long directoryRecalled(InodeId directory) {
+    return recalled(directory);
+  }
+
   /**
    * A change made through this front end may have happened, though it was told that it failed.
    *

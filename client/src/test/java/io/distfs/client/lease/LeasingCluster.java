@@ -68,6 +68,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** What the last question said of its generation. */
   public volatile Generation sureOf = Generation.NONE;
 
+  /** Whether the root's leases come with a number, by which they can be given back unasked. */
+  public volatile boolean lends;
+
   /** How many were given back. */
   public final AtomicInteger givenBack = new AtomicInteger();
 
@@ -122,7 +125,15 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
       return List.of();
     }
     told.forEach(inode -> holders.computeIfAbsent(inode, _ -> new HashSet<>()).add(by));
-    return told.stream().map(inode -> new Lease(inode, Lease.Kind.READ)).toList();
+    return told.stream().map(inode -> lease(by, inode)).toList();
+  }
+
+  private Lease lease(SessionId by, InodeId inode) {
+    if (!lends || !inode.equals(InodeId.ROOT)) {
+      return new Lease(inode, Lease.Kind.READ);
+    }
+    recalled.put(++lastNumber, new Holding(by, inode));
+    return Lease.lent(inode, lastNumber);
   }
 
   @Override

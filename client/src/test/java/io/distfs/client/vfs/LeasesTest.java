@@ -66,6 +66,45 @@ class LeasesTest {
   }
 
   @Test
+  void whoLooksForFreeNamesBesideAnotherAsksOnceForEachChange() {
+    takeLeases();
+    for (int round = 0; round < 30; round++) {
+      String name = "f" + round;
+      String next = "f" + (round + 1);
+      one.vfs.release(one.create(name));
+      assertThat(other.vfs.getAttributes(InodeId.ROOT).inode()).isEqualTo(InodeId.ROOT);
+      int asked = cluster.queries.get();
+      TestClient.assertErrno(Errno.ENOENT, () -> other.lookup(next));
+      if (round >= 10) {
+        assertThat(cluster.queries.get()).isEqualTo(asked);
+      }
+      assertThat(other.lookup(name).size()).isZero();
+    }
+    other.vfs.release(other.create("own"));
+    one.vfs.rename(
+        InodeId.ROOT, FileName.of("f0"), InodeId.ROOT, FileName.of("moved"), 0, Credentials.ROOT);
+    assertThat(other.vfs.getAttributes(InodeId.ROOT).inode()).isEqualTo(InodeId.ROOT);
+    assertThat(other.lookup("own").size()).isZero();
+    assertThat(other.lookup("moved").size()).isZero();
+    TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("f0"));
+  }
+
+  @Test
+  void aLeaseWithANumberIsForgottenAndGivenBackWithTheNextChange() {
+    takeLeases();
+    TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("first"));
+    one.vfs.release(one.create("first")); // by now the other listens for recalls
+    forgotten.clear();
+    cluster.lends = true;
+    assertThat(other.vfs.getAttributes(InodeId.ROOT).inode()).isEqualTo(InodeId.ROOT);
+    assertThat(forgotten).isEmpty();
+    int before = cluster.givenBack.get();
+    other.vfs.release(other.create("f"));
+    assertThat(cluster.givenBack).as("its own, and the one in its way").hasValue(before + 2);
+    assertThat(forgotten).containsExactly(InodeId.ROOT);
+  }
+
+  @Test
   void whoHasAFileOpenReadsWhatTheOtherHasWrittenToIt() {
     takeLeases();
     Vfs.OpenFile written = one.create("f");

@@ -38,6 +38,9 @@ public final class LeasedKernel implements AutoCloseable {
   /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
   private static final long READ_MILLIS_MAX = 30;
 
+  /** In place of an offset: all pages stay. */
+  private static final long ATTRIBUTES_ONLY = -1;
+
   private final Vfs vfs;
   private final FuseSettings settings;
   private final Invalidation kernel;
@@ -78,6 +81,12 @@ public final class LeasedKernel implements AutoCloseable {
   long recalled(InodeId inode) {
     pages.drop(inode);
     return told.waitNanos(inode);
+  }
+
+  /** As {@link #recalled}. A directory has no pages, so a worker can tell the kernel itself. */
+  long directoryRecalled(InodeId directory) {
+    boolean isKnown = kernel.send(directory, ATTRIBUTES_ONLY, 0);
+    return isKnown ? told.waitNanos(directory) : recalled(directory);
   }
 
   /** Returns when the reads are answered that are under way, or after a moment. */

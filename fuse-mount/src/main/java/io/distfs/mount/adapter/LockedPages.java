@@ -65,6 +65,11 @@ public final class LockedPages implements InvalidationListener {
   }
 
   @Override
+  public long directoryRecalled(InodeId directory) {
+    return leased.directoryRecalled(directory);
+  }
+
+  @Override
   public void doubted(InodeId inode, boolean contentToo) {
     if (contentToo) {
       policy.mayBeStale(inode);

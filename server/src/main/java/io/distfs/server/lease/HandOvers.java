@@ -2,6 +2,8 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +22,30 @@ final class HandOvers {
 
   private final @Nullable Last[] last = new Last[PLACES];
 
-  private record Last(InodeId inode, SessionId by, long atNanos, int handOvers) {}
+  private record Last(
+      InodeId inode, boolean isDirectory, SessionId by, long atNanos, int handOvers) {
+    boolean isRecent(long nowNanos) {
+      return nowNanos - atNanos < APART_NANOS_MAX;
+    }
+  }
 
-  /** A change has landed that was waited for. */
-  void changed(InodeId inode, SessionId by, long nowNanos) {
-    Last before = of(inode);
-    int handOvers =
-        before != null && !before.by.equals(by) && nowNanos - before.atNanos < APART_NANOS_MAX
-            ? Math.min(IN_A_ROW, before.handOvers + 1)
-            : 0;
-    last[place(inode)] = new Last(inode, by, nowNanos, handOvers);
+  /** A change has landed that was waited for: its inodes whose next is likely to be another's. */
+  List<InodeId> changed(Entrant landed, long nowNanos) {
+    List<InodeId> passedOn = new ArrayList<>();
+    for (InodeId inode : landed.change().inodes()) {
+      Last before = of(inode);
+      int handOvers =
+          before != null && !before.by.equals(landed.by()) && before.isRecent(nowNanos)
+              ? Math.min(IN_A_ROW, before.handOvers + 1)
+              : 0;
+      boolean isDirectory =
+          landed.change().names().stream().anyMatch(name -> name.directory().equals(inode));
+      last[place(inode)] = new Last(inode, isDirectory, landed.by(), nowNanos, handOvers);
+      if (handOvers == IN_A_ROW) {
+        passedOn.add(inode);
+      }
+    }
+    return passedOn;
   }
 
   /** Somebody had a use for a write lease. */
@@ -39,10 +55,13 @@ final class HandOvers {
     }
   }
 
-  /** Whether the next change is likely to be another's. */
-  boolean isPassedOn(InodeId inode) {
+  /** Whether who looks at it now is likely to change one name, and then leave it to another. */
+  boolean isDirectoryInTurns(InodeId inode, long nowNanos) {
     Last known = of(inode);
-    return known != null && known.handOvers == IN_A_ROW;
+    return known != null
+        && known.isDirectory
+        && known.handOvers == IN_A_ROW
+        && known.isRecent(nowNanos);
   }
 
   private @Nullable Last of(InodeId inode) {

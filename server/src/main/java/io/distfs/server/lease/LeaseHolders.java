@@ -37,6 +37,10 @@ final class LeaseHolders {
     return true;
   }
 
+  boolean has(InodeId inode, int holder) {
+    return holders[find(inode.value(), holder)] != FREE;
+  }
+
   /** Takes a pair out; false if it is not there. */
   boolean remove(InodeId inode, int holder) {
     int hole = find(inode.value(), holder);

@@ -134,14 +134,14 @@ public final class LeaseTable {
   /**
    * What a session had changed ahead has landed: it has believed all of it since, what it made too.
    */
-  public void flushed(Told told, long sequence) {
+  public void flushed(Told told, long sequence, long nowNanos) {
     writers.touched(told.session(), sequence, told.inodes());
     LeaseSession session = sessions.get(told.session());
     for (InodeId inode : told.inodes()) {
       recent.changed(inode, told.session(), told.index());
       handOvers.changedAhead(inode);
       if (session != null && !session.silent) {
-        holders.add(inode, session.holder);
+        Lease _ = grant(session, inode, nowNanos);
       }
     }
   }
@@ -289,11 +289,20 @@ public final class LeaseTable {
     for (InodeId inode : told.inodes()) {
       askers.fulfil(inode, session.id);
       if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
-        holders.add(inode, session.holder);
-        leases.add(new Lease(inode, Lease.Kind.READ));
+        leases.add(grant(session, inode, nowNanos));
       }
     }
     return leases;
+  }
+
+  private Lease grant(LeaseSession session, InodeId inode, long nowNanos) {
+    Lease lease =
+        handOvers.isDirectoryInTurns(inode, nowNanos)
+            ? Lease.lent(inode, outbox.nextNumber())
+            : new Lease(inode, Lease.Kind.READ);
+    holders.add(inode, session.holder);
+    session.granted(lease);
+    return lease;
   }
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
@@ -305,18 +314,18 @@ public final class LeaseTable {
   }
 
   /**
-   * Takes back at once, of the leases that come with an outcome, those that the next change is
-   * likely to find in its way; gives the others.
+   * What an outcome is to bring leases of: not of what the next change is likely to find in its
+   * way. Those that the session still has of it are taken back at once.
    */
-  public List<Lease> passOn(Entrant landed, List<Lease> given, long nowNanos) {
-    List<Lease> kept = new ArrayList<>(given);
-    for (InodeId inode : landed.change().inodes()) {
-      handOvers.changed(inode, landed.by(), nowNanos);
-      if (handOvers.isPassedOn(inode) && kept.remove(new Lease(inode, Lease.Kind.READ))) {
-        outbox.recall(sessions.get(landed.by()), inode, AwaitRecall.Kind.DROP, nowNanos);
+  public Told passOn(Entrant landed, Told told, long nowNanos) {
+    List<InodeId> kept = new ArrayList<>(told.inodes());
+    for (InodeId inode : handOvers.changed(landed, nowNanos)) {
+      LeaseSession session = sessions.get(landed.by());
+      if (kept.remove(inode) && session != null && holders.has(inode, session.holder)) {
+        outbox.recall(session, inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }
-    return kept;
+    return new Told(told.session(), kept, told.index());
   }
 
   /**
@@ -455,7 +464,7 @@ public final class LeaseTable {
       return;
     }
     for (Recalled.Done one : done) {
-      Recall recall = session.recalls.done(one.number());
+      Recall recall = session.givenBack(one.number());
       if (recall != null) {
         if (writers.lastBy(id, recall.inode()) != 0) {
           writerHeardNanos = nowNanos;

@@ -22,11 +22,14 @@ final class Outbox {
   /** A silent session is asked when it is heard again: whoever waits for it comes here again. */
   void recall(@Nullable LeaseSession session, InodeId inode, AwaitRecall.Kind kind, long nowNanos) {
     if (session != null && !session.silent && !session.recalls.covers(inode, kind)) {
-      // With the term in front no number is ever another leader's.
-      long number = ((term << Integer.SIZE) | (++lastRecall & 0xFFFF_FFFFL)) & Long.MAX_VALUE;
-      session.recalls.ask(new Recall(number, inode, kind), nowNanos);
+      session.recalls.ask(new Recall(nextNumber(), inode, kind), nowNanos);
       due.add(session.id);
     }
+  }
+
+  /** With the term in front no number is ever another leader's. */
+  long nextNumber() {
+    return ((term << Integer.SIZE) | (++lastRecall & 0xFFFF_FFFFL)) & Long.MAX_VALUE;
   }
 
   /** What a session has not answered for a while is due again. */

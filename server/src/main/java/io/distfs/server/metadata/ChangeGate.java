@@ -287,19 +287,25 @@ final class ChangeGate {
                 table.landed(entrant, changed.index());
               }
               long now = nanoClock.getAsLong();
-              List<Lease> given = leases.look(table, changed, now);
               // Where others wait here already, turns of many changes bring more.
-              if (entrant != null && !given.isEmpty() && idle) {
-                given = table.passOn(entrant, given, now);
-              }
+              Told kept =
+                  entrant != null && !all.isEmpty() && idle
+                      ? table.passOn(entrant, changed, now)
+                      : changed;
+              List<Lease> given = leases.look(table, kept, now);
               return new Granted(
                   table.generation(session),
                   written == null ? given : table.widen(given, written, now));
             });
-    if (!idle || (granted != null && granted.leases().size() < all.size())) {
+    if (!idle || isAnyRecalled()) {
       lookSoon.run(); // somebody may wait for just these names, or is to give a lease back
     }
     return granted == null ? Granted.NOTHING : granted;
+  }
+
+  private boolean isAnyRecalled() {
+    Boolean isAny = leases.with(table -> !table.recalled().isEmpty());
+    return isAny != null && isAny;
   }
 
   /** A command is certainly not in the log. */

@@ -115,7 +115,8 @@ final class LeaseDesk {
           if (written != null) {
             table.flushed(
                 new Told(written.session(), written.inodes(), state.appliedIndex()),
-                written.sequence());
+                written.sequence(),
+                nanoClock.getAsLong());
           }
           return null;
         });

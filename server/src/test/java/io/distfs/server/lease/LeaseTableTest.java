@@ -3,6 +3,7 @@ package io.distfs.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.namespace.Written;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
@@ -13,6 +14,8 @@ import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader knows of leases, rule by rule; {@link LeaseModelTest} has them all at once. */
 class LeaseTableTest {
@@ -208,7 +211,7 @@ class LeaseTableTest {
   @Test
   void whatAFlushHasMadeIsTakenBackLikeAnythingElse() {
     table.heard(READER, Generation.NONE, 0);
-    table.flushed(new Told(READER, List.of(INODE), 100), 7);
+    table.flushed(new Told(READER, List.of(INODE), 100), 7, 0);
     table.clean(READER, 7);
     assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
     recallAndGiveBack(0);
@@ -284,7 +287,14 @@ class LeaseTableTest {
   /** Whether who changes the inode then keeps its lease. */
   private boolean keeps(SessionId by, long now) {
     table.heard(by, Generation.NONE, now);
-    return !table.passOn(change(by), List.of(new Lease(INODE, Lease.Kind.READ)), now).isEmpty();
+    Change make =
+        new Change(List.of(INODE), List.of(new Change.Name(INODE, FileName.of("x"))), List.of());
+    Told told = new Told(by, List.of(INODE), 100);
+    return !table.look(table.passOn(new Entrant(by, make, CHANGED), told, now), now).isEmpty();
+  }
+
+  private void answerRecall(SessionId by) {
+    table.givenBack(by, List.of(new Recalled.Done(table.recalls(by, 0).getFirst().number(), 0)), 0);
   }
 
   /** Two change it in turns, until the next hand-over would be the fourth. */
@@ -303,13 +313,42 @@ class LeaseTableTest {
         .extracting(Recall::kind)
         .containsExactly(AwaitRecall.Kind.DROP);
     assertThat(keeps(WRITER, 0)).isFalse();
+    answerRecall(WRITER);
     assertThat(keeps(WRITER, 0)).as("who goes on alone").isTrue();
+  }
+
+  /** The number of the reader's lease, when the hand-overs are found out and it looks. */
+  private long lend() {
+    handOverThreeTimes();
+    assertThat(keeps(READER, 0)).isFalse();
+    answerRecall(READER);
+    return look(0).getFirst().number();
+  }
+
+  @Test
+  void aLeaseThatIsGivenBackUnaskedNeedsNoRecall() {
+    table.givenBack(READER, List.of(new Recalled.Done(lend(), 400)), 0);
+    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
+    assertThat(table.isFree(WRITER, List.of(new Wanted(INODE, true)), 0)).as("its name").isFalse();
+    assertThat(keeps(WRITER, 0)).isFalse();
+    assertThat(keeps(READER, 0)).isFalse();
+    assertThat(table.recalls(READER, 0)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, SECOND})
+  void aNumberThatComesBackLateIsNothingToTheNextLease(long nextNanos) {
+    long number = lend();
+    assertThat(look(nextNanos)).hasSize(1);
+    table.givenBack(READER, List.of(new Recalled.Done(number, 0)), nextNanos);
+    assertThat(table.isFree(WRITER, CHANGED, nextNanos)).isFalse();
   }
 
   @Test
   void whoUsesItsWriteLeaseEndsTheHandOvers() {
     handOverThreeTimes();
-    table.flushed(new Told(WRITER, List.of(INODE), 100), 7);
+    table.flushed(new Told(WRITER, List.of(INODE), 100), 7, 0);
+    table.clean(WRITER, 7);
     assertThat(keeps(READER, 0)).isTrue();
   }
 

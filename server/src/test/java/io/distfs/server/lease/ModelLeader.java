@@ -229,14 +229,9 @@ final class ModelLeader {
     List<Lease> leases = List.of();
     if (entry.entrant() != null) {
       table.landed(entry.entrant(), world.index);
-      leases =
-          table.look(
-              new Told(
-                  entry.by(),
-                  entry.entrant().touched().stream().map(Wanted::inode).toList(),
-                  world.index),
-              world.now());
-      leases = table.passOn(entry.entrant(), leases, world.now());
+      List<InodeId> touched = entry.entrant().touched().stream().map(Wanted::inode).toList();
+      Told told = new Told(entry.by(), touched, world.index);
+      leases = table.look(table.passOn(entry.entrant(), told, world.now()), world.now());
     }
     answer(entry.by(), outcome, leases, entry.reply());
   }

@@ -9,8 +9,10 @@ import io.distfs.shared.id.InodeId;
  *
  * @param namedMillis with {@link Kind#WRITE}: how long others may still believe a name of it that
  *     they no longer have a lease of; else 0
+ * @param number with {@link Kind#READ} of a directory that others will soon want: by this it can be
+ *     {@linkplain Recalled given back} unasked, until the next lease of it comes; else 0
  */
-public record Lease(InodeId inode, Kind kind, int namedMillis) {
+public record Lease(InodeId inode, Kind kind, int namedMillis, long number) {
   /** Greatest number in one answer: a walk, and a page of a directory with its attributes. */
   public static final int LEASES_MAX = 2048;
 
@@ -24,8 +26,18 @@ public record Lease(InodeId inode, Kind kind, int namedMillis) {
     WRITE
   }
 
+  /** One that is kept until it is recalled. */
+  public Lease(InodeId inode, Kind kind, int namedMillis) {
+    this(inode, kind, namedMillis, 0);
+  }
+
   /** One without a past. */
   public Lease(InodeId inode, Kind kind) {
     this(inode, kind, 0);
+  }
+
+  /** One to read that has a number. */
+  public static Lease lent(InodeId directory, long number) {
+    return new Lease(directory, Kind.READ, 0, number);
   }
 }

@@ -19,6 +19,7 @@ public final class LeaseCodec {
   private static final int NAME = 1;
   private static final int READ = 2;
   private static final int WRITE = 3;
+  private static final int LENT = 4;
 
   private static final int LEASE_BYTES_MIN = 9;
 
@@ -211,12 +212,25 @@ public final class LeaseCodec {
     IdCodec.write(writer, lease.inode());
     switch (lease.kind()) {
       case NAME -> writer.u8(NAME);
-      case READ -> writer.u8(READ);
+      case READ -> {
+        writer.u8(lease.number() == 0 ? READ : LENT);
+        if (lease.number() != 0) {
+          writer.u63("number of a lease", lease.number());
+        }
+      }
       case WRITE -> {
         writer.u8(WRITE);
         writer.u31("named milliseconds", lease.namedMillis(), Integer.MAX_VALUE);
       }
     }
+  }
+
+  private static long readNumber(WireReader reader) {
+    long number = reader.u63("number of a lease");
+    if (number == 0) {
+      throw reader.unknown("number of a lease", 0);
+    }
+    return number;
   }
 
   private static Lease readLease(WireReader reader) {
@@ -227,6 +241,7 @@ public final class LeaseCodec {
       case READ -> new Lease(inode, Lease.Kind.READ);
       case WRITE ->
           new Lease(inode, Lease.Kind.WRITE, reader.u31("named milliseconds", Integer.MAX_VALUE));
+      case LENT -> Lease.lent(inode, readNumber(reader));
       default -> throw reader.unknown("lease", tag);
     };
   }

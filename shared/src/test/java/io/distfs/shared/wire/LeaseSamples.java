@@ -59,6 +59,14 @@ final class LeaseSamples {
             LeaseCodec::encodeQuery,
             LeaseCodec::decodeQuery),
         new Sample<>(
+            "lease/answer-with-number",
+            new LeasedQuery.Reply(
+                GENERATION,
+                List.of(Lease.lent(DIRECTORY_ID, 0x0507)),
+                new Answer.Refused(Errno.ENODATA)),
+            LeaseCodec::encodeAnswer,
+            LeaseCodec::decodeAnswer),
+        new Sample<>(
             "lease/answer",
             new LeasedQuery.Reply(
                 GENERATION,
