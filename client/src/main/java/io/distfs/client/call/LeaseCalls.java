@@ -30,7 +30,7 @@ public interface LeaseCalls {
   CompletableFuture<AwaitRecall.Reply> awaitRecall(
       HostPort to, AwaitRecall message, Duration deadline);
 
-  /** Gives leases back. */
+  /** Gives leases back. Over when it is sent: a leader that has not heard it asks again. */
   CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline);
 
   /** Waits until others have given leases back; the answer comes late. */

@@ -133,7 +133,8 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
 
   @Override
   public CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline) {
-    return told(to, MessageKind.RECALLED, RecallCodec.encodeDone(message), deadline);
+    var done = RpcClient.Outgoing.of(RecallCodec.encodeDone(message));
+    return rpc.post(to, Lane.CONTROL, MessageKind.RECALLED, done, deadline);
   }
 
   @Override

@@ -457,6 +457,12 @@ public final class LeaseTable {
     return outbox.send(id, sessions.get(id), nowNanos);
   }
 
+  /** Whether a session was asked for a lease that it has not given back: somebody may wait. */
+  public boolean owes(SessionId id) {
+    LeaseSession session = sessions.get(id);
+    return session != null && !session.recalls.isEmpty();
+  }
+
   /** A session has given leases back. */
   public void givenBack(SessionId id, List<Recalled.Done> done, long nowNanos) {
     LeaseSession session = sessions.get(id);

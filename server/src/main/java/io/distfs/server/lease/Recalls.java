@@ -40,6 +40,10 @@ final class Recalls {
     return byInode.containsKey(inode);
   }
 
+  boolean isEmpty() {
+    return byInode.isEmpty();
+  }
+
   /** Whether as much was asked for already. */
   boolean covers(InodeId inode, AwaitRecall.Kind kind) {
     Open known = byInode.get(inode);

@@ -185,14 +185,18 @@ public final class LeaseService {
     request.payload().close();
     Recalled recalled = RecallCodec.decodeDone(request.header());
     if (isServed(responder)) {
-      desk.leases()
-          .with(
-              table -> {
-                table.givenBack(recalled.session(), recalled.done(), nanoClock.getAsLong());
-                return null;
-              });
+      Boolean wasAwaited =
+          desk.leases()
+              .with(
+                  table -> {
+                    boolean owed = table.owes(recalled.session());
+                    table.givenBack(recalled.session(), recalled.done(), nanoClock.getAsLong());
+                    return owed;
+                  });
       responder.reply(ByteBuffer.allocate(0), Payload.empty());
-      desk.lookSoon();
+      if (wasAwaited != null && wasAwaited) {
+        desk.lookSoon();
+      }
     }
   }
 
