@@ -268,7 +268,7 @@ final class FileOperations {
     if (isUncached(file.openFlags()) && (exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) == 0) {
       int count = write(exchange, file);
       if (uncached.isPaged(file.inode())) {
-        notifications.drop(file.inode(), offset, count);
+        notifications.dropWritten(file.inode(), offset, count);
       }
       written(exchange, count);
       return;

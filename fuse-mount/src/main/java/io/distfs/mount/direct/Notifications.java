@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +43,9 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
 
   /** Longer than a read usually takes that holds a page. */
   private static final Duration SENT_MAX = Duration.ofSeconds(60);
+
+  /** Far longer than a read of what was just written takes. */
+  private static final long WRITTEN_MILLIS_MAX = 1000;
 
   /** From where on pages are dropped; a negative offset keeps them all. */
   private static final long CONTENT_TOO = 0;
@@ -123,9 +128,22 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
     drop(inode, pagesToo ? CONTENT_TOO : ATTRIBUTES_ONLY, TO_THE_END);
   }
 
-  /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
-  void drop(InodeId inode, long offset, long length) {
+  /**
+   * Drops the pages that a write has gone past, before it is answered. Not waited for to the end:
+   * one may be locked for a read that the kernel holds back until writes are answered. That one
+   * will get the new bytes.
+   */
+  void dropWritten(InodeId inode, long offset, long length) {
     await(
+        () ->
+            CompletableFuture.supplyAsync(() -> send(inode, offset, length), threads)
+                .completeOnTimeout(false, WRITTEN_MILLIS_MAX, TimeUnit.MILLISECONDS),
+        "dropping written pages of inode " + inode);
+  }
+
+  /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
+  private void drop(InodeId inode, long offset, long length) {
+    sendAndWait(
         () -> {
           boolean _ = send(inode, offset, length);
         },
@@ -139,13 +157,18 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   @Override
   public void expire(InodeId parent, FileName name) {
     if (expires) {
-      await(() -> sendExpiry(parent, name.bytes()), "expiring '" + name + "' in inode " + parent);
+      sendAndWait(
+          () -> sendExpiry(parent, name.bytes()), "expiring '" + name + "' in inode " + parent);
     }
   }
 
-  private void await(Runnable message, String what) {
+  private void sendAndWait(Runnable message, String what) {
+    await(() -> CompletableFuture.runAsync(message, threads), what);
+  }
+
+  private void await(Supplier<CompletableFuture<?>> sent, String what) {
     try {
-      Void _ = Waiting.on(CompletableFuture.runAsync(message, threads), SENT_MAX, what);
+      var _ = Waiting.on(sent.get(), SENT_MAX, what);
     } catch (RejectedExecutionException e) {
       LOG.debug("the mount is ending", e);
     }

@@ -1,8 +1,7 @@
 package io.distfs.server.lease;
 
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.message.AwaitRecall;
-import io.distfs.shared.message.AwaitRecall.Recall;
 import io.distfs.shared.message.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,8 @@ final class LeaseSession {
   /** Its leases have lapsed, and it was not heard since. */
   boolean silent;
 
-  /** The recall that it may answer unasked: that of the last lease with a number. */
-  private @Nullable Recall lent;
+  /** The last lease with a number. */
+  private @Nullable Lease lent;
 
   LeaseSession(SessionId id, long heardNanos) {
     this.id = id;
@@ -31,20 +30,20 @@ final class LeaseSession {
   /** It gets a lease: a number that is on its way back was of an earlier one. */
   void granted(Lease lease) {
     if (lease.number() != 0) {
-      lent = new Recall(lease.number(), lease.inode(), AwaitRecall.Kind.DROP);
+      lent = lease;
     } else if (lent != null && lent.inode().equals(lease.inode())) {
       lent = null;
     }
   }
 
-  /** What it has given back by this number, asked or not; null if that counts no more. */
-  @Nullable Recall givenBack(long number) {
-    Recall unasked = lent;
-    if (unasked == null || unasked.number() != number) {
-      return recalls.done(number);
+  /** What it gives back unasked by this number; null if there is no such lease any more. */
+  @Nullable InodeId returned(long number) {
+    Lease last = lent;
+    if (last == null || last.number() != number) {
+      return null;
     }
     lent = null;
-    return unasked;
+    return last.inode();
   }
 
   /** For how long it has been silent, or has owed a lease. */

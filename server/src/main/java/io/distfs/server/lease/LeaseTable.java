@@ -276,7 +276,7 @@ public final class LeaseTable {
   private void dropAll(LeaseSession session) {
     byHolder.remove(session.holder);
     holders.retain(byHolder::containsKey);
-    session.recalls.clear();
+    outbox.cancel(session);
   }
 
   /** Somebody is told of inodes: what it may believe of them from now on. */
@@ -470,18 +470,23 @@ public final class LeaseTable {
       return;
     }
     for (Recalled.Done one : done) {
-      Recall recall = session.givenBack(one.number());
+      Recall recall = session.recalls.done(one.number());
+      // Unasked, it says nothing of a write lease: the outcome that brings one may be on its way.
+      InodeId inode = recall == null ? session.returned(one.number()) : recall.inode();
+      if (inode == null) {
+        continue;
+      }
       if (recall != null) {
-        if (writers.lastBy(id, recall.inode()) != 0) {
+        if (writers.lastBy(id, inode) != 0) {
           writerHeardNanos = nowNanos;
         }
-        writers.gaveUp(id, recall.inode());
-        if (recall.kind() == AwaitRecall.Kind.DROP) {
-          holders.remove(recall.inode(), session.holder);
-        }
-        if (one.namedMillis() > 0) {
-          believed.note(id, recall.inode(), nowNanos + one.namedMillis() * NANOS_PER_MILLI);
-        }
+        writers.gaveUp(id, inode);
+      }
+      if (recall == null || recall.kind() == AwaitRecall.Kind.DROP) {
+        holders.remove(inode, session.holder);
+      }
+      if (one.namedMillis() > 0) {
+        believed.note(id, inode, nowNanos + one.namedMillis() * NANOS_PER_MILLI);
       }
     }
   }

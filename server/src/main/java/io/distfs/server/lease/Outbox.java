@@ -40,6 +40,12 @@ final class Outbox {
     }
   }
 
+  /** A session has nothing left to give back. */
+  void cancel(LeaseSession session) {
+    session.recalls.clear();
+    due.remove(session.id);
+  }
+
   List<SessionId> due() {
     return List.copyOf(due);
   }

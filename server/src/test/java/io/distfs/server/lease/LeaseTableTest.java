@@ -335,6 +335,23 @@ class LeaseTableTest {
     assertThat(table.recalls(READER, 0)).isEmpty();
   }
 
+  @Test
+  void aWriteLeaseIsNotGivenBackUnasked() {
+    long number = lend();
+    table.written(READER, 7, List.of(INODE));
+    table.givenBack(READER, List.of(new Recalled.Done(number, 0)), 0);
+    assertThat(table.isShared(WRITER, List.of(INODE), 0)).isFalse();
+  }
+
+  @Test
+  void aSessionThatIsOverIsToBeToldNothing() {
+    table.heard(READER, Generation.NONE, 0);
+    look(0);
+    table.clear(WRITER, CHANGED, 0);
+    table.end(READER);
+    assertThat(table.recalled()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {0, SECOND})
   void aNumberThatComesBackLateIsNothingToTheNextLease(long nextNanos) {
