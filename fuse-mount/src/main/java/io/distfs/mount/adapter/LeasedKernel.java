@@ -38,9 +38,6 @@ public final class LeasedKernel implements AutoCloseable {
   /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
   private static final long READ_MILLIS_MAX = 30;
 
-  /** In place of an offset: all pages stay. */
-  private static final long ATTRIBUTES_ONLY = -1;
-
   private final Vfs vfs;
   private final FuseSettings settings;
   private final Invalidation kernel;
@@ -54,6 +51,9 @@ public final class LeasedKernel implements AutoCloseable {
 
   /** FUSE_NOTIFY_INVAL_INODE. */
   public interface Invalidation {
+    /** In place of an offset: all pages stay. */
+    long ATTRIBUTES_ONLY = -1;
+
     /**
      * Drops attributes and a range of pages, with a length of 0 all; false if the kernel does not
      * know the inode.
@@ -85,7 +85,7 @@ public final class LeasedKernel implements AutoCloseable {
 
   /** As {@link #recalled}. A directory has no pages, so a worker can tell the kernel itself. */
   long directoryRecalled(InodeId directory) {
-    boolean isKnown = kernel.send(directory, ATTRIBUTES_ONLY, 0);
+    boolean isKnown = kernel.send(directory, Invalidation.ATTRIBUTES_ONLY, 0);
     return isKnown ? told.waitNanos(directory) : recalled(directory);
   }
 

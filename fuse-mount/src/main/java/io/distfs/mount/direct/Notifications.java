@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_ENTRY_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_INODE_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_PRUNE_OUT;
@@ -49,8 +50,6 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
 
   /** From where on pages are dropped; a negative offset keeps them all. */
   private static final long CONTENT_TOO = 0;
-
-  private static final long ATTRIBUTES_ONLY = -1;
 
   private static final long TO_THE_END = 0;
   private static final long LENGTH = at(OUT_HEADER, "len");

@@ -1,5 +1,7 @@
 package io.distfs.mount.jnr;
 
+import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
+
 import io.distfs.mount.adapter.LockedPages;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
@@ -13,8 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 final class KernelPages implements LockedPages.KernelCache {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPages.class);
-
-  private static final long ATTRIBUTES_ONLY = -1;
 
   private final LibFuse fuse;
   private final long channel;
