@@ -28,12 +28,17 @@ final class LeaseSession {
   }
 
   /** It gets a lease: a number that is on its way back was of an earlier one. */
-  void granted(Lease lease) {
-    if (lease.number() != 0) {
-      lent = lease;
-    } else if (lent != null && lent.inode().equals(lease.inode())) {
+  void granted(InodeId inode) {
+    if (lent != null && lent.inode().equals(inode)) {
       lent = null;
     }
+  }
+
+  /** The lease that it has just got may be given back by this number, and no earlier one. */
+  Lease lend(InodeId directory, long number) {
+    Lease lease = Lease.lent(directory, number);
+    lent = lease;
+    return lease;
   }
 
   /** What it gives back unasked by this number; null if there is no such lease any more. */

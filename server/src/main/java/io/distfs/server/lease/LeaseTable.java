@@ -134,14 +134,14 @@ public final class LeaseTable {
   /**
    * What a session had changed ahead has landed: it has believed all of it since, what it made too.
    */
-  public void flushed(Told told, long sequence, long nowNanos) {
+  public void flushed(Told told, long sequence) {
     writers.touched(told.session(), sequence, told.inodes());
     LeaseSession session = sessions.get(told.session());
     for (InodeId inode : told.inodes()) {
       recent.changed(inode, told.session(), told.index());
       handOvers.changedAhead(inode);
       if (session != null && !session.silent) {
-        Lease _ = grant(session, inode, nowNanos);
+        hold(session, inode);
       }
     }
   }
@@ -296,13 +296,15 @@ public final class LeaseTable {
   }
 
   private Lease grant(LeaseSession session, InodeId inode, long nowNanos) {
-    Lease lease =
-        handOvers.isDirectoryInTurns(inode, nowNanos)
-            ? Lease.lent(inode, outbox.nextNumber())
-            : new Lease(inode, Lease.Kind.READ);
+    hold(session, inode);
+    return handOvers.isDirectoryInTurns(inode, nowNanos)
+        ? session.lend(inode, outbox.nextNumber())
+        : new Lease(inode, Lease.Kind.READ);
+  }
+
+  private void hold(LeaseSession session, InodeId inode) {
     holders.add(inode, session.holder);
-    session.granted(lease);
-    return lease;
+    session.granted(inode);
   }
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
@@ -471,23 +473,26 @@ public final class LeaseTable {
     }
     for (Recalled.Done one : done) {
       Recall recall = session.recalls.done(one.number());
-      // Unasked, it says nothing of a write lease: the outcome that brings one may be on its way.
       InodeId inode = recall == null ? session.returned(one.number()) : recall.inode();
-      if (inode == null) {
-        continue;
-      }
       if (recall != null) {
-        if (writers.lastBy(id, inode) != 0) {
-          writerHeardNanos = nowNanos;
-        }
-        writers.gaveUp(id, inode);
-      }
-      if (recall == null || recall.kind() == AwaitRecall.Kind.DROP) {
+        answered(session, recall, nowNanos);
+      } else if (inode != null) {
+        // Unasked, it says nothing of a write lease: the outcome that brings one may be on its way.
         holders.remove(inode, session.holder);
       }
-      if (one.namedMillis() > 0) {
+      if (inode != null && one.namedMillis() > 0) {
         believed.note(id, inode, nowNanos + one.namedMillis() * NANOS_PER_MILLI);
       }
+    }
+  }
+
+  private void answered(LeaseSession session, Recall recall, long nowNanos) {
+    if (writers.lastBy(session.id, recall.inode()) != 0) {
+      writerHeardNanos = nowNanos;
+    }
+    writers.gaveUp(session.id, recall.inode());
+    if (recall.kind() == AwaitRecall.Kind.DROP) {
+      holders.remove(recall.inode(), session.holder);
     }
   }
 }

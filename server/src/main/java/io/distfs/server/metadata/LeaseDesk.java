@@ -115,8 +115,7 @@ final class LeaseDesk {
           if (written != null) {
             table.flushed(
                 new Told(written.session(), written.inodes(), state.appliedIndex()),
-                written.sequence(),
-                nanoClock.getAsLong());
+                written.sequence());
           }
           return null;
         });

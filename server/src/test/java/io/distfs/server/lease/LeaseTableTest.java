@@ -211,7 +211,7 @@ class LeaseTableTest {
   @Test
   void whatAFlushHasMadeIsTakenBackLikeAnythingElse() {
     table.heard(READER, Generation.NONE, 0);
-    table.flushed(new Told(READER, List.of(INODE), 100), 7, 0);
+    table.flushed(new Told(READER, List.of(INODE), 100), 7);
     table.clean(READER, 7);
     assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
     recallAndGiveBack(0);
@@ -364,7 +364,7 @@ class LeaseTableTest {
   @Test
   void whoUsesItsWriteLeaseEndsTheHandOvers() {
     handOverThreeTimes();
-    table.flushed(new Told(WRITER, List.of(INODE), 100), 7, 0);
+    table.flushed(new Told(WRITER, List.of(INODE), 100), 7);
     table.clean(WRITER, 7);
     assertThat(keeps(READER, 0)).isTrue();
   }

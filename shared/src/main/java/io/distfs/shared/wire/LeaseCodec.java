@@ -213,8 +213,10 @@ public final class LeaseCodec {
     switch (lease.kind()) {
       case NAME -> writer.u8(NAME);
       case READ -> {
-        writer.u8(lease.number() == 0 ? READ : LENT);
-        if (lease.number() != 0) {
+        if (lease.number() == 0) {
+          writer.u8(READ);
+        } else {
+          writer.u8(LENT);
           writer.u63("number of a lease", lease.number());
         }
       }
