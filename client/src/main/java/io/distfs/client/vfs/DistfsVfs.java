@@ -43,6 +43,7 @@ final class DistfsVfs implements Vfs {
   private final NameSpace space;
   private final HeldLeases leases;
   private final NodeChanges changes;
+  private final AttributeChanges inodeChanges;
   private final RefusedOpens refusedOpens;
   private final XattrValues xattrs;
   private final AccessTimes access;
@@ -73,7 +74,9 @@ final class DistfsVfs implements Vfs {
     this.deadline = closing.deadline();
     this.onClosed = closing.onClosed();
     this.xattrs = new XattrValues(metadata, space, caches.xattrs(), clock);
-    this.changes = new NodeChanges(metadata, files, space, xattrs, caches.behind(), clock);
+    this.changes = new NodeChanges(metadata, files, space, caches.behind(), clock);
+    this.inodeChanges =
+        new AttributeChanges(metadata, files, space, xattrs, caches.behind(), clock);
     this.refusedOpens = new RefusedOpens(space, files, clock);
     this.opener =
         new FileOpener(
@@ -145,7 +148,7 @@ final class DistfsVfs implements Vfs {
     }
     Supplier<Attributes> set =
         handle == null
-            ? () -> changes.setAttributes(inode, change, credentials)
+            ? () -> inodeChanges.setAttributes(inode, change, credentials)
             : () ->
                 files.setAttributes(
                     handle.descriptor(), change, credentials, opened.lockCheck(handle));
@@ -179,7 +182,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
-    changes.setFlags(inode, flags, credentials);
+    inodeChanges.setFlags(inode, flags, credentials);
   }
 
   @Override
@@ -333,12 +336,12 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public boolean dropPrivileges(InodeId inode, Supplier<Credentials> writer) {
-    return changes.dropPrivileges(inode, writer);
+    return inodeChanges.dropPrivileges(inode, writer);
   }
 
   @Override
   public void dropCapability(InodeId inode) {
-    changes.dropCapability(inode);
+    inodeChanges.dropCapability(inode);
   }
 
   @Override
@@ -448,14 +451,14 @@ final class DistfsVfs implements Vfs {
     XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
     Mutation set = new Mutation.SetXattr(inode, name, value, known, credentials);
-    changes.xattr(inode, set);
+    inodeChanges.xattr(inode, set);
   }
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
     XattrNames.requireChangeable(name);
     Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
-    changes.xattr(inode, remove);
+    inodeChanges.xattr(inode, remove);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.ModeAsList;
 import io.distfs.shared.rules.NewAttributes;
 import io.distfs.shared.rules.NewNode;
 import io.distfs.shared.rules.TakenName;
@@ -110,6 +111,16 @@ final class Judge {
     }
     files.changedAhead(after, wish.change());
     return space.learn(after, now);
+  }
+
+  /** setxattr(2), removexattr(2) of an access list that is no more than a mode. */
+  @Nullable Attributes setList(InodeId inode, Mutation change) {
+    Attributes known = changeable(inode);
+    Mutation.SetAttributes chmod = known == null ? null : ModeAsList.asChmod(known, change);
+    if (known == null || chmod == null) {
+      return null;
+    }
+    return ModeAsList.changesNothing(known, chmod) ? known : set(chmod);
   }
 
   /** unlink(2), rmdir(2). */

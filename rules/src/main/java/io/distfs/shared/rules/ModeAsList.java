@@ -1,0 +1,78 @@
+package io.distfs.shared.rules;
+
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.message.Mutation;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Access lists that say no more than a mode. That is how {@code cp -p}, {@code mv}, {@code sed -i}
+ * and editors give a file its mode where there are such lists. Stateless.
+ */
+public final class ModeAsList {
+  private static final ByteString ACCESS = ByteString.of("system.posix_acl_access");
+  private static final ByteString DEFAULT = ByteString.of("system.posix_acl_default");
+
+  // linux/posix_acl_xattr.h: a version, then entries of u16 tag, u16 permissions, u32 id.
+  private static final int VERSION = 2;
+  private static final int[] OWNER_GROUP_OTHER = {0x01, 0x04, 0x20};
+  private static final int LIST_BYTES = 28;
+
+  private static final int CLASS_BITS = 3;
+  private static final int SPECIAL = 07000;
+  private static final int MODE = 07777;
+
+  private ModeAsList() {}
+
+  /** The chmod(2) that a change of an extended attribute is certain to come to, or null. */
+  public static Mutation.@Nullable SetAttributes asChmod(Attributes known, Mutation change) {
+    return switch (change) {
+      case Mutation.SetXattr set
+          when set.name().equals(ACCESS) && set.flags() == Mutation.SetXattr.SAME_STAYS -> {
+        Integer bits = permissions(set.value());
+        yield bits == null
+            ? null
+            : chmod(known, (known.mode() & SPECIAL) | bits, set.credentials());
+      }
+      case Mutation.RemoveXattr remove
+          when remove.name().equals(ACCESS) || remove.name().equals(DEFAULT) ->
+          chmod(known, known.mode() & MODE, remove.credentials());
+      default -> null;
+    };
+  }
+
+  /** Unlike chmod(2) itself, a list that says what is so already leaves even ctime alone. */
+  public static boolean changesNothing(Attributes known, Mutation.SetAttributes chmod) {
+    return chmod.change().equals(AttributeChange.ofMode(known.mode() & MODE));
+  }
+
+  private static Mutation.@Nullable SetAttributes chmod(
+      Attributes known, int mode, Credentials who) {
+    AttributeChange change = AttributeChange.ofMode(mode);
+    return NewAttributes.areCertain(known, change, who)
+        ? new Mutation.SetAttributes(known.inode(), change, who)
+        : null;
+  }
+
+  private static @Nullable Integer permissions(ByteString list) {
+    ByteBuffer in = list.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    if (list.length() != LIST_BYTES || in.getInt() != VERSION) {
+      return null;
+    }
+    int bits = 0;
+    for (int tag : OWNER_GROUP_OTHER) {
+      boolean isInPlace = in.getShort() == tag;
+      int granted = Short.toUnsignedInt(in.getShort());
+      int _ = in.getInt(); // the id, which only named entries have
+      if (!isInPlace || granted >> CLASS_BITS != 0) {
+        return null;
+      }
+      bits = bits << CLASS_BITS | granted;
+    }
+    return bits;
+  }
+}
