@@ -2,20 +2,17 @@ package io.distfs.client.vfs;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.wire.LayoutAttribute;
 import io.distfs.shared.wire.WireLimits;
 import java.util.List;
-import java.util.Set;
 
 /** Which names extended attributes can have, xattr(7). */
 final class XattrNames {
-  /** The namespaces there are, and the two names beside them; the servers refuse all others. */
+  /** The namespaces there are; but for access lists, the servers refuse all others. */
   private static final List<ByteString> NAMESPACES =
       List.of(ByteString.of("user."), ByteString.of("trusted."), ByteString.of("security."));
-
-  private static final Set<ByteString> NAMES =
-      Set.of(ByteString.of("system.posix_acl_access"), ByteString.of("system.posix_acl_default"));
 
   private XattrNames() {}
 
@@ -41,7 +38,7 @@ final class XattrNames {
         return true;
       }
     }
-    return NAMES.contains(name);
+    return AccessListNames.has(name);
   }
 
   private static boolean isWithin(ByteString name, ByteString namespace) {

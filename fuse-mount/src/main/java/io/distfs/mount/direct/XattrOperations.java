@@ -10,6 +10,7 @@ import io.distfs.mount.adapter.SecurityLabels;
 import io.distfs.mount.adapter.XattrNames;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
@@ -38,7 +39,6 @@ final class XattrOperations {
 
   private static final byte[] ACL_PREFIX = "system.posix_acl_".getBytes(StandardCharsets.US_ASCII);
 
-  private static final ByteString ACCESS_ACL = ByteString.of("system.posix_acl_access");
   private static final ByteString CAPABILITY = ByteString.of("security.capability");
   private static final ByteString SELINUX = ByteString.of("security.selinux");
 
@@ -73,12 +73,15 @@ final class XattrOperations {
    * kernel says it stays: it knows capabilities, and groups that cannot be read from here.
    */
   private Credentials judged(Exchange exchange, ByteString name) {
-    if (!exchange.namesCaller() && name.equals(ACCESS_ACL) && killsSetgid(exchange)) {
+    if (!exchange.namesCaller() && name.equals(AccessListNames.ACCESS) && killsSetgid(exchange)) {
       // In the owner's name, who may set a list, and as of no group.
       return new Credentials(vfs.getAttributes(exchange.node()).uid(), NO_GROUP, List.of());
     }
     Credentials caller = exchange.callerWithGroups();
-    if (!judgesSetgid || caller.isRoot() || !name.equals(ACCESS_ACL) || killsSetgid(exchange)) {
+    if (!judgesSetgid
+        || caller.isRoot()
+        || !name.equals(AccessListNames.ACCESS)
+        || killsSetgid(exchange)) {
       return caller;
     }
     int group = vfs.getAttributes(exchange.node()).gid();

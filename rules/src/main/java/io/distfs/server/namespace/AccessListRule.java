@@ -1,5 +1,8 @@
 package io.distfs.server.namespace;
 
+import static io.distfs.shared.fs.AccessListNames.ACCESS;
+import static io.distfs.shared.fs.AccessListNames.DEFAULT;
+
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -13,16 +16,10 @@ import org.jspecify.annotations.Nullable;
  * kernel's to judge. Stateless.
  */
 final class AccessListRule {
-  static final ByteString ACCESS = ByteString.of("system.posix_acl_access");
-  static final ByteString DEFAULT = ByteString.of("system.posix_acl_default");
   private static final int SET_GID = 02000;
   private static final int PERMISSIONS = 0777;
 
   private AccessListRule() {}
-
-  static boolean isName(ByteString name) {
-    return name.equals(ACCESS) || name.equals(DEFAULT);
-  }
 
   /** setxattr(2), whose flags the kernel ignores here; true if something changed. */
   static boolean set(Transition transition, Inode inode, Mutation.SetXattr wish) {

@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
@@ -184,8 +185,8 @@ final class ContentCheck {
     String what = "inode " + inode.id + "'s extended attribute ";
     inspection.compare(what + "bytes", inode.xattrBytes, bytes[0]);
     inspection.compare(what + "list bytes", inode.xattrListBytes, bytes[1]);
-    checkAccessList(inode, AccessListRule.ACCESS);
-    checkAccessList(inode, AccessListRule.DEFAULT);
+    checkAccessList(inode, AccessListNames.ACCESS);
+    checkAccessList(inode, AccessListNames.DEFAULT);
   }
 
   private void checkAccessList(Inode inode, ByteString name) {
@@ -194,7 +195,7 @@ final class ContentCheck {
       return;
     }
     String what = "inode " + inode.id + "'s access list";
-    boolean access = name.equals(AccessListRule.ACCESS);
+    boolean access = name.equals(AccessListNames.ACCESS);
     try {
       AccessList list = AccessList.parse(value);
       if (list == null || !list.canonical().encode().equals(value)) {

@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.id.InodeId;
@@ -81,7 +82,7 @@ public final class NamespaceReader {
   private Answer getXattr(Query.GetXattr query) {
     XattrRule.checkName(query.name());
     Inode inode = inode(query.inode());
-    Refusal.when(inode.isSymlink() && AccessListRule.isName(query.name()), Errno.EOPNOTSUPP);
+    Refusal.when(inode.isSymlink() && AccessListNames.has(query.name()), Errno.EOPNOTSUPP);
     ByteString value = Xattrs.get(records, inode, query.name());
     if (value == null) {
       throw new Refusal(Errno.ENODATA);

@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.message.Mutation;
@@ -28,7 +29,7 @@ final class XattrRule {
     Refusal.when(wish.value().length() > Limits.XATTR_VALUE_BYTES_MAX, Errno.E2BIG);
     Inode inode = transition.named(wish.inode());
     FlagRule.requireChangeable(inode);
-    if (AccessListRule.isName(wish.name())) {
+    if (AccessListNames.has(wish.name())) {
       boolean changes = AccessListRule.set(transition, inode, wish);
       return changes ? changed(transition, inode) : new Result.None();
     }
@@ -44,7 +45,7 @@ final class XattrRule {
     checkName(wish.name());
     Inode inode = transition.named(wish.inode());
     FlagRule.requireChangeable(inode);
-    if (AccessListRule.isName(wish.name())) {
+    if (AccessListNames.has(wish.name())) {
       boolean changes = AccessListRule.remove(transition, inode, wish.name(), wish.credentials());
       return changes ? changed(transition, inode) : new Result.None();
     }
@@ -67,7 +68,7 @@ final class XattrRule {
         return;
       }
     }
-    Refusal.when(!AccessListRule.isName(name), Errno.EOPNOTSUPP);
+    Refusal.when(!AccessListNames.has(name), Errno.EOPNOTSUPP);
   }
 
   private static void checkAllowed(Inode inode, ByteString name, Credentials who) {

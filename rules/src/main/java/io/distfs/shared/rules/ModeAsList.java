@@ -1,5 +1,6 @@
 package io.distfs.shared.rules;
 
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * and editors give a file its mode where there are such lists. Stateless.
  */
 public final class ModeAsList {
-  private static final ByteString ACCESS = ByteString.of("system.posix_acl_access");
-  private static final ByteString DEFAULT = ByteString.of("system.posix_acl_default");
 
   // linux/posix_acl_xattr.h: a version, then entries of u16 tag, u16 permissions, u32 id.
   private static final int VERSION = 2;
@@ -32,14 +31,14 @@ public final class ModeAsList {
   public static Mutation.@Nullable SetAttributes asChmod(Attributes known, Mutation change) {
     return switch (change) {
       case Mutation.SetXattr set
-          when set.name().equals(ACCESS) && set.flags() == Mutation.SetXattr.SAME_STAYS -> {
+          when set.name().equals(AccessListNames.ACCESS)
+              && set.flags() == Mutation.SetXattr.SAME_STAYS -> {
         Integer bits = permissions(set.value());
         yield bits == null
             ? null
             : chmod(known, (known.mode() & SPECIAL) | bits, set.credentials());
       }
-      case Mutation.RemoveXattr remove
-          when remove.name().equals(ACCESS) || remove.name().equals(DEFAULT) ->
+      case Mutation.RemoveXattr remove when AccessListNames.has(remove.name()) ->
           chmod(known, known.mode() & MODE, remove.credentials());
       default -> null;
     };

@@ -3,6 +3,7 @@ package io.distfs.server.namespace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
@@ -24,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessListRulesTest {
   private static final InodeId ROOT = InodeId.ROOT;
   private static final Credentials OTHER = new Credentials(2000, 2000, List.of());
-  private static final ByteString ACCESS = AccessListRule.ACCESS;
-  private static final ByteString DEFAULT = AccessListRule.DEFAULT;
+  private static final ByteString ACCESS = AccessListNames.ACCESS;
+  private static final ByteString DEFAULT = AccessListNames.DEFAULT;
 
   private static final String HEADER = "02000000";
   private static final String NO_ID = "ffffffff";

@@ -3,6 +3,7 @@ package io.distfs.server.namespace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.Immutable;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -111,7 +112,7 @@ class VerifierTest {
         s ->
             s.put(
                 Table.XATTR,
-                Keys.xattr(s.listed, AccessListRule.ACCESS),
+                Keys.xattr(s.listed, AccessListNames.ACCESS),
                 Xattrs.encodeValue(ByteString.of("x")))),
     UNNAMED_FILE_HELD_BY_ANOTHER(
         "of another's making",
@@ -269,7 +270,7 @@ class VerifierTest {
       byte[] list = HexFormat.of().parseHex(ACCESS_LIST);
       scenario.ok(
           new Mutation.SetXattr(
-              listed, AccessListRule.ACCESS, ByteString.wrap(list), 0, Credentials.ROOT));
+              listed, AccessListNames.ACCESS, ByteString.wrap(list), 0, Credentials.ROOT));
       unnamed = scenario.unnamed(ROOT, true);
       FileLock.Mode mode = FileLock.Mode.EXCLUSIVE;
       scenario.ok(new Mutation.SetLock(file, lockRow(session(), file, mode, 10, 19).lock()));
