@@ -45,6 +45,11 @@ public final class FollowedDirectories {
 
   private static final int CREDIT_OF_REST = -256 * CREDIT_OF_NAME;
 
+  /** With a third mount, the lease of who asks ahead would be in the way of that one. */
+  private static final int NAMES_OF_ROUND = 2;
+
+  private static final int ROUNDS_MIN = 4;
+
   private final Validity validity;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -57,6 +62,9 @@ public final class FollowedDirectories {
     int credit;
     int names;
     int emptyPages;
+
+    /** So many pages in a row had the names of one round: an own one, and one of another mount. */
+    int rounds;
 
     /** All names up to this one have their bits. */
     long cookie;
@@ -124,6 +132,17 @@ public final class FollowedDirectories {
     }
   }
 
+  /** As {@link #next} after an own change, if one other mount is likely to make the next name. */
+  public @Nullable Place afterOthersTurn(InodeId inode) {
+    lock.lock();
+    try {
+      Directory directory = directories.get(inode);
+      return directory != null && directory.rounds == ROUNDS_MIN ? next(inode) : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The entries behind a place were asked for at that time. */
   public void listed(Place from, Answer.Listing page, long askedNanos) {
     lock.lock();
@@ -136,6 +155,8 @@ public final class FollowedDirectories {
       if (page.end()) {
         directory.askedNanos = askedNanos;
       }
+      boolean isRound = page.entries().size() == NAMES_OF_ROUND;
+      directory.rounds = isRound ? Math.min(ROUNDS_MIN, directory.rounds + 1) : 0;
       directory.emptyPages = page.entries().isEmpty() ? directory.emptyPages + 1 : 0;
       if (directory.emptyPages >= EMPTY_PAGES_MAX) {
         directory.credit = CREDIT_OF_REST;

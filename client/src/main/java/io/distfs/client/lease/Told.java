@@ -34,6 +34,7 @@ final class Told {
       case Query.Lookup lookup -> told.add(lookup.base()); // its names, absent ones too
       case Query.GetAttributes get -> told.add(get.inode());
       case Query.ReadDirectory read -> told.add(read.directory());
+      case Query.AfterNextChange next -> told.add(next.read().directory());
       case Query.ReadDirectories read -> told.addAll(read.directories());
       case Query.ReadLink read -> told.add(read.inode());
       case Query.GetXattr get -> told.add(get.inode());

@@ -46,8 +46,6 @@ public final class MetadataClient implements AutoCloseable {
   /** Who waits for longer is told why. */
   private static final Duration UNEXPLAINED_LIMIT = Duration.ofSeconds(1);
 
-  private static final Duration QUERY_ATTEMPT_LIMIT = Duration.ofSeconds(3);
-
   /** The pipeline itself ends a mutation at its deadline; this later one is the safety net. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -58,10 +56,8 @@ public final class MetadataClient implements AutoCloseable {
   private static final Duration SESSION_END_MAX = Duration.ofSeconds(35);
 
   private static final int TICK_MILLIS = 50;
-  private static final int BACKOFF_MILLIS_FIRST = 10;
-  private static final int BACKOFF_MILLIS_MAX = 200;
 
-  private final MetaCalls calls;
+  private final Questions questions;
   private final ClientClock clock;
   private final Duration deadline;
   private final Outage outage;
@@ -102,11 +98,11 @@ public final class MetadataClient implements AutoCloseable {
    */
   public MetadataClient(
       ServerCalls calls, MetaCalls asked, ClientClock clock, Settings settings, Owner owner) {
-    this.calls = asked;
     this.clock = clock;
     this.deadline = settings.deadline();
     this.outage = new Outage(clock, deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
+    this.questions = new Questions(asked, leaders, clock, deadline);
     this.lockWaiter = new LockWaiter(calls, leaders, clock);
     this.background = new Background();
     this.timer =
@@ -266,6 +262,11 @@ public final class MetadataClient implements AutoCloseable {
     }
   }
 
+  /** A question that nobody waits for; the answer, if any, is handed to what must not block. */
+  public void queryAhead(Query query, Consumer<Answer> onAnswer) {
+    questions.askAhead(query, onAnswer);
+  }
+
   private void noteTimeout(FsException failure, long beganNanos) {
     if (failure.errno() == Errno.ETIMEDOUT) {
       outage.waitedSince(beganNanos);
@@ -277,38 +278,7 @@ public final class MetadataClient implements AutoCloseable {
    * time is not over.
    */
   public Answer queryPatiently(Query query) {
-    Deadline end = Deadline.in(clock, deadline);
-    int backoffMillis = BACKOFF_MILLIS_FIRST;
-    while (true) {
-      HostPort leader = leaders.await(end);
-      FsException failure;
-      try {
-        Duration limit = end.leftAtMost(QUERY_ATTEMPT_LIMIT);
-        Answer answer =
-            Waiting.on(calls.query(leader, query, limit), limit.plusMillis(500), "query");
-        if (answer instanceof Answer.Refused refused) {
-          throw new FsException(refused.errno(), describe(query));
-        }
-        return answer;
-      } catch (NotLeaderException e) {
-        leaders.redirected(leader, e.leader());
-        failure = new FsException(Errno.EHOSTDOWN, "no leader", e);
-      } catch (FsException e) {
-        if (!Retry.isWorthwhile(e.errno())) {
-          throw e;
-        }
-        leaders.lost(leader);
-        failure = e;
-      }
-      if (end.passed()) {
-        throw new FsException(
-            Errno.ETIMEDOUT,
-            describe(query) + ": no answer within " + deadline.toMillis() + " ms",
-            failure);
-      }
-      Waiting.pause(end.leftAtMost(Duration.ofMillis(backoffMillis)));
-      backoffMillis = Math.min(BACKOFF_MILLIS_MAX, 2 * backoffMillis);
-    }
+    return questions.ask(query);
   }
 
   /** Carries out a mutation and waits for it. Errnos of the outcome are thrown. */
@@ -487,12 +457,5 @@ public final class MetadataClient implements AutoCloseable {
     } catch (Throwable e) { // an Error too: the system may have no thread to give for a while
       LOG.error("periodic task failed", e);
     }
-  }
-
-  private static String describe(Query query) {
-    return switch (query) {
-      case Query.Lookup lookup -> "lookup of " + lookup.names() + " in inode " + lookup.base();
-      default -> query.toString();
-    };
   }
 }

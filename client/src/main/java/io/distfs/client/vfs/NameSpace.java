@@ -206,15 +206,39 @@ final class NameSpace implements FileParts.AttributeSink {
     }
     long asked = clock.nanos();
     FollowedDirectories.Place place = followed.next(inode);
-    return place == null ? askAttributes(inode, asked) : catchUp(inode, place, asked);
+    return place == null
+        ? askAttributes(inode, asked)
+        : caughtUp(place, page(newest(inode, place)), asked);
   }
 
-  /** Asks for a directory's attributes together with its newest names. */
-  private Attributes catchUp(InodeId directory, FollowedDirectories.Place from, long asked) {
-    Answer.Listing page =
-        page(new Query.ReadDirectory(directory, from.cookie(), PAGE_ENTRIES, false));
+  /** The question for a directory's attributes together with its newest names. */
+  private static Query.ReadDirectory newest(InodeId directory, FollowedDirectories.Place from) {
+    return new Query.ReadDirectory(directory, from.cookie(), PAGE_ENTRIES, false);
+  }
+
+  private Attributes caughtUp(FollowedDirectories.Place from, Answer.Listing page, long asked) {
     followed.listed(from, page, asked);
     return learn(page.directory(), asked);
+  }
+
+  /**
+   * An own command has made a name. Where two mounts take turns, what the next one will have to
+   * know is asked for now, and comes while the other is still busy with its file.
+   */
+  void askForNextTurn(InodeId directory) {
+    boolean isPassedOn = validity.isByLease() && attributes.get(directory) == null;
+    FollowedDirectories.Place from = isPassedOn ? followed.afterOthersTurn(directory) : null;
+    if (from == null) {
+      return;
+    }
+    long asked = clock.nanos();
+    metadata.queryAhead(
+        new Query.AfterNextChange(newest(directory, from)),
+        answer -> {
+          if (answer instanceof Answer.Listing page) {
+            Attributes _ = caughtUp(from, page, asked);
+          }
+        });
   }
 
   private Answer.Listing page(Query.ReadDirectory query) {

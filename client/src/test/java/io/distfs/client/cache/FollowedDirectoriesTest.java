@@ -80,6 +80,19 @@ class FollowedDirectoriesTest {
   }
 
   @Test
+  void theNextNamesAreAskedForAheadOnlyWhileTwoTakeTurns() {
+    for (int round = 0; round < 4; round++) {
+      assertThat(directories.afterOthersTurn(DIRECTORY)).isNull();
+      list(next(), true, "own" + round, "other" + round);
+    }
+    assertThat(Objects.requireNonNull(directories.afterOthersTurn(DIRECTORY)).cookie())
+        .isEqualTo(8);
+    miss(10);
+    list(next(), true, "own", "other", "third");
+    assertThat(directories.afterOthersTurn(DIRECTORY)).isNull();
+  }
+
+  @Test
   void anOwnNameCountsThatOvertakesAnAnswer() {
     Place from = next();
     directories.added(DIRECTORY, FileName.of("own"));

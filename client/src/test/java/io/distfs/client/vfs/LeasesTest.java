@@ -90,6 +90,26 @@ class LeasesTest {
   }
 
   @Test
+  void twoThatTakeTurnsKnowOfTheOthersNameBeforeTheyAsk() {
+    takeLeases();
+    cluster.lends = true;
+    cluster.passesOn = true;
+    int unasked = 0;
+    for (int turn = 0; turn < 60; turn++) {
+      TestClient next = turn % 2 == 0 ? one : other;
+      String name = "f" + turn;
+      int asked = cluster.queries.get();
+      assertThat(next.vfs.getAttributes(InodeId.ROOT).times().mtime())
+          .isEqualTo(cluster.attributes(InodeId.ROOT).times().mtime());
+      TestClient.assertErrno(Errno.ENOENT, () -> next.lookup(name));
+      unasked += cluster.queries.get() == asked ? 1 : 0;
+      next.vfs.release(next.create(name));
+    }
+    assertThat(unasked).isGreaterThan(20);
+    assertThat(one.lookup("f59").size()).isZero();
+  }
+
+  @Test
   void aLeaseWithANumberIsForgottenAndGivenBackWithTheNextChange() {
     takeLeases();
     TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("first"));

@@ -44,6 +44,7 @@ public final class NamespaceReader {
         case Query.Lookup lookup -> DirectoryReader.lookup(records, lookup);
         case Query.GetAttributes get -> new Answer.Node(inode(get.inode()).attributes());
         case Query.ReadDirectory read -> DirectoryReader.list(records, read);
+        case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ReadLink read -> readLink(read);
         case Query.GetXattr get -> getXattr(get);

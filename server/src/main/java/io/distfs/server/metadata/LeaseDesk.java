@@ -36,6 +36,7 @@ final class LeaseDesk {
   private final RecallLine line;
   private final ChangeGate gate;
   private final QuestionLine questions;
+  private final NextChangeLine nextChanges = new NextChangeLine();
 
   /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
   private final AtomicInteger reasons = new AtomicInteger();
@@ -48,7 +49,7 @@ final class LeaseDesk {
     this.times = LeaseTimes.of(parts.session());
     this.leases = new Leases(state::appliedIndex);
     this.line = new RecallLine(leases);
-    this.gate = new ChangeGate(state, nanoClock, leases, batcher, this::lookSoon);
+    this.gate = new ChangeGate(state, nanoClock, leases, batcher, nextChanges, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
     state.onApplied(this::applied);
   }
@@ -67,6 +68,10 @@ final class LeaseDesk {
 
   QuestionLine questions() {
     return questions;
+  }
+
+  NextChangeLine nextChanges() {
+    return nextChanges;
   }
 
   LeaseTimes times() {
@@ -153,6 +158,7 @@ final class LeaseDesk {
       LOG.info("sessions {} are silent: what they believe holds up nobody any more", lapsed);
     }
     line.endPeriods(now);
+    nextChanges.tick(now);
     lookSoon();
   }
 

@@ -19,6 +19,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
@@ -149,8 +150,16 @@ public final class LeaseService {
   private void query(Request request, Responder responder) {
     request.payload().close();
     LeasedQuery query = LeaseCodec.decodeQuery(request.header());
-    if (isServed(responder)) {
-      metadata.ask(query, responder, this::withLeases);
+    if (!isServed(responder)) {
+      return;
+    }
+    Runnable answer = () -> metadata.ask(query, responder, this::withLeases);
+    if (query.query() instanceof Query.AfterNextChange next) {
+      var question =
+          new NextChangeLine.Question(query.session(), responder, answer, nanoClock.getAsLong());
+      desk.nextChanges().hold(next.read().directory(), question);
+    } else {
+      answer.run();
     }
   }
 

@@ -22,6 +22,7 @@ final class ToldInodes {
     return switch (query) {
       case Query.Lookup lookup when answer instanceof Answer.Chain chain -> of(lookup, chain);
       case Query.ReadDirectory _ when answer instanceof Answer.Listing listing -> of(listing);
+      case Query.AfterNextChange next -> of(next.read(), answer);
       case Query.ReadDirectories _ when answer instanceof Answer.Listings all -> of(all);
       case Query.GetAttributes one -> of(one.inode(), answer);
       case Query.ReadLink one -> of(one.inode(), answer);

@@ -50,6 +50,12 @@ public sealed interface Query {
       implements Query {}
 
   /**
+   * As {@link ReadDirectory}, not before another session has changed the directory: asked ahead by
+   * one that takes turns with it. Fails with ENODATA if no such change comes next, and soon.
+   */
+  record AfterNextChange(ReadDirectory read) implements Query {}
+
+  /**
    * The first pages of several directories, with attributes: of as many from the first on as one
    * answer takes, and not past one that is refused. Answer {@link Answer.Listings}, or the refusal
    * of the first.

@@ -23,6 +23,7 @@ public final class QueryCodec {
   private static final int FIND_LOCK = 20;
   private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
+  private static final int AFTER_NEXT_CHANGE = 22;
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -57,12 +58,8 @@ public final class QueryCodec {
         writer.u31("page entries", lookup.pageEntries(), Query.PAGE_MAX);
       }
       case Query.GetAttributes get -> inode(writer, GET_ATTRIBUTES, get.inode());
-      case Query.ReadDirectory read -> {
-        inode(writer, READ_DIRECTORY, read.directory());
-        writer.i64(read.cookie());
-        writer.u31("entries", read.entriesMax(), Query.PAGE_MAX);
-        writer.flag(read.withAttributes());
-      }
+      case Query.ReadDirectory read -> writePage(writer, READ_DIRECTORY, read);
+      case Query.AfterNextChange next -> writePage(writer, AFTER_NEXT_CHANGE, next.read());
       case Query.ReadDirectories read -> {
         writer.u8(READ_DIRECTORIES);
         writer.count8("directories", read.directories().size(), Query.DIRECTORIES_MAX);
@@ -109,12 +106,8 @@ public final class QueryCodec {
     return switch (tag) {
       case LOOKUP -> readLookup(reader);
       case GET_ATTRIBUTES -> new Query.GetAttributes(IdCodec.readInode(reader));
-      case READ_DIRECTORY ->
-          new Query.ReadDirectory(
-              IdCodec.readInode(reader),
-              reader.i64(),
-              reader.u31("entries", Query.PAGE_MAX),
-              reader.flag("with attributes"));
+      case READ_DIRECTORY -> readPage(reader);
+      case AFTER_NEXT_CHANGE -> new Query.AfterNextChange(readPage(reader));
       case READ_DIRECTORIES -> readDirectories(reader);
       case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
       case GET_XATTR ->
@@ -136,6 +129,21 @@ public final class QueryCodec {
               IdCodec.readSession(reader), IdCodec.readInode(reader), LockCodec.read(reader));
       default -> throw reader.unknown("query", tag);
     };
+  }
+
+  private static void writePage(WireWriter writer, int tag, Query.ReadDirectory read) {
+    inode(writer, tag, read.directory());
+    writer.i64(read.cookie());
+    writer.u31("entries", read.entriesMax(), Query.PAGE_MAX);
+    writer.flag(read.withAttributes());
+  }
+
+  private static Query.ReadDirectory readPage(WireReader reader) {
+    return new Query.ReadDirectory(
+        IdCodec.readInode(reader),
+        reader.i64(),
+        reader.u31("entries", Query.PAGE_MAX),
+        reader.flag("with attributes"));
   }
 
   private static Query.ReadDirectories readDirectories(WireReader reader) {

@@ -65,6 +65,9 @@ final class ReplySamples {
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
+    all.put(
+        "after-next-change",
+        new Query.AfterNextChange(new Query.ReadDirectory(DIRECTORY_ID, 16, 128, false)));
     all.put("read-link", new Query.ReadLink(FILE_ID));
     all.put("get-xattr", new Query.GetXattr(FILE_ID, ByteString.of("user.k")));
     all.put("list-xattrs", new Query.ListXattrs(FILE_ID));

@@ -1,0 +1,84 @@
+package io.distfs.client.meta;
+
+import io.distfs.client.call.MetaCalls;
+import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.transport.NotLeaderException;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Brings questions to whoever leads, and their answers back. Thread-safe. */
+final class Questions {
+  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
+  private static final int BACKOFF_MILLIS_FIRST = 10;
+  private static final int BACKOFF_MILLIS_MAX = 200;
+
+  private final MetaCalls calls;
+  private final LeaderFinder leaders;
+  private final ClientClock clock;
+  private final Duration deadline;
+
+  Questions(MetaCalls calls, LeaderFinder leaders, ClientClock clock, Duration deadline) {
+    this.calls = calls;
+    this.leaders = leaders;
+    this.clock = clock;
+    this.deadline = deadline;
+  }
+
+  /** Tries until the deadline. Errnos of the server are thrown. */
+  Answer ask(Query query) {
+    Deadline end = Deadline.in(clock, deadline);
+    int backoffMillis = BACKOFF_MILLIS_FIRST;
+    while (true) {
+      HostPort leader = leaders.await(end);
+      FsException failure;
+      try {
+        Duration limit = end.leftAtMost(ATTEMPT_LIMIT);
+        Answer answer =
+            Waiting.on(calls.query(leader, query, limit), limit.plusMillis(500), "query");
+        if (answer instanceof Answer.Refused refused) {
+          throw new FsException(refused.errno(), describe(query));
+        }
+        return answer;
+      } catch (NotLeaderException e) {
+        leaders.redirected(leader, e.leader());
+        failure = new FsException(Errno.EHOSTDOWN, "no leader", e);
+      } catch (FsException e) {
+        if (!Retry.isWorthwhile(e.errno())) {
+          throw e;
+        }
+        leaders.lost(leader);
+        failure = e;
+      }
+      if (end.passed()) {
+        throw new FsException(
+            Errno.ETIMEDOUT,
+            describe(query) + ": no answer within " + deadline.toMillis() + " ms",
+            failure);
+      }
+      Waiting.pause(end.leftAtMost(Duration.ofMillis(backoffMillis)));
+      backoffMillis = Math.min(BACKOFF_MILLIS_MAX, 2 * backoffMillis);
+    }
+  }
+
+  /** One try. A failure is not told: who needs the answer asks again, and hears of it then. */
+  void askAhead(Query query, Consumer<Answer> onAnswer) {
+    HostPort leader = leaders.known();
+    if (leader != null) {
+      var _ = calls.query(leader, query, ATTEMPT_LIMIT).thenAccept(onAnswer);
+    }
+  }
+
+  private static String describe(Query query) {
+    return switch (query) {
+      case Query.Lookup lookup -> "lookup of " + lookup.names() + " in inode " + lookup.base();
+      default -> query.toString();
+    };
+  }
+}
