@@ -12,9 +12,13 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Brings questions to whoever leads, and their answers back. Thread-safe. */
 final class Questions {
+  private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
+
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
   private static final int BACKOFF_MILLIS_FIRST = 10;
   private static final int BACKOFF_MILLIS_MAX = 200;
@@ -67,11 +71,28 @@ final class Questions {
     }
   }
 
-  /** One try. A failure is not told: who needs the answer asks again, and hears of it then. */
+  /** One try. Who needs an answer that has not come asks again, and hears of a failure then. */
   void askAhead(Query query, Consumer<Answer> onAnswer) {
     HostPort leader = leaders.known();
     if (leader != null) {
-      var _ = calls.query(leader, query, ATTEMPT_LIMIT).thenAccept(onAnswer);
+      var _ =
+          calls
+              .query(leader, query, ATTEMPT_LIMIT)
+              .thenAccept(onAnswer)
+              .exceptionally(
+                  thrown -> {
+                    logFailure(query, Waiting.failure(thrown));
+                    return null;
+                  });
+    }
+  }
+
+  /** A refusal is usual for what is asked ahead; anything else is a defect. */
+  private static void logFailure(Query query, RuntimeException failure) {
+    if (failure instanceof FsException || failure instanceof NotLeaderException) {
+      LOG.debug("{} was asked ahead in vain", query, failure);
+    } else {
+      LOG.error("{} was asked ahead, and failed", query, failure);
     }
   }
 

@@ -222,8 +222,8 @@ final class NameSpace implements FileParts.AttributeSink {
   }
 
   /**
-   * An own command has made a name. Where two mounts take turns, what the next one will have to
-   * know is asked for now, and comes while the other is still busy with its file.
+   * An own command has made a name. Where two mounts take turns, this asks for what the next own
+   * turn needs: the answer comes while the other is still busy with its file.
    */
   void askForNextTurn(InodeId directory) {
     boolean isPassedOn = validity.isByLease() && attributes.get(directory) == null;

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class NextChangeLine {
   /** About the greatest number of questions held back. */
-  static final int HELD_MAX = 1024;
+  private static final int HELD_MAX = 1024;
 
   /** Who changes a directory less often gains nothing that it would notice. */
-  static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Map<InodeId, Question> held = new ConcurrentHashMap<>();
 
