@@ -17,6 +17,41 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullDiskIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /**
+   * Where room is scarce each call waits for its commit, and these are up to 16,000: half a minute
+   * alone, three beside a test that keeps the disk busy.
+   */
+  private static final Duration SMALL_FILES_LIMIT = Duration.ofMinutes(8);
+
+  /** Counts refusals and not seconds: a busy disk makes what succeeds slow as well. */
+  private static final String SMALL_FILES =
+      """
+      import errno, os, sys, time
+      os.chdir(sys.argv[1])
+      content, began = os.urandom(60000), time.monotonic()
+
+      def say(what):
+          print(f'{time.monotonic() - began:.0f} s: {what}', flush=True)
+
+      def is_written(name):
+          try:
+              with open(name, 'wb') as file:
+                  file.write(content)
+              return True
+          except OSError as e:
+              assert e.errno == errno.ENOSPC, (name, e)
+              return False
+
+      def write_as_room_comes(prefix, count):
+          refusals = 0
+          for i in range(count):
+              while not is_written(f'{prefix}{i}'):
+                  refusals += 1
+                  say(f'no room for {prefix}{i}')
+                  assert refusals < 300
+                  time.sleep(0.2)
+      """;
+
   @TempDir private Path folder;
 
   @Test
@@ -153,28 +188,13 @@ final class FullDiskIT {
 
   private static void replaceLargeBySmall(TestMount mount) {
     fill(mount);
-    Shell.bash(
-        LIMIT,
+    Shell.ok(List.of("rm", mount.path("filler").toString()));
+    withSmallFiles(
+        mount,
         """
-        rm '%1$s/filler'
-        cat > '%1$s/../replace.py' <<'END'
-        import os, sys, time
-        os.chdir(sys.argv[1])
-        content, give_up = os.urandom(60000), time.monotonic() + 100
-        for i in range(3500):
-            while True:
-                try:
-                    with open(f'small{i}', 'wb') as file:
-                        file.write(content)
-                    break
-                except OSError:
-                    assert time.monotonic() < give_up, i
-                    time.sleep(0.2)
+        write_as_room_comes('small', 3500)
         assert open('small3499', 'rb').read() == content
-        END
-        python3 '%1$s/../replace.py' '%1$s'
-        """
-            .formatted(mount.point()));
+        """);
   }
 
   private static void fillAndRemove(TestMount mount) {
@@ -195,43 +215,28 @@ final class FullDiskIT {
   }
 
   private static void fillWithSmallFiles(TestMount mount) {
-    String output =
-        Shell.bash(
-            LIMIT,
-            """
-            cat > '%1$s/../small.py' <<'END'
-            import errno, os, sys, time
-            os.chdir(sys.argv[1])
-            content = os.urandom(60000)
-            count = 0
-            try:
-                while count < 20000:
-                    with open(f'f{count}', 'wb') as file:
-                        file.write(content)
-                    count += 1
-            except OSError as e:
-                assert e.errno == errno.ENOSPC, e
-            assert 1000 < count < 20000, count
-            for i in range(0, count, 100):
-                assert open(f'f{i}', 'rb').read() == content, i
-            for i in range(count):
-                os.unlink(f'f{i}')
-            # As much again, give or take the log: rm has given the space back.
-            again, give_up = 0, time.monotonic() + 60
-            while again < count // 2:
-                try:
-                    with open(f'again{again}', 'wb') as file:
-                        file.write(content)
-                    again += 1
-                except OSError:
-                    assert time.monotonic() < give_up, again
-                    time.sleep(0.2)
-            print('full and free again')
-            END
-            python3 '%1$s/../small.py' '%1$s'
-            """
-                .formatted(mount.point()));
-    assertThat(output).isEqualTo("full and free again\n");
+    withSmallFiles(
+        mount,
+        """
+        count = 0
+        while count < 20000 and is_written(f'f{count}'):
+            count += 1
+        say(f'full after {count} files')
+        assert 1000 < count < 20000, count
+        for i in range(0, count, 100):
+            assert open(f'f{i}', 'rb').read() == content, i
+        for i in range(count):
+            os.unlink(f'f{i}')
+        say('all removed')
+        # As much again, give or take the log: rm has given the space back.
+        write_as_room_comes('again', count // 2)
+        """);
+  }
+
+  private static void withSmallFiles(TestMount mount, String steps) {
+    Shell.bash(
+        SMALL_FILES_LIMIT,
+        "python3 - '%s' <<'END'\n%s%sEND\n".formatted(mount.point(), SMALL_FILES, steps));
   }
 
   private static void fill(TestMount mount) {
