@@ -133,7 +133,7 @@ public final class FollowedDirectories {
   }
 
   /** As {@link #next} after an own change, if one other mount is likely to make the next name. */
-  public @Nullable Place afterOthersTurn(InodeId inode) {
+  public @Nullable Place nextIfTakingTurns(InodeId inode) {
     lock.lock();
     try {
       Directory directory = directories.get(inode);

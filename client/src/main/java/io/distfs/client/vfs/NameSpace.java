@@ -227,7 +227,7 @@ final class NameSpace implements FileParts.AttributeSink {
    */
   void askForNextTurn(InodeId directory) {
     boolean isPassedOn = validity.isByLease() && attributes.get(directory) == null;
-    FollowedDirectories.Place from = isPassedOn ? followed.afterOthersTurn(directory) : null;
+    FollowedDirectories.Place from = isPassedOn ? followed.nextIfTakingTurns(directory) : null;
     if (from == null) {
       return;
     }

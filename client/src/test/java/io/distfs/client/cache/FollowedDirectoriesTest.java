@@ -82,14 +82,14 @@ class FollowedDirectoriesTest {
   @Test
   void theNextNamesAreAskedForAheadOnlyWhileTwoTakeTurns() {
     for (int round = 0; round < 4; round++) {
-      assertThat(directories.afterOthersTurn(DIRECTORY)).isNull();
+      assertThat(directories.nextIfTakingTurns(DIRECTORY)).isNull();
       list(next(), true, "own" + round, "other" + round);
     }
-    assertThat(Objects.requireNonNull(directories.afterOthersTurn(DIRECTORY)).cookie())
+    assertThat(Objects.requireNonNull(directories.nextIfTakingTurns(DIRECTORY)).cookie())
         .isEqualTo(8);
     miss(10);
     list(next(), true, "own", "other", "third");
-    assertThat(directories.afterOthersTurn(DIRECTORY)).isNull();
+    assertThat(directories.nextIfTakingTurns(DIRECTORY)).isNull();
   }
 
   @Test
