@@ -70,8 +70,10 @@
     <distfs.testHeap>1g</distfs.testHeap>
     <!-- How many test classes run side by side. Two where most wait more than they work. -->
     <distfs.testForks>1</distfs.testForks>
+    <!-- Most tests end before optimizing pays. The long form of run-tests sets 4, as shipped. -->
+    <distfs.testCompilerLevel>1</distfs.testCompilerLevel>
     <!-- Why not ReduceAllocationMerges: bin/lib/launch.bash. -->
-    <distfs.testJvm>-Xmx${distfs.testHeap} -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath="${project.build.directory}" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-ReduceAllocationMerges</distfs.testJvm>
+    <distfs.testJvm>-Xmx${distfs.testHeap} -XX:TieredStopAtLevel=${distfs.testCompilerLevel} -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath="${project.build.directory}" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-ReduceAllocationMerges</distfs.testJvm>
     <!-- What waits longer is stuck: it fails with a thread dump instead of holding up the run. -->
     <distfs.testTimeout>5 m</distfs.testTimeout>
     <distfs.integrationTestTimeout>15 m</distfs.integrationTestTimeout>
@@ -420,6 +422,9 @@
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               <arg>-J-Xmx768m</arg>
+              <!-- It ends before optimizing pays: half the processor time. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
