@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ final class FullDiskIT {
   }
 
   @Test
+  @Tag("full")
   void reservedBytesAreWrittenWhenTheDisksOfThreeServersAreFull() {
     try (LoopDevice one = LoopDevice.ext4(folder.resolve("disk1"), 640);
         LoopDevice two = LoopDevice.ext4(folder.resolve("disk2"), 640);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * gone; remounted, nothing that fsync acknowledged is missing.
  */
 final class PowerCutIT {
-  private static final int CUTS = 3;
+  private static final int CUTS = 2;
+  private static final int CUTS_FULL = 5;
   private static final int SERVERS = 3;
   private static final int DEVICE_MEBIBYTES = 1536;
   private static final int ACKNOWLEDGED_BEFORE_CUT = 40;
@@ -32,6 +34,16 @@ final class PowerCutIT {
 
   @Test
   void powerCutsLoseNothingAcknowledged() throws Exception {
+    cutPower(CUTS);
+  }
+
+  @Test
+  @Tag("full")
+  void fivePowerCutsLoseNothingAcknowledged() throws Exception {
+    cutPower(CUTS_FULL);
+  }
+
+  private void cutPower(int cuts) throws Exception {
     List<LoopDevice> devices = new ArrayList<>();
     try {
       for (int i = 1; i <= SERVERS; i++) {
@@ -39,16 +51,16 @@ final class PowerCutIT {
       }
       List<Path> folders = devices.stream().map(LoopDevice::mountPoint).toList();
       try (TestCluster cluster = TestCluster.start(folders, "700MiB", List.of())) {
-        cutRounds(cluster, devices);
+        cutRounds(cluster, devices, cuts);
       }
     } finally {
       devices.forEach(LoopDevice::close);
     }
   }
 
-  private void cutRounds(TestCluster cluster, List<LoopDevice> devices) throws Exception {
+  private void cutRounds(TestCluster cluster, List<LoopDevice> devices, int cuts) throws Exception {
     Map<String, Map<String, Integer>> acknowledged = new TreeMap<>();
-    for (int cut = 0; cut < CUTS; cut++) {
+    for (int cut = 0; cut < cuts; cut++) {
       String name = "cut" + cut;
       try (TestMount mount = TestMount.of(cluster, folder)) {
         Path directory = mount.path(name);

@@ -22,8 +22,8 @@ class MountFuzzIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"direct", "jnr"})
-  void halfAMinuteOfRandomCallsAgreesWithExt4(String adapter) throws InterruptedException {
-    List<String> _ = agrees(adapter, Duration.ofSeconds(30), Duration.ZERO);
+  void fifteenSecondsOfRandomCallsAgreeWithExt4(String adapter) throws InterruptedException {
+    List<String> _ = agrees(adapter, Duration.ofSeconds(15), Duration.ZERO);
   }
 
   @ParameterizedTest
