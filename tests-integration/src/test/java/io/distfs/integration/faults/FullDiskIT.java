@@ -20,7 +20,7 @@ final class FullDiskIT {
 
   /**
    * Where room is scarce each call waits for its commit, and these are up to 16,000: half a minute
-   * alone, three beside a test that keeps the disk busy.
+   * alone, four beside a test that keeps the disk busy.
    */
   private static final Duration SMALL_FILES_LIMIT = Duration.ofMinutes(8);
 
