@@ -236,9 +236,11 @@ final class FullDiskIT {
   }
 
   private static void withSmallFiles(TestMount mount, String steps) {
-    Shell.bash(
-        SMALL_FILES_LIMIT,
-        "python3 - '%s' <<'END'\n%s%sEND\n".formatted(mount.point(), SMALL_FILES, steps));
+    String script = SMALL_FILES + steps + "print('full and free again')\n";
+    String output =
+        Shell.bash(
+            SMALL_FILES_LIMIT, "python3 - '%s' <<'END'\n%sEND\n".formatted(mount.point(), script));
+    assertThat(output).endsWith("full and free again\n");
   }
 
   private static void fill(TestMount mount) {
