@@ -208,7 +208,11 @@ public final class JRaftEngine implements RaftEngine, Voters {
     try {
       // With the term: an entry made in one term of ours must not slip into a later one.
       node.apply(new Task(ByteBuffer.wrap(bytes), proposal, term));
-    } catch (IllegalStateException e) {
+    } catch (RuntimeException e) {
+      // Late in closing JRaft has dropped its queue, and trips over that instead of refusing.
+      if (!(e instanceof IllegalStateException) && !closed.get()) {
+        throw e;
+      }
       LOG.debug("proposal while the engine closes", e);
       proposal.refused();
     }

@@ -69,6 +69,33 @@ class SingleMemberTest {
     }
   }
 
+  /** Who hears of an entry proposes the next, on the thread that closing waits for. */
+  @Test
+  void whatIsProposedWhileTheEngineClosesIsRefused() throws Exception {
+    try (Member member = start()) {
+      Thread test = Thread.currentThread();
+      Thread closer = Thread.ofPlatform().unstarted(member.engine()::close);
+      boolean onStateThread = false;
+      while (!onStateThread) { // not if the entry has landed before anybody listens
+        onStateThread =
+            member
+                .propose("a")
+                .thenApply(_ -> !Thread.currentThread().equals(test) && isRefused(member, closer))
+                .get(30, SECONDS);
+      }
+      closer.join();
+    }
+  }
+
+  private static boolean isRefused(Member member, Thread closer) {
+    closer.start();
+    await()
+        .pollInSameThread()
+        .during(Duration.ofSeconds(1))
+        .until(() -> member.propose("b").isCompletedExceptionally());
+    return true;
+  }
+
   @Test
   void greatestEntryIsTakenAndALongerOneRefused() throws Exception {
     try (Member member = start()) {
