@@ -205,15 +205,8 @@ public final class JRaftEngine implements RaftEngine, Voters {
     byte[] bytes = new byte[entry.remaining()];
     entry.duplicate().get(bytes);
     Proposal proposal = new Proposal(this::leader, () -> GroupThreads.landed(names.group()));
-    try {
-      // With the term: an entry made in one term of ours must not slip into a later one.
-      node.apply(new Task(ByteBuffer.wrap(bytes), proposal, term));
-    } catch (RuntimeException e) {
-      // Late in closing JRaft has dropped its queue, and trips over that instead of refusing.
-      if (!(e instanceof IllegalStateException) && !closed.get()) {
-        throw e;
-      }
-      LOG.debug("proposal while the engine closes", e);
+    // With the term: an entry made in one term of ours must not slip into a later one.
+    if (!isTaken(() -> node.apply(new Task(ByteBuffer.wrap(bytes), proposal, term)))) {
       proposal.refused();
     }
     return proposal.future();
@@ -226,8 +219,24 @@ public final class JRaftEngine implements RaftEngine, Voters {
       return CompletableFuture.failedFuture(new NotLeaderException(leader()));
     }
     ReadBarrier barrier = new ReadBarrier(() -> leadingTerm() == term);
-    node.readIndex(NO_CONTEXT, barrier);
-    return barrier.future();
+    return isTaken(() -> node.readIndex(NO_CONTEXT, barrier))
+        ? barrier.future()
+        : CompletableFuture.failedFuture(new NotLeaderException(null));
+  }
+
+  /** Makes a request of JRaft; false where that closes and takes none. */
+  private boolean isTaken(Runnable request) {
+    try {
+      request.run();
+      return true;
+    } catch (RuntimeException e) {
+      // Late in closing JRaft has dropped its queue, and trips over that instead of refusing.
+      if (!(e instanceof IllegalStateException) && !closed.get()) {
+        throw e;
+      }
+      LOG.debug("request while the engine closes", e);
+      return false;
+    }
   }
 
   @Override

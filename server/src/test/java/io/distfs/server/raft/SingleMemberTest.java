@@ -71,7 +71,7 @@ class SingleMemberTest {
 
   /** Who hears of an entry proposes the next, on the thread that closing waits for. */
   @Test
-  void whatIsProposedWhileTheEngineClosesIsRefused() throws Exception {
+  void whatIsAskedWhileTheEngineClosesIsRefused() throws Exception {
     try (Member member = start()) {
       Thread test = Thread.currentThread();
       Thread closer = Thread.ofPlatform().unstarted(member.engine()::close);
@@ -93,6 +93,7 @@ class SingleMemberTest {
         .pollInSameThread()
         .during(Duration.ofSeconds(1))
         .until(() -> member.propose("b").isCompletedExceptionally());
+    assertThat(member.engine().readBarrier()).as("a read").failsWithin(Duration.ofSeconds(10));
     return true;
   }
 
