@@ -41,15 +41,18 @@ archive_folder() {
 
 # Prints the class archive for program $1 of the distribution in $2, called with the arguments that
 # follow: one for each of the program's `subcommands`, because what `format` loads is little of what a
-# server does. The name holds a sum over the jars: the JVM refuses an archive of other jars, and would
-# never write it again. Those of earlier jars are removed. Fails where the run is too short to be worth
-# an archive, or a mistake.
+# server does, and one for a mount with a server inside. The name holds a sum over the jars: the JVM
+# refuses an archive of other jars, and would never write it again. Those of earlier jars are removed, and
+# drafts that were not kept. Fails where the run is too short to be worth an archive, or a mistake.
 class_archive() {
-  local program=$1 folder=$2 archives argument sum archive old
+  local program=$1 folder=$2 archives argument sum old
   shift 2
   (($#)) || return 1
   for argument in "$@"; do
-    case $argument in -h | --help | -V | --version) return 1 ;; esac
+    case $argument in
+      -h | --help | -V | --version) return 1 ;;
+      --embedded | --embedded=*) program+=-embedded ;;
+    esac
   done
   if [[ ${subcommands-} && $1 != -* ]]; then
     [[ " $subcommands " == *" $1 "* ]] || return 1
@@ -58,13 +61,10 @@ class_archive() {
   archives=$(archive_folder "$folder") || return 1
   sum=$(stat -L -c '%n %s %Y' "$folder"/lib/*.jar | cksum)
   sum=${sum% *}
-  archive=$archives/$program.$sum.jsa
-  if [[ ! -e $archive ]]; then
-    for old in "$archives"/distfs*.jsa; do
-      [[ $old == *".$sum.jsa" ]] || rm -f "$old"
-    done
-  fi
-  printf '%s\n' "$archive"
+  for old in "$archives"/distfs*.jsa*; do
+    [[ $old == *".$sum.jsa" || ($old == *".$sum.jsa."* && $old -ef ${old%.*}) ]] || rm -f "$old"
+  done
+  printf '%s\n' "$archives/$program.$sum.jsa"
 }
 
 # Prints words as lines of a file of arguments for the `java` command.
@@ -143,10 +143,14 @@ launch() {
   options+=(-Dio.netty.leakDetection.level=disabled)
   # All programs run from the same jars; each has a logging set-up of its own in them.
   options+=("-Dlogback.configurationFile=logback-$name.xml")
-  # Start-up: loaded classes are kept between runs, in an archive that the JVM writes when it first
-  # ends and checks against its own version and the class path. DISTFS_CLASS_ARCHIVE=off goes without.
+  # Start-up: loaded classes are kept between runs, in an archive that the JVM writes when it ends and
+  # checks against its own version and the class path. DISTFS_CLASS_ARCHIVE=off goes without.
   if [[ ${DISTFS_CLASS_ARCHIVE:-on} != off ]] &&
     archive=$(class_archive "$name" "$folder" "$@"); then
+    if [[ ! -e $archive ]]; then # a draft, which the program keeps or not: see ClassArchive.java
+      options+=("-Ddistfs.missingClassArchive=$archive")
+      archive+=.$BASHPID
+    fi
     options+=(-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=$archive")
     options+=(-Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off)
   fi

@@ -1,5 +1,6 @@
 package io.distfs.cli.command;
 
+import io.distfs.shared.ClassArchive;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -38,7 +39,11 @@ import picocli.CommandLine.HelpCommand;
 public final class DistfsMain {
   /** Runs the command line and exits with its status. */
   public static void main(String[] arguments) {
-    System.exit(commandLine().execute(arguments));
+    int code = commandLine().execute(arguments);
+    if (code == ExitCodes.OK || code == ExitCodes.PROBLEMS) {
+      ClassArchive.keep();
+    }
+    System.exit(code);
   }
 
   /** The command line, for tests too. */

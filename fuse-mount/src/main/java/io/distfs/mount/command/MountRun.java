@@ -8,6 +8,7 @@ import io.distfs.mount.assembly.RunningMount;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.logging.MountLogging;
+import io.distfs.shared.ClassArchive;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -155,6 +156,7 @@ final class MountRun {
       manager.stopping();
       int code = exitCode(mount, mount.unmount());
       removePidFile();
+      ClassArchive.keep();
       Runtime.getRuntime().halt(code);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

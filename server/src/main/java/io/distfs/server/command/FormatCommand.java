@@ -2,6 +2,7 @@ package io.distfs.server.command;
 
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
+import io.distfs.shared.ClassArchive;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -94,6 +95,7 @@ final class FormatCommand implements Callable<Integer> {
               "Formatted %s as server %d of %d, cluster %s, replicas %d%n",
               data.toAbsolutePath(), id, map.servers().size(), map.cluster(), map.replicas());
     }
+    ClassArchive.keep();
     return ExitCodes.OK;
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.command;
 
 import io.distfs.server.ServerAssembly;
 import io.distfs.server.ServerSettings;
+import io.distfs.shared.ClassArchive;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.systemd.ServiceManager;
@@ -80,6 +81,7 @@ final class ServerRun {
     }
     limit.interrupt(); // the JVM may yet write its class archive: slow on a busy machine, not wrong
     LOG.info("stopped");
+    ClassArchive.keep();
     // The JVM's own exit code after SIGTERM would be 143.
     Runtime.getRuntime().halt(ExitCodes.OK);
   }

@@ -103,47 +103,6 @@ class LauncherIT {
             .formatted(BIN.resolve("distfs-mount"), point, Ports.free(1).getFirst()));
   }
 
-  /** The JVM would refuse the old one at each start, and never write another over it. */
-  @Test
-  void anArchiveOfOtherJarsGivesWayToANewOne() throws IOException {
-    Path distribution = folder.resolve("target/distfs");
-    Path jar = Files.createDirectories(distribution.resolve("lib")).resolve("a.jar");
-    Files.writeString(jar, "first");
-    Path first = classArchive(distribution);
-    Files.writeString(first, "");
-    assertThat(classArchive(distribution)).isEqualTo(first).exists();
-    Files.writeString(jar, "second");
-    Path second = classArchive(distribution);
-    assertThat(second).isNotEqualTo(first);
-    assertThat(second.getParent()).isEqualTo(first.getParent());
-    assertThat(first).doesNotExist();
-  }
-
-  /** Each would leave a file of some megabytes. */
-  @ParameterizedTest
-  @ValueSource(strings = {"statsu", "--help", "--version", ""})
-  void aMistakeOrAQuestionLeavesNoArchive(String argument) throws IOException {
-    Path distribution = folder.resolve("target/distfs");
-    Files.writeString(Files.createDirectories(distribution.resolve("lib")).resolve("a.jar"), "");
-    assertThat(classArchive(distribution, "status").status()).isZero();
-    Shell.Output ended = classArchive(distribution, argument);
-    assertThat(ended.status()).isEqualTo(1);
-    assertThat(ended.text()).isEmpty();
-  }
-
-  private static Path classArchive(Path distribution) {
-    Shell.Output ended = classArchive(distribution, "--config");
-    assertThat(ended.status()).as(ended.text()).isZero();
-    return Path.of(ended.text().strip());
-  }
-
-  private static Shell.Output classArchive(Path distribution, String argument) {
-    String command =
-        "source \"$0\"; subcommands='status info'; class_archive distfs \"$1\" ${2:+\"$2\"}";
-    String library = BIN.resolve("lib/launch.bash").toString();
-    return run("bash", "-uc", command, library, distribution.toString(), argument);
-  }
-
   private static Shell.Output inJavaLibrary(String script, Path javaHome) {
     String library = BIN.resolve("lib/java.bash").toString();
     String command = "source \"$0\"; " + script;

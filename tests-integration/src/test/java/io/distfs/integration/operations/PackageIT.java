@@ -173,7 +173,7 @@ class PackageIT {
         start
         cp -r root/etc mnt/
         stop
-        await compgen -G 'cache/distfs-mount.*.jsa'
+        await compgen -G 'cache/distfs-mount.*.jsa.*'
         start
         for process in $server $(pgrep -f "io.distfs.mount.*$servers"); do
           ls -l /proc/$process/fd >open
