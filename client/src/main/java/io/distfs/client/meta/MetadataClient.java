@@ -157,8 +157,8 @@ public final class MetadataClient implements AutoCloseable {
     }
     LOG.info("connected; leader is {}", leader);
     MetaSession _ = keeper.session(end);
-    ScheduledFuture<?> _ =
-        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    onTick(_ -> keeper.tick());
+    onTick(_ -> orphans.tick(keeper.ifAlive()));
   }
 
   /** Null if there is none at once, which the listener is told if there is time to wait for it. */
@@ -441,19 +441,16 @@ public final class MetadataClient implements AutoCloseable {
     close(deadline);
   }
 
-  private void tick() {
-    guarded(keeper::tick);
-    guarded(() -> orphans.tick(keeper.ifAlive()));
-  }
-
   /** A task that fails must not silence the timer, which drops a periodic task that throws. */
-  private static void guarded(Runnable task) {
+  private void guarded(Runnable task) {
     try {
       task.run();
-    } catch (FsException e) {
-      LOG.warn("periodic task failed: {}", e.getMessage());
-    } catch (RejectedExecutionException e) {
-      LOG.debug("the client was closed during a periodic task", e);
+    } catch (FsException | RejectedExecutionException e) {
+      if (closing) {
+        LOG.debug("the client was closed during a periodic task", e);
+      } else {
+        LOG.warn("periodic task failed: {}", e.getMessage());
+      }
     } catch (Throwable e) { // an Error too: the system may have no thread to give for a while
       LOG.error("periodic task failed", e);
     }
