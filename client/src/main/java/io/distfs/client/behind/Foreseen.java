@@ -1,9 +1,8 @@
 package io.distfs.client.behind;
 
 import io.distfs.shared.fs.Attributes;
-import io.distfs.shared.fs.InlineSegment;
-import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +17,6 @@ public record Foreseen(Mutation mutation, List<Attributes> after, long sinceNano
   /** What a change takes of the heap until it is committed, about; its command is shorter. */
   private static final int OWN_BYTES = 1024;
 
-  /** In a command, with the block that it may name. */
-  private static final int SEGMENT_BYTES = 64;
-
   /** The inode that it is about, after it. */
   public Attributes subject() {
     return after.getFirst();
@@ -33,14 +29,6 @@ public record Foreseen(Mutation mutation, List<Attributes> after, long sinceNano
   }
 
   int bytes() {
-    int bytes = OWN_BYTES;
-    if (mutation instanceof Mutation.WriteData write) {
-      for (Segment segment : write.segments()) {
-        bytes += SEGMENT_BYTES + (segment instanceof InlineSegment ? segment.length() : 0);
-      }
-    } else if (mutation instanceof Mutation.MakeNode make) {
-      bytes += make.target().length();
-    }
-    return bytes;
+    return OWN_BYTES + Footprint.of(mutation).cost().payloadBytes();
   }
 }

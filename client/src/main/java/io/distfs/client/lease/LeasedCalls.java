@@ -16,6 +16,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
@@ -231,13 +232,10 @@ public final class LeasedCalls implements MetaCalls {
 
   /** An answer that comes a second time does not tell any more what was in the way. */
   private static boolean isOvertaken(Mutation mutation, Outcome outcome) {
-    boolean saysSoItself =
-        mutation instanceof Mutation.RelocateData
-            || mutation instanceof Mutation.Allocate
-            || mutation instanceof Mutation.SetLock;
+
     return outcome.errno() == Errno.EAGAIN
         && outcome.result() instanceof Result.None
-        && !saysSoItself;
+        && Footprint.of(mutation).kind().isRetriedOnEagain();
   }
 
   /** What a leased call was answered, as the caller knows it. */

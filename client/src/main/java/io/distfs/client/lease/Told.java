@@ -4,6 +4,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -89,39 +90,18 @@ final class Told {
   /** By the outcome of a command: all that it has changed, as far as that is known. */
   static Set<InodeId> by(Mutation mutation, Result result) {
     Set<InodeId> told = new HashSet<>();
-    switch (mutation) {
-      case Mutation.Rename rename -> {
-        told.add(rename.parent());
-        told.add(rename.newParent());
-      }
-      case Mutation.RenameWithWhiteout rename -> {
-        told.add(rename.parent());
-        told.add(rename.newParent());
-      }
-      case Mutation.SetXattr set -> told.add(set.inode());
-      case Mutation.RemoveXattr remove -> told.add(remove.inode());
-      case Mutation.Together together when result instanceof Result.Parts parts -> {
+    if (mutation instanceof Mutation.Together together) {
+      if (result instanceof Result.Parts parts) {
         for (int i = 0; i < parts.outcomes().size(); i++) {
           told.addAll(by(together.parts().get(i).mutation(), parts.outcomes().get(i).result()));
         }
-        return told;
       }
-      // A second answer tells nothing: what is named counts.
-      case Mutation.MakeNode make -> {
-        told.add(make.parent());
-        told.add(make.inode());
-      }
-      case Mutation.Link link -> {
-        told.add(link.inode());
-        told.add(link.newParent());
-      }
-      case Mutation.Unlink unlink -> told.add(unlink.parent());
-      case Mutation.RemoveDirectory remove -> told.add(remove.parent());
-      case Mutation.SetAttributes set -> told.add(set.inode());
-      case Mutation.WriteData write -> told.add(write.inode());
-      case Mutation.AppendData append -> told.add(append.inode());
-      default -> {} // all that others change is in the result
+      return told;
     }
+    // The response to a retransmission has no attributes, so the result alone is not enough.
+    Footprint footprint = Footprint.of(mutation);
+    told.addAll(footprint.inodes());
+    told.addAll(footprint.created());
     switch (result) {
       case Result.Node node -> add(told, node.attributes(), node.parent());
       case Result.Removed removed -> add(told, removed.removed(), removed.parent());

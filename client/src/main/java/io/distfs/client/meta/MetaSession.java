@@ -13,6 +13,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -133,8 +134,7 @@ public final class MetaSession {
    * both times.
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
-    boolean isInOrder =
-        !(mutation instanceof Mutation.Claim || mutation instanceof Mutation.ReportHeld);
+    boolean isInOrder = Footprint.of(mutation).kind().isOrdered();
     return send(pipeline.add(() -> mutation, clock.nanos() + deadline.toNanos(), isInOrder));
   }
 

@@ -3,6 +3,7 @@ package io.distfs.client.meta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.LinkedHashMap;
@@ -85,18 +86,7 @@ public final class OwnContents {
 
   /** The attributes after a command that counts one version of the content; null after others. */
   private static @Nullable Attributes changedContent(Mutation mutation, Result result) {
-    boolean counts =
-        switch (mutation) {
-          case Mutation.WriteData _,
-              Mutation.AppendData _,
-              Mutation.RelocateData _,
-              Mutation.PunchHole _,
-              Mutation.Allocate _,
-              Mutation.CloneRange _ ->
-              true;
-          case Mutation.SetAttributes set -> set.change().size() != null;
-          default -> false;
-        };
+    boolean counts = !Footprint.of(mutation).contents().isEmpty();
     return switch (result) {
       case Result.Changed changed when counts -> changed.attributes();
       case Result.Appended appended when counts -> appended.attributes();

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.behind.Foreseen;
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.file.Files;
 import io.distfs.client.lease.Name;
 import io.distfs.client.meta.MetadataClient;
@@ -9,6 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -124,15 +126,7 @@ final class DirtyOutcomes {
         Name.changedBy(change.mutation()).stream()
             .map(name -> paths.apply(name.directory()) + "/" + name.name())
             .collect(Collectors.joining(" to "));
-    String what =
-        switch (change.mutation()) {
-          case Mutation.MakeNode _, Mutation.Link _ -> "creation";
-          case Mutation.Unlink _, Mutation.RemoveDirectory _ -> "removal";
-          case Mutation.Rename _ -> "renaming";
-          case Mutation.WriteData _ -> "content";
-          default -> "attributes";
-        };
-    return what
+    return Footprint.of(change.mutation()).kind().label()
         + " of "
         + (names.isEmpty() ? paths.apply(change.subject().inode()) : names)
         + " not saved";

@@ -4,6 +4,7 @@ import io.distfs.client.cache.XattrCache;
 import io.distfs.client.file.Files;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,43 +55,16 @@ final class DoubtfulChanges {
   }
 
   private void forget(Mutation mutation) {
-    switch (mutation) {
-      case Mutation.MakeNode make -> forget(make.parent(), make.name());
-      case Mutation.Unlink unlink -> forget(unlink.parent(), unlink.name());
-      case Mutation.RemoveDirectory remove -> forget(remove.parent(), remove.name());
-      case Mutation.Rename rename -> {
-        forget(rename.parent(), rename.name());
-        forget(rename.newParent(), rename.newName());
-      }
-      case Mutation.RenameWithWhiteout rename -> {
-        forget(rename.parent(), rename.name());
-        forget(rename.newParent(), rename.newName());
-      }
-      case Mutation.Link link -> {
-        forget(link.newParent(), link.newName());
-        forget(link.inode(), false);
-      }
-      case Mutation.SetAttributes set -> forget(set.inode(), set.change().size() != null);
-      case Mutation.SetFlags set -> forget(set.inode(), false);
-      case Mutation.DropPrivileges drop -> forget(drop.inode(), false);
-      case Mutation.SetXattr set -> forget(set.inode(), false);
-      case Mutation.RemoveXattr remove -> forget(remove.inode(), false);
-      case Mutation.WriteData write -> forget(write.inode(), true);
-      case Mutation.AppendData append -> forget(append.inode(), true);
-      case Mutation.RelocateData relocate -> forget(relocate.inode(), true);
-      case Mutation.PunchHole punch -> forget(punch.inode(), true);
-      case Mutation.Allocate allocate -> forget(allocate.inode(), true);
-      case Mutation.Together together -> together.parts().forEach(part -> forget(part.mutation()));
-      case Mutation.CloneRange clone -> forget(clone.target(), true);
-      default -> LOG.debug("nothing is cached about {}", mutation);
-    }
+    Footprint footprint = Footprint.of(mutation);
+    footprint.entries().forEach(entry -> forget(entry.directory(), entry.name()));
+    footprint.inodes().forEach(inode -> forget(inode, footprint.contents().contains(inode)));
   }
 
   private void forget(InodeId parent, FileName name) {
     InodeId led = space.lastInode(parent, name);
     space.doubt(parent, name);
     frontEnd.invalidations.doubted(parent, name);
-    forget(parent, false);
+
     if (led != null) {
       forget(led, false);
     }

@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.rules.TakenName;
 
 /** The named maxima of the replicated state. Part of the rules: equal on every server. */
@@ -56,7 +57,7 @@ public final class Limits {
    * several. All changes of a log entry are in memory until they are written, on every server, and
    * an entry that has no room there would end each of them at every start.
    */
-  public static final int CUTS_PER_COMMAND_MAX = 16_384;
+  public static final int CUTS_PER_COMMAND_MAX = Footprint.Cost.CUTS_MAX;
 
   /**
    * Of the truncations in one entry together. Beyond it one that cuts much is refused as well, and

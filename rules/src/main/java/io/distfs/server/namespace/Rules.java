@@ -3,7 +3,9 @@ package io.distfs.server.namespace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Result;
 
 /** Which rule judges which mutation. Stateless. */
@@ -13,24 +15,15 @@ final class Rules {
   static Result carryOut(Transition transition, Command command) {
     Mutation mutation = command.mutation();
     boolean bySystem = command.session().equals(SessionId.SYSTEM);
-    boolean forSystem =
-        switch (mutation) {
-          case Mutation.ExpireSession _,
-              Mutation.CollectOrphans _,
-              Mutation.ReclaimDone _,
-              Mutation.RaiseLevel _,
-              Mutation.PlaceBlocks _,
-              Mutation.AdmitServer _,
-              Mutation.SeatServer _,
-              Mutation.Access _,
-              Mutation.Members _,
-              Mutation.TakeLeases _ ->
-              true;
-          default -> false;
+    MutationKind kind = Footprint.of(mutation).kind();
+    boolean isPermitted =
+        switch (kind.sender()) {
+          case ANYONE -> true;
+          case LEADER -> bySystem;
+          case SESSION, LEADER_FOR_SESSION -> !bySystem;
         };
-    boolean anybody = mutation instanceof Mutation.OpenSession;
-    Refusal.when(!anybody && bySystem != forSystem, Errno.EINVAL);
-    Refusal.when(Level.allowing(mutation) > transition.level(), Errno.EOPNOTSUPP);
+    Refusal.when(!isPermitted, Errno.EINVAL);
+    Refusal.when(kind.level() > transition.level(), Errno.EOPNOTSUPP);
     return switch (mutation) {
       case Mutation.MakeNode wish -> MakeNodeRule.make(transition, wish);
       case Mutation.Unlink wish -> RemoveRule.unlink(transition, wish);

@@ -2,6 +2,7 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
+import io.distfs.shared.message.Footprint;
 import java.util.List;
 
 /**
@@ -10,7 +11,7 @@ import java.util.List;
  * @param touched all inodes that it changes, those among them that lose a name found by looking
  *     them up
  */
-public record Entrant(SessionId by, Change change, List<Wanted> touched) {
+public record Entrant(SessionId by, Footprint change, List<Wanted> touched) {
   public Entrant {
     touched = List.copyOf(touched);
   }

@@ -39,7 +39,7 @@ final class HandOvers {
               ? Math.min(IN_A_ROW, before.handOvers + 1)
               : 0;
       boolean isDirectory =
-          landed.change().names().stream().anyMatch(name -> name.directory().equals(inode));
+          landed.change().entries().stream().anyMatch(name -> name.directory().equals(inode));
       last[place(inode)] = new Last(inode, isDirectory, landed.by(), nowNanos, handOvers);
       if (handOvers == IN_A_ROW) {
         passedOn.add(inode);

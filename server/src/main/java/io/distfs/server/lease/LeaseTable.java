@@ -6,6 +6,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
@@ -355,12 +356,12 @@ public final class LeaseTable {
   }
 
   /** Takes the names that a change gives or takes, unless others are changing one of them. */
-  public boolean takeNames(SessionId by, Change change) {
+  public boolean takeNames(SessionId by, Footprint change) {
     return underWay.takeNames(by, change);
   }
 
   /** The change does not come now. */
-  public void releaseNames(SessionId by, Change change) {
+  public void releaseNames(SessionId by, Footprint change) {
     underWay.releaseNames(by, change);
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Footprint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ final class UnderWay {
   private static final long DOUBT_NANOS = 10_000_000_000L;
 
   private final Map<InodeId, List<SessionId>> inodes = new HashMap<>();
-  private final Map<Change.Name, List<SessionId>> names = new HashMap<>();
+  private final Map<Footprint.Entry, List<SessionId>> names = new HashMap<>();
   private final List<SessionId> flushing = new ArrayList<>();
   private final Queue<Doubtful> doubtful = new ArrayDeque<>();
 
@@ -32,23 +33,23 @@ final class UnderWay {
    * Takes names for a change, unless others are changing one of them. Which inodes lose a name can
    * be looked up as long as nobody changes it, so then not even the same session may be doing so.
    */
-  boolean takeNames(SessionId by, Change change) {
-    boolean alone = !change.losing().isEmpty();
+  boolean takeNames(SessionId by, Footprint change) {
+    boolean alone = !change.removed().isEmpty();
     if (alone && flushing.contains(by)) {
       return false;
     }
-    for (Change.Name name : change.names()) {
+    for (Footprint.Entry name : change.entries()) {
       List<SessionId> changing = names.get(name);
       if (changing != null && (alone || !isOnly(changing, by))) {
         return false;
       }
     }
-    change.names().forEach(name -> add(names, name, by));
+    change.entries().forEach(name -> add(names, name, by));
     return true;
   }
 
-  void releaseNames(SessionId by, Change change) {
-    change.names().forEach(name -> remove(names, name, by));
+  void releaseNames(SessionId by, Footprint change) {
+    change.entries().forEach(name -> remove(names, name, by));
   }
 
   void begin(Entrant entrant) {

@@ -1,6 +1,5 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.lease.Change;
 import io.distfs.server.lease.Entrant;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.shared.error.Errno;
@@ -9,6 +8,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Arrival implements Waiter {
   private final Command command;
   private final ByteBuffer bytes;
-  private final int cuts;
-  private final Change change;
+
+  private final Footprint change;
   private final Responder responder;
   private final boolean leased;
   private final boolean mayGoOn;
@@ -60,8 +60,7 @@ final class Arrival implements Waiter {
   Arrival(Parts parts, Responder responder, boolean leased, ChangeGate gate, long nowNanos) {
     this.command = parts.command();
     this.bytes = parts.bytes();
-    this.cuts = Cuts.atMost(parts.logged());
-    this.change = Change.of(parts.logged()); // a refusal in its place changes nothing
+    this.change = Footprint.of(parts.logged()).unleased(); // a refusal in its place changes nothing
     this.responder = responder;
     this.leased = leased;
     this.mayGoOn = parts.logged() instanceof Mutation.Together;
@@ -74,7 +73,7 @@ final class Arrival implements Waiter {
   }
 
   int cuts() {
-    return cuts;
+    return change.cost().cuts();
   }
 
   long sinceNanos() {
@@ -99,7 +98,7 @@ final class Arrival implements Waiter {
     return command.session();
   }
 
-  Change change() {
+  Footprint change() {
     return change;
   }
 

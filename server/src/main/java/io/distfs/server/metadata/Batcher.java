@@ -6,6 +6,7 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ final class Batcher {
   /** Most bytes in one entry: half of what Raft takes, so that one large command always fits. */
   static final int ENTRY_BYTES_MAX = RaftEngine.ENTRY_BYTES_MAX / 2;
 
-  /** Most pieces of files that the commands of one entry may cut; see {@link Cuts}. */
+  /** Most pieces of files that the commands of one entry may cut; see {@link Footprint.Cost}. */
   static final int ENTRY_CUTS_MAX = 32 * Limits.CUTS_PER_COMMAND_MAX;
 
   /** Most commands waiting; beyond it EAGAIN. */

@@ -1,7 +1,6 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lease.Change;
 import io.distfs.server.lease.Entrant;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
@@ -11,6 +10,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import java.nio.ByteBuffer;
@@ -128,7 +128,7 @@ final class ChangeGate {
 
   /** Lets a command in, if it may; false if it is to wait. */
   private boolean pass(Arrival arrival) {
-    if (arrival.change().isNothing()) {
+    if (!arrival.change().affectsLeases()) {
       submit(arrival, arrival.bytes(), arrival.cuts());
       return true;
     }
@@ -138,7 +138,7 @@ final class ChangeGate {
       submit(arrival, arrival.bytes(), arrival.cuts());
       return true;
     }
-    if (!arrival.change().losing().isEmpty()) {
+    if (!arrival.change().removed().isEmpty()) {
       touched(arrival.change()); // so that the disk is not waited for with the table locked
     }
     Boolean passed = leases.with(table -> passes(arrival, table));
@@ -175,7 +175,7 @@ final class ChangeGate {
     Entrant entrant = new Entrant(by, arrival.change(), touched);
     table.begin(entrant);
     arrival.letIn(table, entrant);
-    if (!arrival.change().losing().isEmpty()) {
+    if (!arrival.change().removed().isEmpty()) {
       arrival.countIn(leases.countMisled());
     }
     batcher.submit(arrival.bytes(), arrival.cuts(), arrival);
@@ -190,10 +190,10 @@ final class ChangeGate {
   }
 
   /** All inodes that a change touches; nobody else is changing the names that are looked up. */
-  private List<Wanted> touched(Change change) {
-    List<Wanted> touched = new ArrayList<>(change.inodes().size() + change.losing().size());
+  private List<Wanted> touched(Footprint change) {
+    List<Wanted> touched = new ArrayList<>(change.inodes().size() + change.removed().size());
     change.inodes().forEach(inode -> touched.add(new Wanted(inode, false)));
-    for (Change.Name name : change.losing()) {
+    for (Footprint.Entry name : change.removed()) {
       InodeId inode = state.named(name.directory(), name.name());
       if (inode != null) {
         touched.add(new Wanted(inode, true));

@@ -17,6 +17,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedQuery;
@@ -172,7 +173,7 @@ public final class MetadataService {
    */
   private Mutation asLogged(Command command) {
     Mutation mutation = command.mutation();
-    if (room.isScarce() && MutationGuard.grows(mutation)) {
+    if (room.isScarce() && Footprint.of(mutation).cost().grows()) {
       return new Mutation.NoRoom();
     }
     return switch (mutation) {

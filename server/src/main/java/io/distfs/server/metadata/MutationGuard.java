@@ -1,10 +1,10 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 
 /**
@@ -14,24 +14,6 @@ import io.distfs.shared.message.Mutation;
 final class MutationGuard {
   private MutationGuard() {}
 
-  /** Whether it takes more room in the metadata than it gives back. */
-  static boolean grows(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.MakeNode _,
-          Mutation.MakeUnnamed _,
-          Mutation.Link _,
-          Mutation.SetXattr _,
-          Mutation.WriteData _,
-          Mutation.AppendData _,
-          Mutation.CloneRange _ ->
-          true;
-      case Mutation.Together together ->
-          !together.flush() && together.parts().stream().anyMatch(part -> grows(part.mutation()));
-      case Mutation.Allocate allocate -> (allocate.mode() & Mutation.Allocate.PUNCH_HOLE) == 0;
-      default -> false;
-    };
-  }
-
   /**
    * Refuses a command that is newer than the rules the log is applied by: some server may not know
    * it yet.
@@ -39,7 +21,7 @@ final class MutationGuard {
    * @throws FsException EOPNOTSUPP
    */
   static void requireLevel(Mutation mutation, int level) {
-    int wanted = Level.allowing(mutation);
+    int wanted = Footprint.of(mutation).kind().level();
     if (wanted > level) {
       throw new FsException(
           Errno.EOPNOTSUPP,
@@ -54,24 +36,13 @@ final class MutationGuard {
    * @throws FsException EPERM, EINVAL
    */
   static void requireFromClient(Command command) {
-    switch (command.mutation()) {
-      case Mutation.ExpireSession _,
-          Mutation.CollectOrphans _,
-          Mutation.ReclaimDone _,
-          Mutation.NoRoom _,
-          Mutation.NotYet _,
-          Mutation.RaiseLevel _,
-          Mutation.PlaceBlocks _,
-          Mutation.AdmitServer _,
-          Mutation.SeatServer _,
-          Mutation.Access _,
-          Mutation.Members _,
-          Mutation.TakeLeases _ ->
+    switch (Footprint.of(command.mutation()).kind().sender()) {
+      case LEADER, LEADER_FOR_SESSION ->
           throw new FsException(
               Errno.EPERM,
               command.mutation().getClass().getSimpleName() + " is the leader's alone to send");
-      case Mutation.OpenSession _ -> {}
-      default -> {
+      case ANYONE -> {}
+      case SESSION -> {
         if (command.session().equals(SessionId.SYSTEM) || command.sequence() < 1) {
           throw new FsException(
               Errno.EINVAL,

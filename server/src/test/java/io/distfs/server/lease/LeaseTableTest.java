@@ -9,6 +9,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
@@ -281,14 +282,13 @@ class LeaseTableTest {
   }
 
   private static Entrant change(SessionId by) {
-    return new Entrant(by, new Change(List.of(INODE), List.of(), List.of()), CHANGED);
+    return new Entrant(by, Footprints.write(INODE), CHANGED);
   }
 
   /** Whether who changes the inode then keeps its lease. */
   private boolean keeps(SessionId by, long now) {
     table.heard(by, Generation.NONE, now);
-    Change make =
-        new Change(List.of(INODE), List.of(new Change.Name(INODE, FileName.of("x"))), List.of());
+    Footprint make = Footprints.create(INODE, FileName.of("x"));
     Told told = new Told(by, List.of(INODE), 100);
     return !table.look(table.passOn(new Entrant(by, make, CHANGED), told, now), now).isEmpty();
   }

@@ -10,6 +10,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
@@ -164,7 +165,7 @@ final class ModelLeader {
   }
 
   private void admit(SessionId by, long number, Arrived arrived) {
-    Change change = change(arrived.wish());
+    Footprint change = change(arrived.wish());
     Entrant entrant = null;
     if (table.takeNames(by, change)) {
       List<Wanted> touched = touched(change);
@@ -179,23 +180,21 @@ final class ModelLeader {
     commitSoon();
   }
 
-  private static Change change(Wish wish) {
-    Change.Name name =
-        new Change.Name(ModelWorld.inode(wish.directory()), FileName.of(wish.name()));
+  private static Footprint change(Wish wish) {
+    InodeId directory = ModelWorld.inode(wish.directory());
+    FileName name = FileName.of(wish.name());
     return switch (wish.what()) {
-      case "write" -> new Change(List.of(ModelWorld.inode(wish.file())), List.of(), List.of());
-      case "make" -> new Change(List.of(name.directory()), List.of(name), List.of());
-      case "drop" -> new Change(List.of(name.directory()), List.of(name), List.of(name));
-      default ->
-          new Change(
-              List.of(ModelWorld.inode(wish.file()), name.directory()), List.of(name), List.of());
+      case "write" -> Footprints.write(ModelWorld.inode(wish.file()));
+      case "make" -> Footprints.create(directory, name);
+      case "drop" -> Footprints.unlink(directory, name);
+      default -> Footprints.link(ModelWorld.inode(wish.file()), directory, name);
     };
   }
 
-  private List<Wanted> touched(Change change) {
+  private List<Wanted> touched(Footprint change) {
     List<Wanted> touched = new ArrayList<>();
     change.inodes().forEach(inode -> touched.add(new Wanted(inode, false)));
-    for (Change.Name name : change.losing()) {
+    for (Footprint.Entry name : change.removed()) {
       Integer file = world.file((int) name.directory().value(), name.name().toString());
       if (file != null) {
         touched.add(new Wanted(ModelWorld.inode(file), true));

@@ -2,12 +2,12 @@ package io.distfs.server.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.lease.Change;
 import io.distfs.server.reference.RandomCommands;
 import io.distfs.server.reference.ReferenceModel;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * No command changes an inode that {@link Change} does not name: else somebody would go on
+ * No command changes an inode that {@link Footprint} does not name: else somebody would go on
  * believing what was so before. But for times of access, and for what has no name any more.
  */
 class TouchedInodesTest {
@@ -75,9 +75,9 @@ class TouchedInodesTest {
   }
 
   private Set<InodeId> touched(Mutation mutation) {
-    Change change = Change.of(mutation);
+    Footprint change = Footprint.of(mutation);
     Set<InodeId> touched = new HashSet<>(change.inodes());
-    for (Change.Name name : change.losing()) {
+    for (Footprint.Entry name : change.removed()) {
       InodeId inode = new StateFacts(store).named(name.directory(), name.name());
       if (inode != null) {
         touched.add(inode);

@@ -468,19 +468,7 @@ public sealed interface Mutation {
 
     /** Whether a change can be part of one. */
     public static boolean takes(Mutation mutation) {
-      return switch (mutation) {
-        case MakeNode _,
-            Unlink _,
-            RemoveDirectory _,
-            Rename _,
-            Link _,
-            Claim _,
-            SetAttributes _,
-            WriteData _,
-            AppendData _ ->
-            true;
-        default -> false;
-      };
+      return Footprint.of(mutation).kind().isBatchable();
     }
   }
 

@@ -26,7 +26,7 @@ final class ScenesTest {
     nothingOldIsSeen(scene);
   }
 
-  /** So whoever rewrites a rule hears of it at once, and not from the long run. */
+  @Tag("full")
   @ParameterizedTest
   @EnumSource
   void bugCanBePlanted(LeaseBug bug) throws IOException {

@@ -1,0 +1,33 @@
+package io.distfs.shared.message;
+
+/**
+ * The feature levels. A cluster enables one when every server supports it; commands and rules of
+ * that level are used only from then on. The state machine extends this with how a level is stored.
+ */
+public abstract class FeatureLevel {
+  /** The rules of the first version, which knew no levels. */
+  public static final int FIRST = 0;
+
+  /** The lines of the servers in the cluster map end in fields with tags. */
+  public static final int MAP_FIELDS = 1;
+
+  /** Rows of the block table can name other servers than those the writer named. */
+  public static final int PLACE_BLOCKS = ClusterState.Local.REPAIRS;
+
+  /** Servers come into the cluster, and go. */
+  public static final int MEMBERS = 3;
+
+  /** The state knows keys, and tokens that let new ones in. */
+  public static final int KEYS = 4;
+
+  /** Servers of other machines join. */
+  public static final int JOINING = 5;
+
+  /** Sessions take leases, and change what they have leases of before the servers hear of it. */
+  public static final int LEASES = 6;
+
+  /** The highest this program knows. It knows all below, too. */
+  public static final int HIGHEST = LEASES;
+
+  protected FeatureLevel() {}
+}

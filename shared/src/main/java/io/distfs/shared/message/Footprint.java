@@ -1,0 +1,300 @@
+package io.distfs.shared.message;
+
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
+import io.distfs.shared.id.InodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * What a mutation may change, what it costs, and its {@link MutationKind}. Leases, client caches,
+ * admission and batching all read this one description. Atimes, locks and session state are not
+ * cached under leases and so are not listed. Immutable.
+ *
+ * @param inodes existing inodes whose attributes or xattrs may change, parent directories included.
+ *     The targets of {@code removed} change too, but only the state says which inodes they are
+ * @param contents those of {@code inodes} whose content may change
+ * @param entries directory entries that may be added, replaced or removed
+ * @param removed those of {@code entries} whose present target may lose that name
+ * @param created inodes that may be created
+ */
+public record Footprint(
+    MutationKind kind,
+    List<InodeId> inodes,
+    List<InodeId> contents,
+    List<Entry> entries,
+    List<Entry> removed,
+    List<InodeId> created,
+    Cost cost) {
+  public Footprint {
+    inodes = List.copyOf(inodes);
+    contents = List.copyOf(contents);
+    entries = List.copyOf(entries);
+    removed = List.copyOf(removed);
+    created = List.copyOf(created);
+  }
+
+  /** A name in a directory. */
+  public record Entry(InodeId directory, FileName name) {
+    // A record's own equals and hashCode use method handles, which are slow until fully compiled.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Entry that
+          && that.directory.equals(directory)
+          && that.name.equals(name);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * directory.hashCode() + name.hashCode();
+    }
+  }
+
+  /**
+   * The resources that a mutation needs.
+   *
+   * @param grows whether it adds metadata, and so is refused when the metadata disk is nearly full
+   * @param cuts the most extents it can split or replace, which bounds the memory that applying a
+   *     log entry takes. Truncations are counted by the state machine instead
+   * @param payloadBytes approximate size of the file data, extents or value that it carries
+   */
+  public record Cost(boolean grows, int cuts, int payloadBytes) {
+    /** The state machine refuses a command that cuts more extents than this. */
+    public static final int CUTS_MAX = 16_384;
+
+    private static final Cost NONE = new Cost(false, 0, 0);
+
+    /** An encoded segment with the block that it may reference. */
+    private static final int SEGMENT_BYTES = 64;
+
+    private static Cost adding(int payloadBytes) {
+      return new Cost(true, 0, payloadBytes);
+    }
+
+    /** In the worst case every byte of the range is an extent of its own. */
+    private static Cost ofRange(boolean grows, long bytes) {
+      return new Cost(grows, Math.clamp(bytes, 0, CUTS_MAX), 0);
+    }
+
+    private static Cost ofOverwrite(boolean grows, List<Segment> segments) {
+      long bytes = 0;
+      for (Segment segment : segments) {
+        bytes += segment.length();
+      }
+      return new Cost(grows, Math.clamp(bytes, 0, CUTS_MAX), payload(segments));
+    }
+
+    private static int payload(List<Segment> segments) {
+      int bytes = 0;
+      for (Segment segment : segments) {
+        bytes += SEGMENT_BYTES + (segment instanceof InlineSegment ? segment.length() : 0);
+      }
+      return bytes;
+    }
+  }
+
+  /** Describes a mutation. No switch here has a default: an undescribed one must not compile. */
+  public static Footprint of(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.MakeNode make ->
+          adding(new Entry(make.parent(), make.name()), List.of(make.parent()))
+              .creating(make.inode(), make.target().length());
+      case Mutation.MakeUnnamed make ->
+          noInodes(MutationKind.CREATE_UNNAMED).creating(make.inode(), 0);
+      case Mutation.Link link ->
+          adding(
+              new Entry(link.newParent(), link.newName()), List.of(link.inode(), link.newParent()));
+      case Mutation.Unlink unlink -> removing(new Entry(unlink.parent(), unlink.name()));
+      case Mutation.RemoveDirectory remove -> removing(new Entry(remove.parent(), remove.name()));
+      case Mutation.Rename move ->
+          renaming(
+              MutationKind.RENAME,
+              new Entry(move.parent(), move.name()),
+              new Entry(move.newParent(), move.newName()));
+      case Mutation.RenameWithWhiteout move ->
+          renaming(
+                  MutationKind.WHITEOUT,
+                  new Entry(move.parent(), move.name()),
+                  new Entry(move.newParent(), move.newName()))
+              .creating(move.whiteout(), 0);
+      case Mutation.SetAttributes set ->
+          set.change().size() == null
+              ? attributes(MutationKind.SET_ATTRIBUTES, set.inode(), Cost.NONE)
+              : content(MutationKind.SET_ATTRIBUTES, set.inode(), Cost.NONE);
+      case Mutation.SetFlags set -> attributes(MutationKind.SET_PROPERTY, set.inode(), Cost.NONE);
+      case Mutation.DropPrivileges drop ->
+          attributes(MutationKind.SET_PROPERTY, drop.inode(), Cost.NONE);
+      case Mutation.SetXattr set ->
+          attributes(MutationKind.SET_PROPERTY, set.inode(), Cost.adding(set.value().length()));
+      case Mutation.RemoveXattr remove ->
+          attributes(MutationKind.SET_PROPERTY, remove.inode(), Cost.NONE);
+      case Mutation.NoteReads _ -> noInodes(MutationKind.SET_PROPERTY);
+      case Mutation.WriteData write ->
+          content(MutationKind.WRITE, write.inode(), Cost.ofOverwrite(true, write.segments()));
+      case Mutation.AppendData append ->
+          content(MutationKind.WRITE, append.inode(), Cost.adding(Cost.payload(append.segments())));
+      case Mutation.RelocateData move ->
+          content(MutationKind.RELOCATE, move.inode(), Cost.ofOverwrite(false, move.segments()));
+      case Mutation.PunchHole punch ->
+          content(MutationKind.EDIT_RANGE, punch.inode(), Cost.ofRange(false, punch.length()));
+      case Mutation.CloneRange clone ->
+          content(MutationKind.EDIT_RANGE, clone.target(), Cost.ofRange(true, clone.length()));
+      case Mutation.Allocate allocate -> {
+        boolean reserves = (allocate.mode() & Mutation.Allocate.PUNCH_HOLE) == 0;
+        yield content(
+            MutationKind.ALLOCATE, allocate.inode(), Cost.ofRange(reserves, allocate.length()));
+      }
+      case Mutation.Together together -> union(together);
+      case Mutation.Claim _ -> noInodes(MutationKind.CLAIM); // takes only leases that are free
+      case Mutation.SetLock _ -> noInodes(MutationKind.LOCK);
+      case Mutation.OpenSession _ -> noInodes(MutationKind.OPEN_SESSION);
+      case Mutation.CloseSession _,
+          Mutation.GrantInodes _,
+          Mutation.GrantBlocks _,
+          Mutation.UnlockOwner _ ->
+          noInodes(MutationKind.UPDATE_SESSION);
+      case Mutation.ReportHeld _ -> noInodes(MutationKind.REPORT_HELD);
+      case Mutation.NoRoom _, Mutation.NotYet _ -> noInodes(MutationKind.REFUSAL);
+      case Mutation.ExpireSession _,
+          Mutation.CollectOrphans _,
+          Mutation.ReclaimDone _,
+          Mutation.RaiseLevel _ ->
+          noInodes(MutationKind.MAINTENANCE);
+      case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
+      case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
+      case Mutation.Access access -> noInodes(kindOf(access.change()));
+      case Mutation.Members members -> noInodes(kindOf(members.change()));
+      case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
+    };
+  }
+
+  private static MutationKind kindOf(AccessChange change) {
+    return switch (change) {
+      case AccessChange.MakeToken _,
+          AccessChange.RevokeToken _,
+          AccessChange.Enroll _,
+          AccessChange.AddServer _,
+          AccessChange.AddMount _,
+          AccessChange.RemoveKey _ ->
+          MutationKind.ACCESS;
+    };
+  }
+
+  private static MutationKind kindOf(MemberChange change) {
+    return switch (change) {
+      case MemberChange.Join _,
+          MemberChange.Pair _,
+          MemberChange.SetCopies _,
+          MemberChange.Move _,
+          MemberChange.Remove _,
+          MemberChange.NoteLogs _,
+          MemberChange.KeepSessions _ ->
+          MutationKind.MEMBERSHIP;
+    };
+  }
+
+  /** Whether this is a write-behind batch, which never waits for other sessions. */
+  public boolean isFlush() {
+    return kind == MutationKind.FLUSH;
+  }
+
+  /** Whether the leader must track the mutation in its lease table. */
+  public boolean affectsLeases() {
+    return !inodes.isEmpty() || isFlush();
+  }
+
+  /**
+   * The part that the sender's write leases do not already cover. Of a flush that is only the new
+   * inodes, which the result lists as {@link #inodes}.
+   */
+  public Footprint unleased() {
+    return isFlush()
+        ? new Footprint(kind, created, List.of(), List.of(), List.of(), created, cost)
+        : this;
+  }
+
+  private static Footprint noInodes(MutationKind kind) {
+    return new Footprint(kind, List.of(), List.of(), List.of(), List.of(), List.of(), Cost.NONE);
+  }
+
+  private static Footprint attributes(MutationKind kind, InodeId inode, Cost cost) {
+    return new Footprint(kind, List.of(inode), List.of(), List.of(), List.of(), List.of(), cost);
+  }
+
+  private static Footprint content(MutationKind kind, InodeId inode, Cost cost) {
+    List<InodeId> file = List.of(inode);
+    return new Footprint(kind, file, file, List.of(), List.of(), List.of(), cost);
+  }
+
+  private static Footprint adding(Entry entry, List<InodeId> inodes) {
+    return new Footprint(
+        MutationKind.CREATE,
+        inodes,
+        List.of(),
+        List.of(entry),
+        List.of(),
+        List.of(),
+        Cost.adding(0));
+  }
+
+  private static Footprint removing(Entry entry) {
+    List<Entry> entries = List.of(entry);
+    return new Footprint(
+        MutationKind.REMOVE,
+        List.of(entry.directory()),
+        List.of(),
+        entries,
+        entries,
+        List.of(),
+        Cost.NONE);
+  }
+
+  private static Footprint renaming(MutationKind kind, Entry from, Entry to) {
+    List<InodeId> directories = distinct(from.directory(), to.directory());
+    List<Entry> entries = distinct(from, to);
+    return new Footprint(kind, directories, List.of(), entries, entries, List.of(), Cost.NONE);
+  }
+
+  private Footprint creating(InodeId inode, int payloadBytes) {
+    return new Footprint(
+        kind, inodes, contents, entries, removed, List.of(inode), Cost.adding(payloadBytes));
+  }
+
+  private static Footprint union(Mutation.Together together) {
+    List<Footprint> parts = new ArrayList<>(together.parts().size());
+    boolean grows = false;
+    int cuts = 0;
+    int payloadBytes = 0;
+    for (Mutation.Together.Part part : together.parts()) {
+      Footprint footprint = of(part.mutation());
+      parts.add(footprint);
+      grows |= footprint.cost.grows;
+      cuts += footprint.cost.cuts;
+      payloadBytes += footprint.cost.payloadBytes;
+    }
+    return new Footprint(
+        together.flush() ? MutationKind.FLUSH : MutationKind.LEASING,
+        concatenate(parts, Footprint::inodes),
+        concatenate(parts, Footprint::contents),
+        concatenate(parts, Footprint::entries),
+        concatenate(parts, Footprint::removed),
+        concatenate(parts, Footprint::created),
+        // A flush is acknowledged already, so it must not be refused for lack of space.
+        new Cost(grows && !together.flush(), cuts, payloadBytes));
+  }
+
+  private static <T> List<T> concatenate(
+      List<Footprint> parts, Function<Footprint, List<T>> field) {
+    List<T> all = new ArrayList<>();
+    for (Footprint part : parts) {
+      all.addAll(field.apply(part));
+    }
+    return all;
+  }
+
+  private static <T> List<T> distinct(T first, T second) {
+    return first.equals(second) ? List.of(first) : List.of(first, second);
+  }
+}

@@ -1,0 +1,121 @@
+package io.distfs.shared.message;
+
+import static io.distfs.shared.message.MutationKind.Batching.ALONE;
+import static io.distfs.shared.message.MutationKind.Batching.BATCHABLE;
+import static io.distfs.shared.message.MutationKind.OnEagain.REPORT;
+import static io.distfs.shared.message.MutationKind.OnEagain.RETRY;
+import static io.distfs.shared.message.MutationKind.Order.ORDERED;
+import static io.distfs.shared.message.MutationKind.Order.OVERTAKES;
+import static io.distfs.shared.message.MutationKind.Sender.ANYONE;
+import static io.distfs.shared.message.MutationKind.Sender.LEADER;
+import static io.distfs.shared.message.MutationKind.Sender.LEADER_FOR_SESSION;
+import static io.distfs.shared.message.MutationKind.Sender.SESSION;
+
+/**
+ * The properties of a mutation that do not depend on the inodes it names; see {@link Footprint}.
+ * Never stored or sent. The state machine reads level, sender and batching, so those of a released
+ * command must not change.
+ */
+public enum MutationKind {
+  CREATE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "creation"),
+  REMOVE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "removal"),
+  RENAME(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "renaming"),
+  SET_ATTRIBUTES(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "attributes"),
+  WRITE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "content"),
+  CREATE_UNNAMED(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "creation"),
+  WHITEOUT(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "renaming"),
+  SET_PROPERTY(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "attributes"),
+  EDIT_RANGE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "content"),
+  RELOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "relocation"),
+  ALLOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "allocation"),
+  LOCK(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "lock"),
+  OPEN_SESSION(FeatureLevel.FIRST, ANYONE, ALONE, ORDERED, RETRY, "session"),
+  UPDATE_SESSION(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "session"),
+  REPORT_HELD(FeatureLevel.FIRST, SESSION, ALONE, OVERTAKES, RETRY, "open files"),
+  REFUSAL(FeatureLevel.FIRST, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, "refusal"),
+  CLAIM(FeatureLevel.LEASES, SESSION, BATCHABLE, OVERTAKES, RETRY, "claim"),
+  /** A synchronous mutation that asks for write leases on what it changes. */
+  LEASING(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "change"),
+  /** A batch of mutations that were written behind, and so are acknowledged already. */
+  FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "batch"),
+  MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, "maintenance"),
+  PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, "replica placement"),
+  ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
+  ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
+  MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, "membership"),
+  TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, "leases");
+
+  /** The permitted sender. */
+  public enum Sender {
+    /** A client, within its session. */
+    SESSION,
+    /** A client that has no session yet. */
+    ANYONE,
+    /** The leader, under the system session. */
+    LEADER,
+    /** The leader, in place of a client's command and under that client's session. */
+    LEADER_FOR_SESSION
+  }
+
+  enum Batching {
+    BATCHABLE,
+    ALONE
+  }
+
+  enum Order {
+    ORDERED,
+    OVERTAKES
+  }
+
+  enum OnEagain {
+    RETRY,
+    REPORT
+  }
+
+  private final int level;
+  private final Sender sender;
+  private final Batching batching;
+  private final Order order;
+  private final OnEagain onEagain;
+  private final String label;
+
+  MutationKind(
+      int level, Sender sender, Batching batching, Order order, OnEagain onEagain, String label) {
+    this.level = level;
+    this.sender = sender;
+    this.batching = batching;
+    this.order = order;
+    this.onEagain = onEagain;
+    this.label = label;
+  }
+
+  /** The lowest {@link FeatureLevel} at which the mutation may be in the log. */
+  public int level() {
+    return level;
+  }
+
+  /** The leader and the state machine refuse the mutation from any other sender. */
+  public Sender sender() {
+    return sender;
+  }
+
+  /** Whether it may be a part of {@link Mutation.Together}. */
+  public boolean isBatchable() {
+    return batching == BATCHABLE;
+  }
+
+  /** Whether the client must send its write-behind queue first. */
+  public boolean isOrdered() {
+    return order == ORDERED;
+  }
+
+  /** Whether EAGAIN can only mean a lease conflict, and is never a result for the caller. */
+  public boolean isRetriedOnEagain() {
+    return onEagain == RETRY;
+  }
+
+  /** A noun for messages, as in "removal of /a/b not saved". */
+  public String label() {
+    return label;
+  }
+}
