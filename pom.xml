@@ -6,7 +6,7 @@
 
   <groupId>io.distfs</groupId>
   <artifactId>distfs</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>DistFS</name>
   <description>A POSIX filesystem that many machines mount at once.</description>
@@ -31,6 +31,8 @@
 
   <!-- Every version is pinned here, once. No snapshot, alpha or release candidate. -->
   <properties>
+    <!-- The version of DistFS: jars, programs and packages all take it from here. -->
+    <revision>0.2.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -504,6 +506,25 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Maven 3 would install the poms with ${revision} unresolved, useless to other projects. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The safety net: Maven started on an older Java still compiles and tests on 25. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

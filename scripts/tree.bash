@@ -8,14 +8,6 @@
 # jars with and without module descriptions together. Without java.naming logback does not start.
 readonly RUNTIME_MODULES=java.base,java.logging,java.management,java.naming,java.xml,jdk.management,jdk.unsupported
 
-# The version of what is built.
-product_version() {
-  local jar
-  jar=$(compgen -G "$root/target/distfs/lib/distfs-cli-*.jar")
-  jar=${jar##*/distfs-cli-}
-  printf '%s' "${jar%.jar}"
-}
-
 assemble_tree() { # TREE ARCHITECTURE
   local tree=$1
   mkdir -p "$tree"/{etc/distfs,systemd,share/doc/distfs}

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.distfs</groupId>
     <artifactId>distfs</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>distfs-server</artifactId>

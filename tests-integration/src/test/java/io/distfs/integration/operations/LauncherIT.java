@@ -47,7 +47,7 @@ class LauncherIT {
   @Test
   void withoutJarsTheLauncherSaysWhatToDo() throws IOException {
     install();
-    Files.delete(folder.resolve("share/distfs/lib/distfs-shared-0.1.0.jar"));
+    Shell.bash("rm '%s'/share/distfs/lib/distfs-shared-*.jar".formatted(folder));
     Shell.Output ended = run(folder.resolve("bin/distfs").toString(), "--help");
     assertThat(ended.status()).isEqualTo(1);
     assertThat(ended.text()).contains("DistFS is not built").contains("./quickstart");
