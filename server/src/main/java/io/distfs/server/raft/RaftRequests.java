@@ -3,6 +3,7 @@ package io.distfs.server.raft;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
@@ -101,6 +102,10 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
       if (message instanceof AppendEntriesRequest append) {
         append(context, append);
       } else {
+        if (message instanceof InstallSnapshotRequest) {
+          responder.reportProgressWhile(
+              () -> true); // each chunk of the download has its own timeout
+        }
         RpcProcessor<?> processor = processor(message);
         pool.execute(() -> handle(processor, context, message));
       }

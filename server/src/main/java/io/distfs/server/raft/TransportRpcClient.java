@@ -108,6 +108,13 @@ final class TransportRpcClient implements RpcClient {
     return () -> isShort && !lagging.contains(endpoint);
   }
 
+  /** A heartbeat that waited behind large entries on a slow link would cause an election. */
+  private static Lane lane(Object request) {
+    return request instanceof AppendEntriesRequest append && ShortAppend.isHeartbeat(append)
+        ? Lane.RAFT_EXPRESS
+        : Lane.RAFT;
+  }
+
   private CompletableFuture<Reply> send(Endpoint endpoint, Object request, long timeoutMillis) {
     EngineOptions engine = options;
     if (engine == null) {
@@ -126,7 +133,7 @@ final class TransportRpcClient implements RpcClient {
           .transport()
           .call(
               address,
-              Lane.RAFT,
+              lane(request),
               MessageKind.RAFT,
               RaftMessageCodec.encode(request),
               Duration.ofMillis(timeoutMillis))

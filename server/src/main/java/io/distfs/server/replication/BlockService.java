@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +43,11 @@ public final class BlockService {
   /** Blocks being received at a time; beyond it EAGAIN. */
   public static final int INCOMING_MAX = BlockStore.WRITERS_MAX;
 
-  /** A block of which no piece came for so long is given up: its writer is gone. */
-  static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  /**
+   * A block of which no piece came for so long is given up: its writer is gone. On a slow link a
+   * piece can queue behind those of all the writer's other blocks.
+   */
+  static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
   /** After so long whoever reads has asked another server, or this one again. */
   private static final long AWAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -60,6 +64,7 @@ public final class BlockService {
   private final LongSupplier nanoClock;
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
   private volatile long askedNanos;
+  private volatile BooleanSupplier draining = () -> false;
 
   /** What the service works with; the pools are bounded pools of platform threads. */
   public record Parts(
@@ -85,7 +90,12 @@ public final class BlockService {
     this.askedNanos = nanoClock.getAsLong();
   }
 
-  /** How long ago somebody last wrote or read a block here. */
+  /** While the condition holds, new blocks are forwarded down their chain but not stored here. */
+  public void refuseUploadsWhile(BooleanSupplier isDraining) {
+    draining = isDraining;
+  }
+
+  /** How long ago a client last wrote or read a block here. */
   public long idleNanos() {
     return nanoClock.getAsLong() - askedNanos;
   }
@@ -162,6 +172,10 @@ public final class BlockService {
     IncomingBlock block = new IncomingBlock(self, local, next, downstream, nanoClock.getAsLong());
     if (incoming.putIfAbsent(first.block(), block) != null) {
       throw new FsException(Errno.EEXIST, "block " + first.block() + " is being written already");
+    }
+    // Checked after registering, so that a drain either counts this block or refuses it.
+    if (draining.getAsBoolean()) {
+      local.giveUp(new FsException(Errno.EHOSTDOWN, "the server is draining"));
     }
     return block;
   }
@@ -244,7 +258,9 @@ public final class BlockService {
    */
   private void answerInTime(Request request, Responder responder, Answering answer) {
     long arrivedNanos = nanoClock.getAsLong();
-    askedNanos = arrivedNanos;
+    if (!request.fromServer()) {
+      askedNanos = arrivedNanos;
+    }
     answerOn(
         readers,
         request,

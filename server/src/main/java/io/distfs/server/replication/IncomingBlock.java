@@ -73,6 +73,7 @@ final class IncomingBlock {
         downstream == null
             ? CompletableFuture.completedFuture(new BlockPiece.Reply(List.of(), List.of()))
             : downstream.reply();
+    responder.reportProgressWhile(() -> !behind.isDone());
     return forced
         .handle((block, error) -> error == null ? null : cause(error))
         .thenCombine(

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,8 @@ import org.slf4j.LoggerFactory;
 /** Answers one request over its channel. Thread-safe; the second answer is a broken invariant. */
 final class ChannelResponder implements Responder {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelResponder.class);
+
+  private static final long PROGRESS_MILLIS = 500;
 
   private final Channel channel;
   private final int kind;
@@ -73,6 +76,28 @@ final class ChannelResponder implements Responder {
       LOG.debug("the event loop has ended; not waiting", e);
       task.run();
     }
+  }
+
+  @Override
+  public void reportProgressWhile(BooleanSupplier advancing) {
+    try {
+      var _ =
+          channel
+              .eventLoop()
+              .schedule(() -> reportProgress(advancing), PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the event loop has ended; reporting no progress", e);
+    }
+  }
+
+  private void reportProgress(BooleanSupplier advancing) {
+    if (answered.get() || !channel.isActive()) {
+      return;
+    }
+    if (advancing.getAsBoolean()) {
+      new ProgressNotice(requestId, true).sendOn(channel);
+    }
+    reportProgressWhile(advancing);
   }
 
   private void answer(FrameType type, ByteBuffer header, Payload payload) {

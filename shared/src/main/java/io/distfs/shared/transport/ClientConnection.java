@@ -5,6 +5,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.HashedWheelTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -38,6 +40,15 @@ final class ClientConnection implements Greeter.Listener {
   /** Bytes submitted and not yet handed to the operating system. */
   static final long OUTBOUND_BYTES_MAX = 64L << 20;
 
+  /**
+   * Calls beyond this stay in {@link #waiting}, where one that times out costs the link nothing.
+   */
+  private static final WriteBufferWaterMark WRITE_BUFFER =
+      new WriteBufferWaterMark(1 << 20, 2 << 20);
+
+  /** A socket takes smaller requests even when its peer is dead, so they show no progress. */
+  private static final int LARGE_BYTES_MIN = 16 << 10;
+
   private static final long BACKOFF_MILLIS_FIRST = 50;
   private static final long BACKOFF_MILLIS_MAX = 500;
   private static final int BACKOFF_DOUBLINGS_MAX = 4;
@@ -47,6 +58,8 @@ final class ClientConnection implements Greeter.Listener {
   private final EventLoop loop;
   private final Connector connector;
   private final HashedWheelTimer timer;
+  private final LinkMonitor link;
+  private final Backlog backlog;
 
   private final AtomicInteger callsInFlight = new AtomicInteger();
   private final AtomicLong outboundBytes = new AtomicLong();
@@ -61,12 +74,20 @@ final class ClientConnection implements Greeter.Listener {
   private int failures;
   private long retryAtNanos;
 
-  ClientConnection(HostPort to, Lane lane, HashedWheelTimer timer, Connector.Shared shared) {
+  ClientConnection(
+      HostPort to, Lane lane, HashedWheelTimer timer, Connector.Shared shared, LinkMonitor link) {
+    this.link = link;
+    this.backlog = new Backlog(link);
     this.to = to;
     this.lane = lane;
     this.timer = timer;
     this.loop = shared.loops().next();
     this.connector = new Connector(to, loop, shared);
+  }
+
+  /** See {@link Backlog#isPresent}. Thread-safe. */
+  boolean hasBacklog() {
+    return backlog.isPresent();
   }
 
   /** Admits a call or ends it at once; never blocks. */
@@ -109,13 +130,15 @@ final class ClientConnection implements Greeter.Listener {
   }
 
   private void accept(PendingCall call) {
+    call.numbered(++lastId);
     if (call.isEnded()) {
       unsent(call);
     } else if (closed) {
       unsent(call);
       fail(call, new FsException(Errno.EHOSTDOWN, "the client is closed"));
     } else if (channel != null) {
-      send(channel, call);
+      waiting.add(call);
+      sendWaiting();
     } else {
       await(call);
     }
@@ -135,22 +158,39 @@ final class ClientConnection implements Greeter.Listener {
     }
   }
 
+  private void sendWaiting() {
+    while (channel != null && channel.isWritable() && !waiting.isEmpty()) {
+      send(channel, waiting.remove());
+    }
+  }
+
+  /** In a task of its own: the event can fire in the middle of a write. */
+  @Override
+  public void writabilityChanged() {
+    if (!waiting.isEmpty()) {
+      loop.execute(this::sendWaiting);
+    }
+  }
+
   private void send(Channel open, PendingCall call) {
-    lastId++;
     if (!call.isOneWay()) {
-      sent.put(lastId, call);
-      call.sentAs(lastId);
+      sent.put(call.id(), call);
     }
     FrameEncoder.write(
             open,
             call.isOneWay() ? FrameType.ONE_WAY : FrameType.REQUEST,
             call.kind().number(),
-            lastId,
+            call.id(),
             call.message().header(),
             call.message().payload())
         .addListener(
             written -> {
               outboundBytes.addAndGet(-call.bytes());
+              if (written.isSuccess() && call.bytes() >= LARGE_BYTES_MIN) {
+                // The only sign of progress with servers that send no notices.
+                backlog.writtenAfter(call.ageNanos());
+                advanceFrom(call.id());
+              }
               if (!call.isOneWay()) {
                 return;
               }
@@ -168,17 +208,52 @@ final class ClientConnection implements Greeter.Listener {
     channel = open;
     failures = 0;
     lastFailure = null;
-    for (PendingCall call = waiting.poll(); call != null; call = waiting.poll()) {
-      send(open, call);
+    open.config().setWriteBufferWaterMark(WRITE_BUFFER);
+    if (open.pipeline().get(SslHandler.class) != null) {
+      link.connectedRemotely();
     }
+    sendWaiting();
+  }
+
+  /** A request has advanced, and with it all that are queued behind it. */
+  private void advanceFrom(long requestId) {
+    long now = System.nanoTime();
+    waiting.forEach(call -> call.advanced(now));
+    for (PendingCall call : sent.values()) {
+      if (call.id() >= requestId) {
+        call.advanced(now);
+      }
+    }
+  }
+
+  private void noticed(ProgressNotice notice) {
+    PendingCall call = sent.get(notice.requestId());
+    if (!notice.received()) {
+      backlog.sending(notice.requestId(), lastId);
+      advanceFrom(notice.requestId());
+    } else if (call != null) {
+      call.advanced(System.nanoTime());
+    }
+  }
+
+  @Override
+  public void receiving(long requestId) {
+    long now = System.nanoTime();
+    backlog.receiving(requestId, lastId);
+    waiting.forEach(call -> call.responseAdvanced(requestId, now));
+    sent.values().forEach(call -> call.responseAdvanced(requestId, now));
   }
 
   @Override
   public void arrived(Frame reply) {
     PendingCall call = sent.remove(reply.requestId());
     if (call == null) {
-      // It came past its deadline.
+      // A notice, or a response past its deadline.
       reply.payload().close();
+      ProgressNotice notice = ProgressNotice.in(reply);
+      if (notice != null) {
+        noticed(notice);
+      }
       return;
     }
     switch (reply.type()) {
@@ -224,6 +299,11 @@ final class ClientConnection implements Greeter.Listener {
 
   private void expire(PendingCall call, Duration deadline) {
     if (call.isEnded()) {
+      return;
+    }
+    long extension = call.extension(deadline, lastId);
+    if (extension > 0) {
+      var _ = loop.schedule(() -> expire(call, deadline), extension, TimeUnit.NANOSECONDS);
       return;
     }
     if (waiting.remove(call)) {

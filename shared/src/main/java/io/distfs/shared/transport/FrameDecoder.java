@@ -52,6 +52,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** Frames delivered before the one that was incomplete at the last look, or {@link #NONE}. */
   private long incomplete = NONE;
 
+  private int bytesAtLastCheck;
+  private final ReceiveProgress progress = new ReceiveProgress();
+
   /** Judges a frame by its fixed part, before anything is allocated for the rest. */
   @FunctionalInterface
   interface Gate {
@@ -96,11 +99,27 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   /** A frame that is not read on because this side is busy has time. */
   private void refuseStalled(ChannelHandlerContext context) {
     boolean waiting = frame != null && context.channel().config().isAutoRead();
-    if (waiting && incomplete == delivered) {
+    int growth = receivedBytes() - bytesAtLastCheck;
+    bytesAtLastCheck = receivedBytes();
+    if (waiting && incomplete == delivered && growth < FrameLayout.FRAME_GROWTH_BYTES_MIN) {
       String values = "incomplete after " + FrameLayout.FRAME_SECONDS_MAX + " s";
       refuse(context, new FrameRejectedException(RejectReason.TRUNCATED, values));
     }
     incomplete = waiting ? delivered : NONE;
+  }
+
+  /** How much of the incomplete frame has arrived. */
+  private int receivedBytes() {
+    return headerFilled + (payload == null ? 0 : payload.readableBytes());
+  }
+
+  private void reportProgress(ChannelHandlerContext context) {
+    FrameHeader partial = frame;
+    if (partial != null
+        && delivered > 0
+        && progress.isDueAfter(partial.requestId(), receivedBytes(), System.nanoTime())) {
+      context.fireUserEventTriggered(new ReceiveProgress.Event(partial.requestId()));
+    }
   }
 
   private @Nullable ByteBuf longRest() {
@@ -122,11 +141,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (!in.isWritable()) {
           deliver(context, current);
         }
-        return;
+      } else {
+        while (in.isReadable() && !refused) {
+          advance(context, in);
+        }
       }
-      while (in.isReadable() && !refused) {
-        advance(context, in);
-      }
+      reportProgress(context);
     } catch (FrameRejectedException e) {
       refuse(context, e);
     } finally {

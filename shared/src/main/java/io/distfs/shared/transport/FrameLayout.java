@@ -53,8 +53,11 @@ final class FrameLayout {
    */
   static final int FIRST_HEADER_BYTES_MAX = 8 << 10;
 
-  /** A frame incomplete for longer is given up: calls have shorter deadlines. */
+  /** A frame is given up if it grows by less than {@link #FRAME_GROWTH_BYTES_MIN} in this time. */
   static final int FRAME_SECONDS_MAX = 60;
+
+  /** About 9 kbit/s. A slower peer would hold the frame's memory for hours. */
+  static final int FRAME_GROWTH_BYTES_MIN = 64 << 10;
 
   private FrameLayout() {}
 

@@ -49,6 +49,12 @@ final class Greeter extends ChannelInboundHandlerAdapter {
     /** A reply; the listener owns its payload. */
     void arrived(Frame reply);
 
+    /** More bytes of the response to this request have arrived. */
+    default void receiving(long requestId) {}
+
+    /** The channel may accept writes again. */
+    default void writabilityChanged() {}
+
     void ended(FsException cause);
   }
 
@@ -171,6 +177,20 @@ final class Greeter extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext context, FrameRejectedException e) {
     context.pipeline().get(FrameDecoder.class).stop(context.channel(), e);
     end(context, Errno.EPROTO, e.reasonAndValues());
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ReceiveProgress.Event(long requestId)) {
+      listener.receiving(requestId);
+    } else {
+      context.fireUserEventTriggered(event);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    listener.writabilityChanged();
   }
 
   @Override

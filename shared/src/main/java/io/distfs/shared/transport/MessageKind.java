@@ -44,6 +44,8 @@ public enum MessageKind {
   ENROLL(24),
   /** A command that changes the cluster: on the admin socket, and from there to the leader. */
   ADMIN(25),
+  /** From a server, unrequested: a slow request is advancing. */
+  PROGRESS(31),
   /** As {@link #KEEP_ALIVE}, of a session that has leases. */
   LEASED_KEEP_ALIVE(32),
   /** As {@link #QUERY}, with leases of what the answer tells. */

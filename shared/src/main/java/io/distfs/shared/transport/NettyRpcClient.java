@@ -54,6 +54,7 @@ public final class NettyRpcClient implements RpcClient {
   private final HashedWheelTimer timer;
   private final RejectedFrames rejected = new RejectedFrames();
   private final Map<Target, ClientConnection> connections = new ConcurrentHashMap<>();
+  private final LinkMonitor link = new LinkMonitor();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private record Target(HostPort to, Lane lane) {}
@@ -141,7 +142,7 @@ public final class NettyRpcClient implements RpcClient {
   @Override
   public CompletableFuture<Reply> call(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline) {
-    PendingCall call = new PendingCall(kind, message, false);
+    PendingCall call = new PendingCall(kind, message, lane, false);
     submit(to, lane, call, deadline);
     return call.future();
   }
@@ -149,7 +150,7 @@ public final class NettyRpcClient implements RpcClient {
   @Override
   public CompletableFuture<Void> post(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline) {
-    PendingCall call = new PendingCall(kind, message, true);
+    PendingCall call = new PendingCall(kind, message, lane, true);
     submit(to, lane, call, deadline);
     return call.future().thenAccept(reply -> {});
   }
@@ -160,13 +161,24 @@ public final class NettyRpcClient implements RpcClient {
       return;
     }
     connections
-        .computeIfAbsent(new Target(to, lane), target -> connection(target.to(), target.lane()))
+        .computeIfAbsent(route(to, lane), target -> connection(target.to(), target.lane()))
         .submit(call, deadline);
   }
 
+  private Target route(HostPort to, Lane lane) {
+    Target base = new Target(to, lane.base());
+    ClientConnection shared = lane == base.lane() ? null : connections.get(base);
+    return shared != null && shared.hasBacklog() ? new Target(to, lane) : base;
+  }
+
+  @Override
+  public LinkMonitor link() {
+    return link;
+  }
+
   private ClientConnection connection(HostPort to, Lane lane) {
-    EventLoops its = lane == Lane.RAFT ? raftLoop : loops;
-    return new ClientConnection(to, lane, timer, shared(its, new Meeting(null), remote::get));
+    EventLoops its = lane.base() == Lane.RAFT ? raftLoop : loops;
+    return new ClientConnection(to, lane, timer, shared(its, new Meeting(null), remote::get), link);
   }
 
   private Connector.Shared shared(

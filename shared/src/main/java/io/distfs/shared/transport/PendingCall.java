@@ -2,6 +2,7 @@ package io.distfs.shared.transport;
 
 import io.netty.util.Timeout;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,18 @@ final class PendingCall {
   private @Nullable Timeout timeout;
   private boolean ended;
   private long id = -1;
+  private final boolean express;
+  private final long submittedNanos = System.nanoTime();
+  private long progressNanos = submittedNanos;
 
-  PendingCall(MessageKind kind, RpcClient.Outgoing message, boolean oneWay) {
+  /**
+   * The newest request whose response can be queued before this one's. Without this bound, steady
+   * traffic would keep an unanswered call alive for ever.
+   */
+  private long lastIdAhead = Long.MAX_VALUE;
+
+  PendingCall(MessageKind kind, RpcClient.Outgoing message, Lane lane, boolean oneWay) {
+    this.express = lane != lane.base();
     this.kind = kind;
     this.message = message;
     this.oneWay = oneWay;
@@ -51,13 +62,40 @@ final class PendingCall {
     timeout = armed;
   }
 
-  void sentAs(long requestId) {
+  void numbered(long requestId) {
     id = requestId;
   }
 
-  /** The request id, -1 if it was not sent as a request. */
+  /** The request id; -1 until the connection has accepted the call. */
   long id() {
     return id;
+  }
+
+  long ageNanos() {
+    return System.nanoTime() - submittedNanos;
+  }
+
+  /** The request has advanced on its way to the server, or on the server. */
+  void advanced(long nowNanos) {
+    progressNanos = nowNanos;
+    lastIdAhead = Long.MAX_VALUE;
+  }
+
+  /** Bytes of some response on the same connection have arrived. */
+  void responseAdvanced(long requestId, long nowNanos) {
+    if (requestId <= lastIdAhead) {
+      progressNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Called when the timer fires; returns the nanoseconds that progress has added, if any.
+   *
+   * @param lastId the newest request of the connection
+   */
+  long extension(Duration deadline, long lastId) {
+    lastIdAhead = Math.min(lastIdAhead, lastId);
+    return express ? 0 : deadline.toNanos() - (System.nanoTime() - progressNanos);
   }
 
   /** What a post ends with. */

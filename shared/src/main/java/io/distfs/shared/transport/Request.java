@@ -15,13 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param header the message's fields, little-endian, position at the first
  * @param key which key the sender has proved to hold; null on this machine
  * @param holder whose that key is; null on this machine, and where the cluster does not know it
+ * @param fromServer whether the sender introduced itself as a server; grants no rights
  */
 public record Request(
     MessageKind kind,
     ByteBuffer header,
     Payload payload,
     @Nullable KeyId key,
-    @Nullable KeyHolder holder) {
+    @Nullable KeyHolder holder,
+    boolean fromServer) {
+  /** A request from a client. */
+  public Request(
+      MessageKind kind,
+      ByteBuffer header,
+      Payload payload,
+      @Nullable KeyId key,
+      @Nullable KeyHolder holder) {
+    this(kind, header, payload, key, holder, false);
+  }
 
   /**
    * For what a server says of itself.

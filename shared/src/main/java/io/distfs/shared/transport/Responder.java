@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The way back to whoever sent a request: exactly one call, from any thread. */
@@ -24,6 +25,14 @@ public interface Responder {
   default void afterArrivals(Runnable task) {
     task.run();
   }
+
+  /**
+   * Keeps the caller from timing out, until the response, whenever the condition holds. For work
+   * that waits on further transfers, which time out by themselves.
+   *
+   * @param advancing polled on an event loop; must not block
+   */
+  default void reportProgressWhile(BooleanSupplier advancing) {}
 
   /** Runs a task after so many nanoseconds, on the request's event loop; at once where none is. */
   default void afterWhile(long nanos, Runnable task) {

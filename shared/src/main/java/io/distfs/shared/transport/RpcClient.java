@@ -15,7 +15,9 @@ public interface RpcClient extends AutoCloseable {
    *
    * @param message header (little-endian fields, position to limit; must not change until
    *     completion) and payload
-   * @param deadline the future ends by then, whatever happens
+   * @param deadline how long the call may go without progress. Progress is the transfer of its
+   *     request or response or of those queued before them, and what the server reports by {@link
+   *     Responder#reportProgressWhile}
    * @return the reply; or completed exceptionally with {@link FsException} (the server's errno;
    *     ETIMEDOUT past the deadline; EHOSTDOWN if not connected or the connection broke, so that it
    *     is unknown whether the request was carried out) or {@link NotLeaderException}
@@ -66,6 +68,11 @@ public interface RpcClient extends AutoCloseable {
         case null, default -> new FsException(Errno.EIO, to + ": " + e.getCause(), e);
       };
     }
+  }
+
+  /** What the connections have observed about the network link. */
+  default LinkMonitor link() {
+    return new LinkMonitor();
   }
 
   /** Closes all connections; calls in flight end with EHOSTDOWN. */

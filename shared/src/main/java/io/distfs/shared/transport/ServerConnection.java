@@ -144,7 +144,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             frame.header(),
             payload,
             remote == null ? null : remote.key(),
-            remote == null ? null : remote.holder()),
+            remote == null ? null : remote.holder(),
+            peer != null && peer.identity().role() == Identity.Role.SERVER),
         responder);
   }
 
@@ -198,6 +199,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
       pace(channel);
     }
     return payload;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ReceiveProgress.Event(long requestId) && peer != null) {
+      new ProgressNotice(requestId, false).sendOn(context.channel());
+    } else {
+      context.fireUserEventTriggered(event);
+    }
   }
 
   @Override

@@ -88,6 +88,16 @@ class FrameDecoderTest {
   }
 
   @Test
+  void frameThatKeepsGrowingHasTime() {
+    channel.writeInbound(Unpooled.wrappedBuffer(fixed(new byte[0], 1 << 20)));
+    for (int minute = 0; minute < 4; minute++) {
+      channel.writeInbound(Unpooled.wrappedBuffer(new byte[FrameLayout.FRAME_GROWTH_BYTES_MIN]));
+      passTime();
+    }
+    assertThat(channel.isOpen()).isTrue();
+  }
+
+  @Test
   void idleConnectionStays() {
     passTime();
     passTime();
