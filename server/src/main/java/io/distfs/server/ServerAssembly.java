@@ -13,27 +13,12 @@ import io.distfs.server.membership.FirstContact;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
 import io.distfs.server.membership.Standing;
-import io.distfs.server.metadata.LeaderDuties;
-import io.distfs.server.metadata.LeaseService;
-import io.distfs.server.metadata.LocalBlockTable;
-import io.distfs.server.metadata.LockService;
-import io.distfs.server.metadata.MetadataService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftSettings;
-import io.distfs.server.repair.CopyMessages;
-import io.distfs.server.repair.Inventory;
-import io.distfs.server.repair.LostCopiesService;
-import io.distfs.server.repair.Repair;
-import io.distfs.server.replication.BlockFetch;
-import io.distfs.server.replication.BlockService;
-import io.distfs.server.replication.BlockTable;
-import io.distfs.server.replication.CopyService;
-import io.distfs.server.replication.ReclaimRecord;
-import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
@@ -62,7 +47,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,29 +65,10 @@ public final class ServerAssembly implements AutoCloseable {
   /** Who is the next leader has to catch up first, which takes milliseconds as a rule. */
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
 
-  private static final int READERS = 4;
-  private static final int READS_QUEUED_MAX = 1024;
-  private static final int BLOCK_READERS = 4;
-  private static final int BLOCK_READS_QUEUED_MAX = 1024;
-  private static final int BLOCK_WRITERS = 4;
-
-  /** Each incoming block holds at most one place; abandons take the rest. */
-  private static final int BLOCK_WRITES_QUEUED_MAX = BlockService.INCOMING_MAX + 512;
-
-  /** As many as a leader orders at a time where a block is near to being lost. */
-  private static final int COPIERS = 4;
-
-  private static final int COPIES_QUEUED_MAX = 64;
-
   private static final Duration REPORT_PERIOD = Duration.ofSeconds(1);
 
   /** From a disk that gets full to a leader that lets nothing grow takes two of these. */
   private static final Duration LOOK_PERIOD = Duration.ofMillis(100);
-
-  private static final Duration DUTY_PERIOD = Duration.ofMillis(500);
-  private static final Duration LOCK_PERIOD = Duration.ofMillis(250);
-  private static final Duration LEASE_PERIOD = Duration.ofMillis(100);
-  private static final Duration REPAIR_PERIOD = Duration.ofMillis(100);
 
   private final ServerSettings settings;
   private final int levelHighest;
@@ -226,14 +191,7 @@ public final class ServerAssembly implements AutoCloseable {
     BlockStore blocks = closing.add("block store", openBlocks(folder, space));
 
     // Pools, network, consensus.
-    ExecutorService readers = Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX);
-    ExecutorService keepAlives = Pools.of(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX);
-    ExecutorService blockReaders =
-        Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX);
-    ExecutorService blockWriters =
-        Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX);
-    ExecutorService copiers = Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX);
-    ExecutorService verifier = Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX);
+    ServerPools pools = ServerPools.start(closing);
     network.follow(keys, peers);
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     JRaftEngine.prepare(folder.layout().raft(), state);
@@ -261,21 +219,11 @@ public final class ServerAssembly implements AutoCloseable {
             settings.data(),
             BlockSpace.reserveBytes(settings.data()),
             new ServerRoom(state, store, raft));
-    MetadataService.Parts metadataParts =
-        new MetadataService.Parts(
-            parts.engine(raft),
-            state,
-            board,
-            readers,
-            keepAlives,
-            ServerAssembly::wallClock,
-            System::nanoTime,
-            settings.session());
-    MetadataService metadata = new MetadataService(metadataParts);
-    LockService locks = new LockService(metadataParts, metadata);
-    LeaseService leases = new LeaseService(metadataParts, metadata);
-    VerifyService verify = new VerifyService(metadataParts, verifier);
-    SystemCommands commands = new SystemCommands(metadata);
+    ServerCore core =
+        new ServerCore(settings, parts, folder, state, raft, peers, rpc, board, pools);
+    MetadataServices metadata = new MetadataServices(core);
+    VerifyService verify = metadata.verify();
+    SystemCommands commands = metadata.commands();
     Upgrades upgrades =
         new Upgrades(
             new Upgrades.Parts(raft, state, board, commands, ServerAssembly::wallClock),
@@ -293,32 +241,24 @@ public final class ServerAssembly implements AutoCloseable {
                 board,
                 standing,
                 parts.logNotes(LogNotes.PERIOD)));
-    BlockTable table = new LocalBlockTable(state, id);
-    CopyMessages copyMessages = new CopyMessages(peers, rpc, raft::leader);
-    Repair repair =
-        new Repair(
-            new Repair.Parts(
-                raft, state, board, commands, parts.copies(copyMessages), System::nanoTime));
-    LostCopiesService lostCopies = new LostCopiesService(state, commands, readers);
-    Inventory inventory =
-        new Inventory(id, state::snapshot, blocks::contains, copyMessages, System::nanoTime);
+    BlockServices blockServices = new BlockServices(core, blocks, commands);
     Exchange exchange =
         new ServerExchange(
-            state, peers, members, board, upgrades, verify, repair, leases, folder, onFailure);
-    BlockService blockService =
-        new BlockService(
-            new BlockService.Parts(
-                id, peers, rpc, blocks, table, blockWriters, blockReaders, System::nanoTime));
+            state,
+            peers,
+            members,
+            board,
+            upgrades,
+            verify,
+            blockServices.repair(),
+            metadata.leases(),
+            folder,
+            onFailure);
     ClusterService cluster = new ClusterService(id, peers, raft, board, exchange);
 
     // Chores.
-    Reclaimer reclaimer =
-        new Reclaimer(table, blocks, ReclaimRecord.open(folder.layout().reclaimed()));
-    CopyService copies =
-        new CopyService(
-            peers, reclaimer, new BlockFetch(rpc, blocks), copiers, blockService::idleNanos);
     Program program = new Program(levelHighest, ProductVersion.number());
-    OwnReport own = new OwnReport(id, blocks, store, state, reclaimer, disk);
+    OwnReport own = new OwnReport(id, blocks, store, state, blockServices.reclaimer(), disk);
     AccessChange.AddServer key = OwnKey.of(folder, settings.address());
     Supplier<ServerReport> report =
         () ->
@@ -330,7 +270,6 @@ public final class ServerAssembly implements AutoCloseable {
     Reporter reporter =
         new Reporter(
             new Reporter.Parts(raft, peers::address, peers::strayed, report, board, exchange, rpc));
-    LeaderDuties duties = new LeaderDuties(metadataParts, metadata, id);
     Chores chores = closing.add("chores", new Chores("distfs-chores"));
     Chores looks = closing.add("looks at the disk", new Chores("distfs-disk"));
     looks.every(
@@ -341,49 +280,24 @@ public final class ServerAssembly implements AutoCloseable {
             reporter.run();
           }
         });
-    looks.every(LOOK_PERIOD, "looking at the servers' room", duties::lookAtRoom);
+    looks.every(LOOK_PERIOD, "looking at the servers' room", metadata::lookAtRoom);
     Chores room = closing.add("room", new Chores("distfs-room")); // a round may take minutes
     room.every(REPORT_PERIOD, "making room on the disk", disk::makeRoom);
     room.every(REPORT_PERIOD, "writing out the metadata", store::flushInPause);
     chores.every(REPORT_PERIOD, "reporting to the leader", reporter::run);
-    chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
-    closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
-    chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
+    metadata.schedule(closing, chores);
     chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
     members.schedule(chores);
-    chores.every(REPORT_PERIOD, "comparing the states", verify::markDaily);
-    chores.every(REPORT_PERIOD, "giving up idle blocks", blockService::giveUpIdle);
-    Chores repairs = closing.add("repairs", new Chores("distfs-repair"));
-    repairs.every(REPAIR_PERIOD, "repairing lacking copies", repair::run);
-    Runnable lookForLostCopies =
-        () -> {
-          if (state.level() >= Level.PLACE_BLOCKS) { // before it the leader refuses to be told
-            inventory.run();
-          }
-        };
-    new BlockChores(blocks, table, reclaimer, lookForLostCopies).start(closing);
+    blockServices.schedule(closing, chores);
 
     // From here on requests come in.
     serveAdmin(folder.layout(), identity, members.adminHandlers(upgrades));
     Map<MessageKind, RequestHandler> handlers = new EnumMap<>(members.handlers(upgrades));
-    handlers.putAll(leases.handlers());
-    handlers.putAll(
-        Map.ofEntries(
-            Map.entry(MessageKind.MUTATE, metadata::mutate),
-            Map.entry(MessageKind.QUERY, metadata::query),
-            Map.entry(MessageKind.KEEP_ALIVE, metadata::keepAlive),
-            Map.entry(MessageKind.VERIFY, verify::verify),
-            Map.entry(MessageKind.CLUSTER, cluster::cluster),
-            Map.entry(MessageKind.SERVER_REPORT, cluster::report),
-            Map.entry(MessageKind.BLOCK_PIECE, blockService::piece),
-            Map.entry(MessageKind.BLOCK_READ, blockService::read),
-            Map.entry(MessageKind.BLOCK_ABANDON, blockService::abandon),
-            Map.entry(MessageKind.BLOCK_LOCATE, blockService::locate),
-            Map.entry(MessageKind.BLOCK_COPY, copies::copy),
-            Map.entry(MessageKind.COPIES_LOST, lostCopies::lost),
-            Map.entry(MessageKind.RAFT, raft.requests()),
-            Map.entry(MessageKind.AWAIT_LOCK, locks::await),
-            Map.entry(MessageKind.WITHDRAW_LOCK, locks::withdraw)));
+    handlers.putAll(metadata.handlers());
+    handlers.putAll(blockServices.handlers());
+    handlers.put(MessageKind.CLUSTER, cluster::cluster);
+    handlers.put(MessageKind.SERVER_REPORT, cluster::report);
+    handlers.put(MessageKind.RAFT, raft.requests());
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
     closing.add("transport", receive(reception, listening)); // to be closed first

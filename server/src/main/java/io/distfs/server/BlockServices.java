@@ -1,0 +1,158 @@
+package io.distfs.server;
+
+import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.BlockUsage;
+import io.distfs.server.metadata.LocalBlockTable;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.repair.CopyMessages;
+import io.distfs.server.repair.Inventory;
+import io.distfs.server.repair.LostCopiesService;
+import io.distfs.server.repair.Repair;
+import io.distfs.server.replication.BlockFetch;
+import io.distfs.server.replication.BlockService;
+import io.distfs.server.replication.BlockTable;
+import io.distfs.server.replication.CopyService;
+import io.distfs.server.replication.ReclaimRecord;
+import io.distfs.server.replication.Reclaimer;
+import io.distfs.server.replication.Sweeper;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Wires the services for blocks: transfers, repair and deletion. */
+final class BlockServices {
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
+  private static final Duration REPAIR_PERIOD = Duration.ofMillis(100);
+  private static final Duration RECLAIM_PERIOD = Duration.ofSeconds(1);
+
+  /** Overwriting goes no faster than what is overwritten gives its space back. */
+  private static final Duration RECLAIM_PERIOD_SCARCE = Duration.ofMillis(100);
+
+  private static final Duration INVENTORY_PERIOD = Duration.ofMillis(100);
+  private static final Duration SWEEP_PERIOD = Duration.ofMinutes(10);
+
+  /** Space is scarce where less than an eighth is free and less than this. */
+  private static final int SCARCE_PART = 8;
+
+  private static final long SCARCE_BYTES_MAX = 2L << 30;
+
+  private final ServerCore core;
+  private final BlockStore blocks;
+  private final BlockTable table;
+  private final BlockService transfers;
+  private final Reclaimer reclaimer;
+  private final CopyService copies;
+  private final Repair repair;
+  private final LostCopiesService lostCopies;
+  private final Inventory inventory;
+
+  BlockServices(ServerCore core, BlockStore blocks, SystemCommands commands) {
+    this.core = core;
+    this.blocks = blocks;
+    MetadataState state = core.state();
+    ServerPools pools = core.pools();
+    table = new LocalBlockTable(state, core.id());
+    transfers =
+        new BlockService(
+            new BlockService.Parts(
+                core.id(),
+                core.peers(),
+                core.rpc(),
+                blocks,
+                table,
+                pools.blockWriters(),
+                pools.blockReaders(),
+                System::nanoTime));
+    reclaimer =
+        new Reclaimer(table, blocks, ReclaimRecord.open(core.folder().layout().reclaimed()));
+    copies =
+        new CopyService(
+            core.peers(),
+            reclaimer,
+            new BlockFetch(core.rpc(), blocks),
+            pools.copiers(),
+            transfers::idleNanos);
+    CopyMessages messages = new CopyMessages(core.peers(), core.rpc(), core.raft()::leader);
+    repair =
+        new Repair(
+            new Repair.Parts(
+                core.raft(),
+                state,
+                core.board(),
+                commands,
+                core.parts().copies(messages),
+                System::nanoTime));
+    lostCopies = new LostCopiesService(state, commands, pools.readers());
+    inventory =
+        new Inventory(core.id(), state::snapshot, blocks::contains, messages, System::nanoTime);
+  }
+
+  Repair repair() {
+    return repair;
+  }
+
+  Reclaimer reclaimer() {
+    return reclaimer;
+  }
+
+  /** How long ago a client last read or wrote a block on this server. */
+  long idleNanos() {
+    return transfers.idleNanos();
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
+    handlers.put(MessageKind.BLOCK_PIECE, transfers::piece);
+    handlers.put(MessageKind.BLOCK_READ, transfers::read);
+    handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
+    handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
+    handlers.put(MessageKind.BLOCK_COPY, copies::copy);
+    handlers.put(MessageKind.COPIES_LOST, lostCopies::lost);
+    return handlers;
+  }
+
+  /** Starts the background tasks; those that need the block store wait until it is open. */
+  void schedule(Closing closing, Chores chores) {
+    chores.every(IDLE_PERIOD, "giving up idle blocks", transfers::giveUpIdle);
+    Chores repairs = closing.add("repairs", new Chores("distfs-repair"));
+    repairs.every(REPAIR_PERIOD, "repairing lacking copies", repair::run);
+    CompletableFuture<Void> opened = blocks.opened();
+    Chores deletions = closing.add("deletions", new Chores("distfs-deletions", opened));
+    deletions.every(RECLAIM_PERIOD, "deleting blocks", this::drain);
+    deletions.every(RECLAIM_PERIOD_SCARCE, "deleting blocks in need", this::drainInNeed);
+    deletions.every(
+        RECLAIM_PERIOD,
+        "giving empty block files back",
+        () -> blocks.giveBackEmptyFiles(table.reservedBytes()));
+    // Each looks at every block, which takes long.
+    Chores sweeps = closing.add("sweeps", new Chores("distfs-sweeps", opened));
+    sweeps.every(SWEEP_PERIOD, "sweeping blocks", new Sweeper(table, blocks)::sweep);
+    Chores inventories = closing.add("inventories", new Chores("distfs-inventory", opened));
+    inventories.every(INVENTORY_PERIOD, "looking for lost copies", this::lookForLostCopies);
+  }
+
+  private void lookForLostCopies() {
+    if (core.state().level() >= Level.PLACE_BLOCKS) { // before it the leader refuses to be told
+      inventory.run();
+    }
+  }
+
+  private void drain() {
+    boolean more = true;
+    while (more) {
+      more = reclaimer.step();
+    }
+  }
+
+  private void drainInNeed() {
+    BlockUsage usage = blocks.usage();
+    if (usage.freeBytes() < Math.min(usage.totalBytes() / SCARCE_PART, SCARCE_BYTES_MAX)) {
+      drain();
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.distfs.server;
+
+import io.distfs.server.metadata.LeaderDuties;
+import io.distfs.server.metadata.LeaseService;
+import io.distfs.server.metadata.LockService;
+import io.distfs.server.metadata.MetadataService;
+import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.metadata.VerifyService;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
+final class MetadataServices {
+  private static final Duration DUTY_PERIOD = Duration.ofMillis(500);
+  private static final Duration LOCK_PERIOD = Duration.ofMillis(250);
+  private static final Duration LEASE_PERIOD = Duration.ofMillis(100);
+  private static final Duration VERIFY_PERIOD = Duration.ofSeconds(1);
+
+  private final MetadataService metadata;
+  private final LockService locks;
+  private final LeaseService leases;
+  private final VerifyService verify;
+  private final SystemCommands commands;
+  private final LeaderDuties duties;
+
+  MetadataServices(ServerCore core) {
+    MetadataService.Parts parts =
+        new MetadataService.Parts(
+            core.parts().engine(core.raft()),
+            core.state(),
+            core.board(),
+            core.pools().readers(),
+            core.pools().keepAlives(),
+            ServerAssembly::wallClock,
+            System::nanoTime,
+            core.settings().session());
+    metadata = new MetadataService(parts);
+    locks = new LockService(parts, metadata);
+    leases = new LeaseService(parts, metadata);
+    verify = new VerifyService(parts, core.pools().verifier());
+    commands = new SystemCommands(metadata);
+    duties = new LeaderDuties(parts, metadata, core.id());
+  }
+
+  SystemCommands commands() {
+    return commands;
+  }
+
+  LeaseService leases() {
+    return leases;
+  }
+
+  VerifyService verify() {
+    return verify;
+  }
+
+  void lookAtRoom() {
+    duties.lookAtRoom();
+  }
+
+  /** Starts the background tasks; short ones share the thread of {@code chores}. */
+  void schedule(Closing closing, Chores chores) {
+    chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
+    closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
+    chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
+    chores.every(VERIFY_PERIOD, "comparing the states", verify::markDaily);
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(leases.handlers());
+    handlers.put(MessageKind.MUTATE, metadata::mutate);
+    handlers.put(MessageKind.QUERY, metadata::query);
+    handlers.put(MessageKind.KEEP_ALIVE, metadata::keepAlive);
+    handlers.put(MessageKind.VERIFY, verify::verify);
+    handlers.put(MessageKind.AWAIT_LOCK, locks::await);
+    handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
+    return handlers;
+  }
+}

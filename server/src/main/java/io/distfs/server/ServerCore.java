@@ -1,0 +1,25 @@
+package io.distfs.server;
+
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.raft.JRaftEngine;
+import io.distfs.server.security.Whereabouts;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.NettyRpcClient;
+
+/** What the services of one server share. {@link ServerAssembly} owns and closes all of it. */
+record ServerCore(
+    ServerSettings settings,
+    ServerParts parts,
+    DataFolder folder,
+    MetadataState state,
+    JRaftEngine raft,
+    Whereabouts peers,
+    NettyRpcClient rpc,
+    ReportBoard board,
+    ServerPools pools) {
+  ServerId id() {
+    return folder.self().id();
+  }
+}

@@ -1,0 +1,38 @@
+package io.distfs.server;
+
+import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.replication.BlockService;
+import java.util.concurrent.ExecutorService;
+
+/** The thread pools of a server. They outlive the network and Raft, which hand them tasks. */
+record ServerPools(
+    ExecutorService readers,
+    ExecutorService keepAlives,
+    ExecutorService blockReaders,
+    ExecutorService blockWriters,
+    ExecutorService copiers,
+    ExecutorService verifier) {
+  private static final int READERS = 4;
+  private static final int READS_QUEUED_MAX = 1024;
+  private static final int BLOCK_READERS = 4;
+  private static final int BLOCK_READS_QUEUED_MAX = 1024;
+  private static final int BLOCK_WRITERS = 4;
+
+  /** Each incoming block holds at most one place; abandons take the rest. */
+  private static final int BLOCK_WRITES_QUEUED_MAX = BlockService.INCOMING_MAX + 512;
+
+  /** As many as a leader orders at a time where a block is near to being lost. */
+  private static final int COPIERS = 4;
+
+  private static final int COPIES_QUEUED_MAX = 64;
+
+  static ServerPools start(Closing closing) {
+    return new ServerPools(
+        Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX),
+        Pools.of(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX),
+        Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
+        Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
+        Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX),
+        Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX));
+  }
+}
