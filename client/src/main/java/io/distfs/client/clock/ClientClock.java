@@ -1,18 +1,23 @@
 package io.distfs.client.clock;
 
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.libc.BootClock;
 import java.time.Instant;
 
 /**
  * The time as the client sees it. Thread-safe.
  *
- * <p>{@link #nanos} is monotonic. On Linux it is CLOCK_MONOTONIC, which stands still while the
- * machine sleeps; a client that slept past its session learns of it from the server's first answer
- * (ESTALE), not from its own clock.
+ * <p>Deadlines use {@link #nanos}, which stops during suspend, so that a call in flight has time
+ * left when the machine resumes. Leases use {@link #bootNanos}, because the leader keeps counting.
  */
 public interface ClientClock {
   /** Nanoseconds since some fixed point; compare by difference only. */
   long nanos();
+
+  /** Like {@link #nanos}, but includes the time during which the machine was suspended. */
+  default long bootNanos() {
+    return nanos();
+  }
 
   /** Wall-clock time, for the mtime of data. */
   Timestamp now();
@@ -23,6 +28,11 @@ public interface ClientClock {
       @Override
       public long nanos() {
         return System.nanoTime();
+      }
+
+      @Override
+      public long bootNanos() {
+        return BootClock.nanos();
       }
 
       @Override

@@ -27,6 +27,11 @@ public final class LeaderClock implements ClientClock {
   }
 
   @Override
+  public long bootNanos() {
+    return machine.bootNanos();
+  }
+
+  @Override
   public Timestamp now() {
     Duration more = ahead;
     if (more.isZero()) {

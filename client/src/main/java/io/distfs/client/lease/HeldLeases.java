@@ -74,14 +74,14 @@ public final class HeldLeases implements Validity {
    * The time in which leases of one generation count.
    *
    * @param sinceNanos when the client heard of it: what was asked for before does not count
-   * @param untilNanos so long everything may be believed, unless the leader is heard again
+   * @param untilBootNanos so long everything may be believed, unless the leader is heard again
    * @param isClean whether the front end has forgotten the content it had before
    */
   private record Term(
       @Nullable SessionId session,
       Generation generation,
       long sinceNanos,
-      long untilNanos,
+      long untilBootNanos,
       boolean isClean) {}
 
   /**
@@ -108,7 +108,7 @@ public final class HeldLeases implements Validity {
     return since != null
         && askedNanos - since >= 0
         && askedNanos - now.sinceNanos >= 0
-        && clock.nanos() - now.untilNanos < 0;
+        && clock.bootNanos() - now.untilBootNanos < 0;
   }
 
   /**
@@ -117,7 +117,7 @@ public final class HeldLeases implements Validity {
    */
   public long believedNanos() {
     Term now = term;
-    long left = now == null ? 0 : Math.max(0, now.untilNanos - clock.nanos());
+    long left = now == null ? 0 : Math.max(0, now.untilBootNanos - clock.bootNanos());
     return Math.min(left, FRONT_END_NANOS - FRONT_END_SLACK_NANOS);
   }
 
@@ -158,7 +158,7 @@ public final class HeldLeases implements Validity {
     lock.lock(); // the sign of life that ends a doubt may end the term too
     try {
       Term now = term;
-      return now == null || strayNanos != null || clock.nanos() - now.untilNanos >= 0
+      return now == null || strayNanos != null || clock.bootNanos() - now.untilBootNanos >= 0
           ? Generation.NONE
           : now.generation;
     } finally {
@@ -183,14 +183,13 @@ public final class HeldLeases implements Validity {
    * The leader has answered a sign of life.
    *
    * @param sentNanos when that was sent
-   * @param believedNanos how long from then on leases may be believed
+   * @param untilBootNanos when the leases expire, by {@link ClientClock#bootNanos}
    * @return whether the front end has yet to forget the content it had before this generation
    */
-  boolean heard(SessionId session, Generation generation, long sentNanos, long believedNanos) {
+  boolean heard(SessionId session, Generation generation, long sentNanos, long untilBootNanos) {
     lock.lock();
     try {
       Term before = term;
-      long untilNanos = sentNanos + believedNanos;
       if (strayNanos != null && sentNanos - strayNanos > 0) {
         strayNanos = null; // who led then is this term's leader, or begins a new one below
       }
@@ -198,10 +197,10 @@ public final class HeldLeases implements Validity {
           || !session.equals(before.session)
           || generation.compareTo(before.generation) > 0) {
         leases.clear();
-        term = new Term(session, generation, clock.nanos(), untilNanos, false);
+        term = new Term(session, generation, clock.nanos(), untilBootNanos, false);
         return true;
-      } else if (generation.equals(before.generation) && untilNanos - before.untilNanos > 0) {
-        term = new Term(session, generation, before.sinceNanos, untilNanos, before.isClean);
+      } else if (generation.equals(before.generation) && untilBootNanos - before.untilBootNanos > 0) {
+        term = new Term(session, generation, before.sinceNanos, untilBootNanos, before.isClean);
       }
       return !before.isClean;
     } finally {
@@ -221,11 +220,11 @@ public final class HeldLeases implements Validity {
       Term now = term;
       if (now == null
           || now.generation.equals(Generation.NONE)
-          || clock.nanos() - now.untilNanos < 0) {
+          || clock.bootNanos() - now.untilBootNanos < 0) {
         return false;
       }
       leases.clear();
-      term = new Term(now.session, Generation.NONE, clock.nanos(), now.untilNanos, false);
+      term = new Term(now.session, Generation.NONE, clock.nanos(), now.untilBootNanos, false);
       return true;
     } finally {
       lock.unlock();
@@ -238,7 +237,7 @@ public final class HeldLeases implements Validity {
     try {
       Term now = term;
       if (now != null && session.equals(now.session) && now.generation.equals(generation)) {
-        term = new Term(session, generation, now.sinceNanos, now.untilNanos, true);
+        term = new Term(session, generation, now.sinceNanos, now.untilBootNanos, true);
       }
     } finally {
       lock.unlock();
@@ -250,7 +249,7 @@ public final class HeldLeases implements Validity {
     lock.lock();
     try {
       leases.clear();
-      term = new Term(null, Generation.NONE, clock.nanos(), clock.nanos(), false);
+      term = new Term(null, Generation.NONE, clock.nanos(), clock.bootNanos(), false);
     } finally {
       lock.unlock();
     }

@@ -196,6 +196,7 @@ public final class LeaseKeeper {
   private void keepAlive(HostPort leader, MetaSession of) {
     SessionId session = of.id();
     long sent = clock.nanos();
+    long sentBoot = clock.bootNanos();
     long clean = writes.clean(of.lowestOpen(), ahead::isBuffered);
     var message = new LeasedKeepAlive(session, held.entered(session), clean);
     CompletableFuture<LeasedKeepAlive.Reply> _ =
@@ -206,18 +207,18 @@ public final class LeaseKeeper {
                   if (thrown != null) {
                     failed(leader, Waiting.failure(thrown));
                   } else if (of.alive()) {
-                    heard(of, reply, sent);
+                    heard(of, reply, sent, sentBoot);
                   }
                   firstAnswer.complete(null);
                 });
   }
 
-  private void heard(MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos) {
+  private void heard(MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos, long sentBootNanos) {
     session.noteLeases();
     setClock(reply.time(), sentNanos);
     writes.room(reply.hasRoom());
-    long believed = reply.believedMillis() * NANOS_PER_MILLI;
-    if (held.heard(session.id(), reply.generation(), sentNanos, believed)
+    long until = sentBootNanos + reply.believedMillis() * NANOS_PER_MILLI;
+    if (held.heard(session.id(), reply.generation(), sentNanos, until)
         && cleaning.compareAndSet(false, true)) {
       background.execute(() -> clean(session.id(), reply.generation()));
     }

@@ -27,7 +27,7 @@ class HeldLeasesTest {
 
   @BeforeEach
   void begin() {
-    held.heard(SESSION, FIRST, clock.nanos(), BELIEVED);
+    held.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
     clock.advance(Duration.ofNanos(1));
   }
 
@@ -44,7 +44,7 @@ class HeldLeasesTest {
     assertThat(held.holds(INODE, asked)).isTrue();
     assertThat(held.holds(OTHER, asked)).isFalse();
     clock.advance(Duration.ofNanos(5 * SECOND));
-    held.heard(SESSION, FIRST, clock.nanos(), BELIEVED);
+    held.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
     clock.advance(Duration.ofNanos(7 * SECOND));
     assertThat(held.holds(INODE, asked)).isTrue();
     clock.advance(Duration.ofNanos(SECOND));
@@ -85,7 +85,7 @@ class HeldLeasesTest {
     clock.advance(Duration.ofNanos(1));
     long again = clock.nanos();
     answer(FIRST, again, Lease.Kind.READ);
-    held.heard(SESSION, next, clock.nanos(), BELIEVED);
+    held.heard(SESSION, next, clock.nanos(), clock.bootNanos() + BELIEVED);
     assertThat(held.holds(INODE, again)).as("one that is over").isFalse();
     answer(FIRST, clock.nanos(), Lease.Kind.READ);
     assertThat(held.holds(INODE, clock.nanos())).as("a late answer of it").isFalse();
@@ -99,7 +99,7 @@ class HeldLeasesTest {
     assertThat(held.entered(SESSION)).isEqualTo(FIRST);
     assertThat(held.entered(new SessionId(2))).isEqualTo(Generation.NONE);
     Generation next = new Generation(2, 0);
-    assertThat(held.heard(SESSION, next, clock.nanos(), BELIEVED)).isTrue();
+    assertThat(held.heard(SESSION, next, clock.nanos(), clock.bootNanos() + BELIEVED)).isTrue();
     clock.advance(Duration.ofNanos(SECOND));
     assertThat(held.entered(SESSION)).as("with old content").isEqualTo(Generation.NONE);
     held.cleaned(SESSION, FIRST);
@@ -118,7 +118,7 @@ class HeldLeasesTest {
     assertThat(held.lapsed()).as("a second time").isFalse();
     assertThat(held.isByLease()).isTrue();
     clock.advance(Duration.ofNanos(1));
-    assertThat(held.heard(SESSION, FIRST, clock.nanos(), BELIEVED)).isTrue();
+    assertThat(held.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED)).isTrue();
     assertThat(held.holds(INODE, asked)).isFalse();
     long again = clock.nanos();
     answer(FIRST, again, Lease.Kind.READ);
@@ -149,11 +149,22 @@ class HeldLeasesTest {
       long sentBefore = clock.nanos();
       clock.advance(Duration.ofNanos(1));
       held.outcomeIn(other);
-      held.heard(SESSION, FIRST, sentBefore, BELIEVED);
+      held.heard(SESSION, FIRST, sentBefore, sentBefore + BELIEVED);
       assertThat(held.sureOf()).isEqualTo(Generation.NONE);
       clock.advance(Duration.ofNanos(1));
-      held.heard(SESSION, FIRST, clock.nanos(), BELIEVED);
+      held.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
       assertThat(held.sureOf()).isEqualTo(FIRST);
     }
+  }
+
+  @Test
+  void leasesExpireWhileTheMachineIsSuspended() {
+    long asked = clock.nanos();
+    answer(FIRST, asked, Lease.Kind.READ);
+    clock.suspend(Duration.ofNanos(BELIEVED));
+    assertThat(held.holds(INODE, asked)).isFalse();
+    assertThat(held.believedNanos()).isZero();
+    assertThat(held.sureOf()).isEqualTo(Generation.NONE);
+    assertThat(held.lapsed()).isTrue();
   }
 }

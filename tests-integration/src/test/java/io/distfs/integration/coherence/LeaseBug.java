@@ -95,7 +95,7 @@ enum LeaseBug {
           List.of(
               new Edit(keeper, "held.lapsed()", "false"), new Edit(table, "session.lapses++;", ""));
       case TRUST ->
-          List.of(new Edit(reads, "sentNanos + believedNanos", "sentNanos + 2 * believedNanos"));
+          List.of(new Edit(keeper, "reply.believedMillis()", "2L * reply.believedMillis()"));
       case GRACE -> List.of(new Edit(table, "new HashSet<>(before)", "new HashSet<>()"));
       case HASTY ->
           List.of(
