@@ -35,7 +35,7 @@ public final class Ranges {
   }
 
   /** Takes a range out. */
-  void remove(long from, long to) {
+  public void remove(long from, long to) {
     if (from >= to) {
       return;
     }
@@ -125,7 +125,7 @@ public final class Ranges {
   }
 
   /** Whether nothing is in. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return byStart.isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.client.lock;
 
+import io.distfs.client.content.Ranges;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.FileLock;
 import java.util.HashMap;
@@ -25,6 +26,9 @@ final class LockedFile {
   private static final class Use {
     final Set<Long> handles = new HashSet<>();
 
+    /** What the owner was granted and has not released since. */
+    final Ranges held = new Ranges();
+
     /** Lock calls under way. */
     int busy;
 
@@ -34,6 +38,7 @@ final class LockedFile {
 
   private final MetaSession session;
   private final Map<Owner, Use> uses = new HashMap<>();
+  private boolean inUse;
 
   LockedFile(MetaSession session) {
     this.session = session;
@@ -49,6 +54,40 @@ final class LockedFile {
     use.handles.add(handle);
     use.busy++;
     use.begun++;
+    update();
+  }
+
+  /** A lock was granted. */
+  synchronized void granted(FileLock lock) {
+    Use use = uses.get(Owner.of(lock));
+    if (use != null) {
+      // Shifted down by one: the exclusive end of a lock to the end of the file would overflow.
+      use.held.add(lock.start() - 1, lock.end());
+    }
+  }
+
+  /** The owner no longer relies on a range, whether or not the servers know that yet. */
+  synchronized void unlocked(Owner owner, long start, long end) {
+    Use use = uses.get(owner);
+    if (use != null) {
+      use.held.remove(start - 1, end);
+      update();
+    }
+  }
+
+  /** Whether an owner holds a lock, or is acquiring one. */
+  synchronized boolean isInUse() {
+    return inUse;
+  }
+
+  private void update() {
+    boolean before = inUse;
+    inUse = uses.values().stream().anyMatch(use -> use.busy > 0 || !use.held.isEmpty());
+    if (inUse && !before) {
+      session.noteLocks();
+    } else if (before && !inUse) {
+      session.noteLocksReleased();
+    }
   }
 
   /** What was begun has ended, one way or the other. */
@@ -56,6 +95,7 @@ final class LockedFile {
     Use use = uses.get(owner);
     if (use != null) {
       use.busy--;
+      update();
     }
   }
 
@@ -74,6 +114,7 @@ final class LockedFile {
     Use use = uses.get(owner);
     if (use != null && use.busy == 0 && use.begun == mark) {
       uses.remove(owner);
+      update();
     }
   }
 
@@ -82,6 +123,7 @@ final class LockedFile {
     Use use = uses.get(owner);
     if (use != null && use.busy == 0 && use.handles.isEmpty()) {
       uses.remove(owner);
+      update();
     }
   }
 

@@ -110,13 +110,9 @@ public final class Locks {
     LockedFile file = begin(handle, Owner.of(lock));
     try {
       acquire(file.session(), handle.inode(), lock, wait);
+      file.granted(lock);
     } finally {
-      locked.computeIfPresent(
-          handle.inode(),
-          (_, known) -> {
-            known.end(Owner.of(lock));
-            return known;
-          });
+      file.end(Owner.of(lock));
     }
     files.revalidate(handle.descriptor());
     onGranted.accept(handle);
@@ -125,7 +121,7 @@ public final class Locks {
   /** Noted before it is asked for: an answer that is lost must not leave a lock nobody gives up. */
   private LockedFile begin(Handle handle, Owner owner) {
     MetaSession session = metadata.session();
-    session.noteLocks();
+    requireNotLost(handle); // also drops the entry of an earlier session
     LockedFile file =
         locked.compute(
             handle.inode(),
@@ -187,6 +183,7 @@ public final class Locks {
     LockedFile file = locked.get(inode);
     Owner owner = Owner.of(lock);
     if (file != null && file.knows(owner)) {
+      file.unlocked(owner, lock.start(), lock.end());
       giveUp(file.session(), new Mutation.SetLock(inode, lock));
       // A lock that came when its caller was gone, and the open closed: nobody comes after this.
       forget(inode, known -> known.forgetReleased(owner));
@@ -204,6 +201,7 @@ public final class Locks {
       return;
     }
     long mark = file.begun(owner);
+    file.unlocked(owner, 0, Long.MAX_VALUE);
     try {
       giveUp(file.session(), unlockOf(inode, owner));
     } catch (RuntimeException | Error e) { // whatever it was: others wait for these locks
@@ -369,8 +367,10 @@ public final class Locks {
               if (known != file) {
                 return known; // somebody was faster, and files opened since are sound
               }
-              long _ = lost.merge(inode, lastHandle.get(), Math::max);
+              if (file.isInUse()) {
+long _ = lost.merge(inode, lastHandle.get(), Math::max);
               LOG.error("locks on inode {} are lost: {}; its open files answer EIO", inode, file);
+}
               return null;
             });
   }

@@ -61,7 +61,7 @@ public final class MetaSession {
   private final AtomicInteger sendRounds = new AtomicInteger();
   private final AtomicInteger failuresInRow = new AtomicInteger();
   private final AtomicReference<@Nullable FsException> ended = new AtomicReference<>();
-  private volatile boolean locked;
+  private final AtomicInteger lockedFiles = new AtomicInteger();
   private volatile boolean leased;
 
   MetaSession(SessionId id, SessionParts parts, Consumer<MetaSession> onGone) {
@@ -114,9 +114,14 @@ public final class MetaSession {
     return ended.get() == null;
   }
 
-  /** Locks are asked for in it: what is done under them must not happen once it is over. */
+  /** One more file is locked in it: what is done under a lock must not outlive the session. */
   public void noteLocks() {
-    locked = true;
+    lockedFiles.incrementAndGet();
+  }
+
+  /** A file counted by {@link #noteLocks} has no locks any more. */
+  public void noteLocksReleased() {
+    lockedFiles.decrementAndGet();
   }
 
   /**
@@ -124,7 +129,7 @@ public final class MetaSession {
    * a lock, or on changes before it that are lost.
    */
   boolean isReplaceable() {
-    return !locked && dirty.count() == 0;
+    return lockedFiles.get() == 0 && dirty.count() == 0;
   }
 
   /**

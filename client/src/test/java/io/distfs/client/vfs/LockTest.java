@@ -375,4 +375,27 @@ class LockTest {
     one.vfs.release(mine);
     assertThat(locks()).isEqualTo(1);
   }
+
+  @Test
+  void releasedAndDeniedLocksAreNotLostWithTheSession() {
+    one.vfs.lock(mine, new FileLock(Kind.RECORD, Mode.SHARED, 10, 19, 1, 42), false);
+    one.vfs.lock(mine, record(Mode.UNLOCK, 1), false);
+    two.vfs.lock(theirs, flock(Mode.EXCLUSIVE, 2), false);
+    fails(Errno.EAGAIN, () -> one.vfs.lock(mine, flock(Mode.SHARED, 3), false));
+    cluster.forgetSessions();
+    one.create("finds out");
+    one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
+    one.write(mine, 0, bytes("more"));
+    one.vfs.sync(mine, false);
+    assertThat(cluster.attributes(mine.inode()).size()).isEqualTo(4);
+  }
+
+  @Test
+  void partlyReleasedLockIsLostWithTheSession() {
+    one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
+    one.vfs.lock(mine, new FileLock(Kind.RECORD, Mode.UNLOCK, 1, Long.MAX_VALUE, 1, 42), false);
+    cluster.forgetSessions();
+    fails(Errno.EIO, () -> one.create("finds out"));
+    fails(Errno.EIO, () -> one.write(mine, 0, bytes("more")));
+  }
 }
