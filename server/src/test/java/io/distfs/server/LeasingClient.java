@@ -52,6 +52,10 @@ final class LeasingClient implements AutoCloseable {
     Thread.ofVirtual().name("recalls of session " + session).start(this::listen);
   }
 
+  SessionId session() {
+    return session;
+  }
+
   TestClient plain() {
     return client;
   }

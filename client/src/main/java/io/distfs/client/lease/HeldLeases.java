@@ -199,7 +199,8 @@ public final class HeldLeases implements Validity {
         leases.clear();
         term = new Term(session, generation, clock.nanos(), untilBootNanos, false);
         return true;
-      } else if (generation.equals(before.generation) && untilBootNanos - before.untilBootNanos > 0) {
+      } else if (generation.equals(before.generation)
+          && untilBootNanos - before.untilBootNanos > 0) {
         term = new Term(session, generation, before.sinceNanos, untilBootNanos, before.isClean);
       }
       return !before.isClean;

@@ -213,7 +213,8 @@ public final class LeaseKeeper {
                 });
   }
 
-  private void heard(MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos, long sentBootNanos) {
+  private void heard(
+      MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos, long sentBootNanos) {
     session.noteLeases();
     setClock(reply.time(), sentNanos);
     writes.room(reply.hasRoom());

@@ -368,9 +368,9 @@ public final class Locks {
                 return known; // somebody was faster, and files opened since are sound
               }
               if (file.isInUse()) {
-long _ = lost.merge(inode, lastHandle.get(), Math::max);
-              LOG.error("locks on inode {} are lost: {}; its open files answer EIO", inode, file);
-}
+                long _ = lost.merge(inode, lastHandle.get(), Math::max);
+                LOG.error("locks on inode {} are lost: {}; its open files answer EIO", inode, file);
+              }
               return null;
             });
   }

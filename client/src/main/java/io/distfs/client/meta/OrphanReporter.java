@@ -124,9 +124,13 @@ final class OrphanReporter {
   /** See {@link MetadataClient#unlinkedAhead}. */
   void unlinkedAhead(InodeId inode, long number, long bytes) {
     removed(inode);
+    boolean isOpen = table.holds(inode);
     lock.lock();
     try {
       pace.removedAhead(number, bytes);
+      if (isOpen) {
+        pace.press(); // once its write lease is over, only a report keeps it for a stale session
+      }
       wantInTime();
     } finally {
       lock.unlock();

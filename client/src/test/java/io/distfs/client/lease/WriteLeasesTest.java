@@ -27,7 +27,11 @@ class WriteLeasesTest {
   @BeforeEach
   void thereAreLeases() {
     boolean _ =
-        reads.heard(new SessionId(1), GENERATION, clock.nanos(), clock.bootNanos() + Duration.ofHours(1).toNanos());
+        reads.heard(
+            new SessionId(1),
+            GENERATION,
+            clock.nanos(),
+            clock.bootNanos() + Duration.ofHours(1).toNanos());
   }
 
   private void answer(long sequence) {

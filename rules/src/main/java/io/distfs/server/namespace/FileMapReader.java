@@ -22,6 +22,9 @@ final class FileMapReader {
     Inode inode = NamespaceReader.inode(records, query.inode());
     Refusal.when(inode.isDirectory(), Errno.EISDIR);
     Refusal.when(!inode.isRegular(), Errno.EINVAL);
+    // A session that was stale may still have it open, and would read the freed part as a hole.
+    OrphanRecord orphan = inode.orphanSequence == 0 ? null : records.orphan(inode.orphanSequence);
+    Refusal.when(orphan != null && orphan.isLeaving(), Errno.ESTALE);
     long end =
         query.offset() > Long.MAX_VALUE - query.length()
             ? Long.MAX_VALUE

@@ -34,6 +34,11 @@ record OrphanRecord(
     return new OrphanRecord(sequence, inode, holders, SessionId.SYSTEM, false);
   }
 
+  /** Whether some of its bytes are freed. */
+  boolean isLeaving() {
+    return SessionId.SYSTEM.equals(maker);
+  }
+
   /** Whether a session may say that it holds it. */
   boolean mayBeHeldBy(SessionId session) {
     return maker == null || maker.equals(session);

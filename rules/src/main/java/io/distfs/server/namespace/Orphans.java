@@ -91,6 +91,19 @@ final class Orphans {
     return new Result.None();
   }
 
+  /** Holds an inode for a session if it is an orphan that the session has not reported on. */
+  static void holdIfUnreported(Transition transition, SessionState state, InodeId id) {
+    SessionId session = state.session();
+    Inode inode = transition.records().inode(id);
+    if (inode != null
+        && inode.orphanSequence > state.orphansReported()
+        && record(transition, inode).mayBeHeldBy(session)
+        && transition.transaction().get(Table.SESSION, Keys.held(session, id)) == null) {
+      hold(transition, session, id);
+      count(transition, id, 1);
+    }
+  }
+
   /** The session ends: it holds nothing any more. */
   static void releaseAll(Transition transition, SessionId session) {
     for (InodeId id : held(transition, session)) {

@@ -64,6 +64,7 @@ final class Rules {
       case Mutation.Together wish -> TogetherRule.carryOut(transition, command, wish);
       case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
+      case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);
       case Mutation.Members wish -> MemberRule.change(transition, wish.change());
     };
   }

@@ -1,6 +1,8 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What changes with every command of a session, in {@link Table#SESSION}. Immutable.
@@ -9,37 +11,57 @@ import io.distfs.shared.id.SessionId;
  * @param outcomesFrom lowest sequence whose outcome is still remembered
  * @param inodeUsed highest inode number it has used
  * @param orphansReported it has said what it holds of the orphans up to this sequence
+ * @param staleSince when the leader marked it stale, or null; stored in format version 2
  */
 record SessionState(
-    SessionId session, long lastApplied, long outcomesFrom, long inodeUsed, long orphansReported) {
+    SessionId session,
+    long lastApplied,
+    long outcomesFrom,
+    long inodeUsed,
+    long orphansReported,
+    @Nullable Timestamp staleSince) {
   private static final int VERSION = 1;
+  private static final int VERSION_STALE = 2;
   private static final int BYTES = 32;
+  private static final int BYTES_STALE = BYTES + 12;
 
   byte[] encode() {
-    return new ValueWriter(VERSION, BYTES)
-        .i64(lastApplied)
-        .i64(outcomesFrom)
-        .i64(inodeUsed)
-        .i64(orphansReported)
-        .toBytes();
+    ValueWriter out =
+        staleSince == null
+            ? new ValueWriter(VERSION, BYTES)
+            : new ValueWriter(VERSION_STALE, BYTES_STALE);
+    out.i64(lastApplied).i64(outcomesFrom).i64(inodeUsed).i64(orphansReported);
+    if (staleSince != null) {
+      out.time(staleSince);
+    }
+    return out.toBytes();
   }
 
   static SessionState decode(SessionId session, byte[] value) {
-    ValueReader in = new ValueReader("session state", VERSION, value);
-    SessionState state = new SessionState(session, in.i64(), in.i64(), in.i64(), in.i64());
+    boolean stale = value.length > 0 && value[0] == VERSION_STALE;
+    ValueReader in = new ValueReader("session state", stale ? VERSION_STALE : VERSION, value);
+    SessionState state =
+        new SessionState(session, in.i64(), in.i64(), in.i64(), in.i64(), stale ? in.time() : null);
     in.end();
     return state;
   }
 
+  SessionState withStaleSince(@Nullable Timestamp time) {
+    return new SessionState(session, lastApplied, outcomesFrom, inodeUsed, orphansReported, time);
+  }
+
+  /** A command also shows that the session is not stale. */
   SessionState applied(long sequence, long from) {
-    return new SessionState(session, sequence, from, inodeUsed, orphansReported);
+    return new SessionState(session, sequence, from, inodeUsed, orphansReported, null);
   }
 
   SessionState usedInode(long number) {
-    return new SessionState(session, lastApplied, outcomesFrom, number, orphansReported);
+    return new SessionState(
+        session, lastApplied, outcomesFrom, number, orphansReported, staleSince);
   }
 
   SessionState reported(long orphanSequence) {
-    return new SessionState(session, lastApplied, outcomesFrom, inodeUsed, orphanSequence);
+    return new SessionState(
+        session, lastApplied, outcomesFrom, inodeUsed, orphanSequence, staleSince);
   }
 }

@@ -5,6 +5,8 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The birth and death of sessions, and their remembered outcomes. Stateless. */
@@ -28,7 +30,7 @@ final class Sessions {
         new SessionIdentity(session, wish.nonce(), transition.now(), wish.client());
     byte[] identityKey = Keys.session(Keys.SESSION_IDENTITY_TAG, session);
     transaction.put(Table.SESSION, identityKey, identity.encode());
-    store(transition, new SessionState(session, 0, 1, 0, counters.orphanSequence));
+    store(transition, new SessionState(session, 0, 1, 0, counters.orphanSequence, null));
     return new Result.SessionOpened(session);
   }
 
@@ -63,12 +65,38 @@ final class Sessions {
     return new Result.None();
   }
 
-  /** Notes that a session takes leases; one that is gone takes none. */
+  /** Notes that a session takes leases, for the first time or after it was stale. */
   static Result takeLeases(Transition transition, Mutation.TakeLeases wish) {
-    Refusal.when(transition.records().session(wish.session()) == null, Errno.ESTALE);
+    SessionState state = existing(transition, wish.session());
+    if (state.staleSince() != null) {
+      store(transition, state.withStaleSince(null));
+    }
     byte[] key = Keys.session(Keys.SESSION_LEASES_TAG, wish.session());
     transition.transaction().put(Table.SESSION, key, NumberCodec.presence());
     return new Result.None();
+  }
+
+  /** The session may have unlinked an open file just before it fell silent: it holds those. */
+  static Result markStale(Transition transition, Mutation.MarkStale wish) {
+    SessionState state = existing(transition, wish.session());
+    long newest = transition.counters().orphanSequence;
+    for (Written written : Written.of(transition.transaction(), wish.session())) {
+      if (written.sequence() <= wish.clean()) {
+        Written.forget(transition, wish.session(), written.sequence());
+      } else if (state.orphansReported() < newest) {
+        written.inodes().forEach(inode -> Orphans.holdIfUnreported(transition, state, inode));
+      }
+    }
+    store(transition, state.reported(newest).withStaleSince(transition.now()));
+    return new Result.None();
+  }
+
+  private static SessionState existing(Transition transition, SessionId session) {
+    SessionState state = transition.records().session(session);
+    if (state == null) {
+      throw new Refusal(Errno.ESTALE);
+    }
+    return state;
   }
 
   static void store(Transition transition, SessionState state) {
@@ -95,21 +123,30 @@ final class Sessions {
   }
 
   /**
-   * Every live session has spoken of the orphans up to this sequence.
+   * Every session that is not stale has spoken of the orphans up to this sequence.
    *
    * @param newest sequence of the newest orphan
    */
   static long orphansReportedByAll(MetaReader reader, long newest) {
     long lowest = newest;
+    for (SessionState state : all(reader)) {
+      if (state.staleSince() == null) {
+        lowest = Math.min(lowest, state.orphansReported());
+      }
+    }
+    return lowest;
+  }
+
+  static List<SessionState> all(MetaReader reader) {
+    List<SessionState> states = new ArrayList<>();
     byte[] from = Keys.tagged(Keys.SESSION_STATE_TAG, 0);
     byte[] to = Keys.tagged(Keys.SESSION_IDENTITY_TAG, 0);
     try (MetaReader.Cursor cursor = reader.scan(Table.SESSION, from, to)) {
       while (cursor.next()) {
         SessionId session = new SessionId(Keys.numberAt(cursor.key(), 1));
-        SessionState state = SessionState.decode(session, cursor.value());
-        lowest = Math.min(lowest, state.orphansReported());
+        states.add(SessionState.decode(session, cursor.value()));
       }
     }
-    return lowest;
+    return states;
   }
 }

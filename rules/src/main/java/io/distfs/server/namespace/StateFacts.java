@@ -11,7 +11,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +86,9 @@ public final class StateFacts {
     return records.counters().orphanSequence;
   }
 
-  /** Every live session has said which of the orphans up to this number it holds open. */
+  /**
+   * Every session that is not stale has said which of the orphans up to this number it holds open.
+   */
   public long orphansReportedByAll() {
     return Sessions.orphansReportedByAll(records.reader(), orphanSequence());
   }
@@ -120,23 +124,32 @@ public final class StateFacts {
     return records.session(session) != null;
   }
 
-  /** Whether the session takes leases. */
+  /** Whether the session may have read leases: it takes leases, and is not stale. */
   public boolean takesLeases(SessionId session) {
-    return records.reader().get(Table.SESSION, Keys.session(Keys.SESSION_LEASES_TAG, session))
-        != null;
+    SessionState state = records.session(session);
+    byte[] key = Keys.session(Keys.SESSION_LEASES_TAG, session);
+    return state != null
+        && state.staleSince() == null
+        && records.reader().get(Table.SESSION, key) != null;
   }
 
-  /** All live sessions that take leases. */
-  public List<SessionId> leaseTakers() {
-    List<SessionId> takers = new ArrayList<>();
-    byte[] from = Keys.tagged(Keys.SESSION_LEASES_TAG, 0);
-    byte[] to = Keys.tagged(Keys.SESSION_LEASES_TAG + 1, 0);
-    try (MetaReader.Cursor cursor = records.reader().scan(Table.SESSION, from, to)) {
-      while (cursor.next()) {
-        takers.add(new SessionId(Keys.numberAt(cursor.key(), 1)));
+  /** The stale sessions, each with the time at which it was marked. */
+  public Map<SessionId, Timestamp> staleSessions() {
+    Map<SessionId, Timestamp> stale = new LinkedHashMap<>();
+    for (SessionState state : Sessions.all(records.reader())) {
+      if (state.staleSince() != null) {
+        stale.put(state.session(), state.staleSince());
       }
     }
-    return takers;
+    return stale;
+  }
+
+  /** All sessions that {@linkplain #takesLeases may have read leases}. */
+  public List<SessionId> leaseTakers() {
+    return Sessions.all(records.reader()).stream()
+        .map(SessionState::session)
+        .filter(this::takesLeases)
+        .toList();
   }
 
   /** What sessions may be changing before the servers hear of it. */

@@ -31,8 +31,7 @@ public record Written(SessionId session, long sequence, List<InodeId> inodes) {
   }
 
   static void forgetAll(Transition transition, SessionId session) {
-    MetaTransaction transaction = transition.transaction();
-    for (Written one : range(transaction, session.value(), session.value() + 1)) {
+    for (Written one : of(transition.transaction(), session)) {
       forget(transition, session, one.sequence());
     }
   }
@@ -50,6 +49,10 @@ public record Written(SessionId session, long sequence, List<InodeId> inodes) {
   static @Nullable Written read(MetaReader reader, SessionId session, long sequence) {
     byte[] value = reader.get(Table.SESSION, Keys.written(session, sequence));
     return value == null ? null : decode(session, sequence, value);
+  }
+
+  static List<Written> of(MetaReader reader, SessionId session) {
+    return range(reader, session.value(), session.value() + 1);
   }
 
   static List<Written> all(MetaReader reader) {

@@ -57,6 +57,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Access.class);
       kinds.remove(Mutation.Members.class);
       kinds.remove(Mutation.TakeLeases.class);
+      kinds.remove(Mutation.MarkStale.class);
       kinds.remove(Mutation.Together.class);
       kinds.remove(Mutation.Claim.class);
       assertThat(SUCCEEDED.keySet())

@@ -210,6 +210,7 @@ public final class ReferenceModel {
           Mutation.Access _,
           Mutation.Members _,
           Mutation.TakeLeases _,
+          Mutation.MarkStale _,
           Mutation.Claim _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");

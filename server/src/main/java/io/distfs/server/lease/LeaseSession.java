@@ -16,6 +16,9 @@ final class LeaseSession {
   int lapses;
   long heardNanos;
 
+  /** It has released the write leases of its commands up to this sequence. */
+  long clean;
+
   /** Its leases have lapsed, and it was not heard since. */
   boolean silent;
 

@@ -72,6 +72,9 @@ public final class LeaseTable {
   /** When a writer last said that all it had dirty is committed, by whichever leader. */
   private long writerHeardNanos;
 
+  /** Writers that a request has waited for since {@link #takeContended}. */
+  private final Set<SessionId> contended = new HashSet<>();
+
   private int lastHolder;
   private int swept;
 
@@ -150,6 +153,37 @@ public final class LeaseTable {
   /** Of what its commands up to this one touched, a session changes nothing any more. */
   public void clean(SessionId by, long upTo) {
     writers.clean(by, upTo);
+    LeaseSession session = sessions.get(by);
+    if (session != null) {
+      session.clean = Math.max(session.clean, upTo);
+    }
+  }
+
+  /** The highest sequence that a session has reported as {@link #clean} in this term, or 0. */
+  public long cleanUpTo(SessionId id) {
+    LeaseSession session = sessions.get(id);
+    return session == null ? 0 : session.clean;
+  }
+
+  /** Sessions whose write leases another session has waited for since the last call. */
+  public Set<SessionId> takeContended() {
+    Set<SessionId> taken = Set.copyOf(contended);
+    contended.clear();
+    return taken;
+  }
+
+  /** Whether another session has a write lease of one of these, and its keep-alives are late. */
+  public boolean hasLateWriter(SessionId by, List<InodeId> inodes, long nowNanos) {
+    for (InodeId inode : inodes) {
+      SessionId writer = writers.other(by, inode);
+      if (writer != null) {
+        LeaseSession session = sessions.get(writer);
+        if (session == null || session.silent || session.lateNanos(nowNanos) >= LATE_NANOS) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
@@ -162,6 +196,7 @@ public final class LeaseTable {
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         shared = false;
+        contended.add(writer);
         askers.note(inode, by, nowNanos);
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
@@ -417,6 +452,7 @@ public final class LeaseTable {
           });
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
+        contended.add(writer);
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }

@@ -2,14 +2,12 @@ package io.distfs.server.metadata;
 
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -41,12 +39,6 @@ public final class LeaderDuties {
    */
   private static final long LATE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
-  /**
-   * Who has lost a session has the next at once, and says what it holds some tenths of a second
-   * later: until then nothing is freed of what the old one held.
-   */
-  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
   private final RaftEngine raft;
@@ -67,9 +59,6 @@ public final class LeaderDuties {
   /** Log index at which there was nothing to free; the same state is not looked at twice. */
   private long barrenIndex = -1;
 
-  /** No orphan is freed before. */
-  private volatile long collectsFromNanos;
-
   /** Collections proposed and not decided: of a large file they go on for long. */
   private final AtomicInteger collections = new AtomicInteger();
 
@@ -89,7 +78,6 @@ public final class LeaderDuties {
     this.clock = parts.clock();
     this.sessionNanosUsual = positive(parts.session());
     this.handedOverNanos = nanoClock.getAsLong() - HAND_OVER_NANOS;
-    this.collectsFromNanos = nanoClock.getAsLong() + REPORT_NANOS; // as after the leader before
   }
 
   private static long positive(Duration session) {
@@ -112,9 +100,9 @@ public final class LeaderDuties {
     long sessionNanos = sessionNanos();
     service.watch().round(now, Math.max(LATE_NANOS_MIN, sessionNanos / 6));
     if (!raft.isLeader()) {
-      collectsFromNanos = now + REPORT_NANOS; // the leader before may just have ended sessions
       return;
     }
+    service.expiry().run(now, sessionNanos, service::isSpaceShort);
     boolean idle = outstanding.get() == 0;
     boolean collects = collections.get() > 0;
     if (!idle && collects) {
@@ -124,7 +112,6 @@ public final class LeaderDuties {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       if (idle) {
-        expireSessions(facts, now, sessionNanos);
         dropReclaimed(facts);
       }
       if (!collects && mayCollect()) {
@@ -148,19 +135,6 @@ public final class LeaderDuties {
       handedOverNanos = now;
       LOG.warn("the disk of this server has no room for metadata: server {} is to lead", heir);
       raft.transferLeadership(heir);
-    }
-  }
-
-  /** By the time at which the round began: what passes within it counts with the next. */
-  private void expireSessions(StateFacts facts, long now, long sessionNanos) {
-    List<SessionId> alive = facts.sessions().stream().map(SessionIdentity::session).toList();
-    for (SessionId session : service.watch().overdue(alive, now, sessionNanos)) {
-      LOG.info("session {} was silent for {} s: giving it up", session, sessionNanos / 1e9);
-      collectsFromNanos = now + REPORT_NANOS;
-      propose(
-          new Mutation.ExpireSession(session),
-          outstanding,
-          _ -> collectsFromNanos = nanoClock.getAsLong() + REPORT_NANOS); // a commit may take long
     }
   }
 
@@ -191,7 +165,7 @@ public final class LeaderDuties {
   }
 
   private boolean mayCollect() {
-    return nanoClock.getAsLong() - collectsFromNanos >= 0;
+    return service.expiry().allowsCollection();
   }
 
   private void dropReclaimed(StateFacts facts) {

@@ -150,6 +150,14 @@ final class LeaseDesk {
     return granted == null ? ChangeGate.Granted.NOTHING : granted;
   }
 
+  /** See {@link LeaseTable#hasLateWriter}. */
+  boolean hasLateWriter(Told told) {
+    Boolean late =
+        leases.with(
+            table -> table.hasLateWriter(told.session(), told.inodes(), nanoClock.getAsLong()));
+    return late != null && late;
+  }
+
   /** Several times a second: time has passed. */
   void tick() {
     long now = nanoClock.getAsLong();

@@ -108,7 +108,7 @@ public final class LeaseService {
     boolean hasRoom =
         facts.hasInlineRoom()
             && metadata.room().isAmple(metadata.space(snapshot), facts.sessionCount());
-    if (facts.takesLeases(sign.session())) {
+    if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
       reply(sign, alive, hasRoom, responder);
       return;
     }
@@ -229,7 +229,9 @@ public final class LeaseService {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       for (SessionIdentity one : new StateFacts(snapshot).sessions()) {
         Long nanos = late.get(one.session());
-        if (nanos != null && awaited.size() < AwaitedMount.COUNT_MAX) {
+        if (nanos != null
+            && !metadata.watch().isStale(one.session())
+            && awaited.size() < AwaitedMount.COUNT_MAX) {
           long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
           awaited.add(new AwaitedMount(one.session(), one.client(), millis));
         }

@@ -151,6 +151,9 @@ public final class LockService {
     lock.lock();
     try {
       told = queue.tick(nanoClock.getAsLong(), unjudged);
+      if (watch.hasStale()) {
+        unjudged.addAll(queue.inodes()); // a holder may have become stale
+      }
       idle = queue.size() == 0 && unjudged.isEmpty();
     } finally {
       lock.unlock();
@@ -275,6 +278,8 @@ public final class LockService {
       StateFacts facts = new StateFacts(snapshot);
       inodes.forEach(
           inode -> read.put(inode, new LinkedHashSet<>(LockReader.held(snapshot, inode))));
+      // A waiter is told to try a lock whose holder is stale: the attempt ends that session.
+      read.values().forEach(held -> held.removeIf(one -> watch.isStale(one.session())));
       lock.lock();
       try {
         for (SessionId session : asking) {

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers clients for the metadata, if this server leads: mutations through the {@link Batcher},
@@ -51,6 +52,7 @@ public final class MetadataService {
   private final ReadGate keepAlives;
   private final LeaseDesk leases;
   private final SessionWatch watch;
+  private final SessionExpiry expiry;
   private final CollectionPace collectionPace;
   private final ReportBoard board;
   private final SpacePromises promises = new SpacePromises();
@@ -84,6 +86,7 @@ public final class MetadataService {
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
     this.leases = new LeaseDesk(parts, batcher);
     this.watch = new SessionWatch();
+    this.expiry = new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher));
     this.collectionPace = new CollectionPace(parts.nanoClock().getAsLong());
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
@@ -93,7 +96,7 @@ public final class MetadataService {
           @Override
           public void began(long term) {
             leases.began(term);
-            watch.restart();
+            expiry.restart();
             board.restart();
             promises.clear();
             room.restart();
@@ -121,6 +124,10 @@ public final class MetadataService {
 
   SessionWatch watch() {
     return watch;
+  }
+
+  SessionExpiry expiry() {
+    return expiry;
   }
 
   CollectionPace collectionPace() {
@@ -156,6 +163,9 @@ public final class MetadataService {
       long now = nanoClock.getAsLong();
       if (!(command.mutation() instanceof Mutation.OpenSession)) {
         watch.heardIfKnown(command.session(), now);
+      }
+      if (logged instanceof Mutation.SetLock set) {
+        boolean _ = expiry.endLockHolders(command.session(), set.inode(), set.lock());
       }
       collectionPace.heard(command.mutation(), now);
       Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
@@ -265,6 +275,17 @@ public final class MetadataService {
           Answer answer = answer(asked.query(), snapshot);
           List<InodeId> inodes = List.copyOf(ToldInodes.of(asked.query(), answer));
           Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
+          Query needed = withoutPrefetch(asked.query());
+          if (needed != null && leases.hasLateWriter(told)) {
+            // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
+            ask(
+                new LeasedQuery(asked.session(), asked.sureOf(), needed),
+                to,
+                replier,
+                rounds,
+                isBold);
+            return;
+          }
           Runnable again = () -> ask(asked, to, replier, rounds - 1, false);
           var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
           if (rounds > 0 && leases.questions().hold(question)) {
@@ -283,8 +304,19 @@ public final class MetadataService {
     }
   }
 
+  /** The part of a query that its sender needs; null if that is all of it. */
+  private static @Nullable Query withoutPrefetch(Query query) {
+    return query instanceof Query.Lookup lookup && lookup.pageEntries() > 0
+        ? new Query.Lookup(lookup.base(), lookup.names(), 0)
+        : null;
+  }
+
   /** What a view of the state says. */
   private Answer answer(Query query, MetaStore.Snapshot snapshot) {
+    if (query instanceof Query.FindLock find
+        && expiry.endLockHolders(find.session(), find.inode(), find.lock())) {
+      throw new FsException(Errno.EAGAIN, "the lock's stale holder is being ended; try again");
+    }
     Space space =
         switch (query) {
           case Query.StatFilesystem _ -> space(snapshot);
@@ -308,6 +340,12 @@ public final class MetadataService {
 
   Space space(MetaStore.Snapshot snapshot) {
     return board.space(new StateFacts(snapshot).clusterMap().replicas());
+  }
+
+  /** Whether so little is known to be free that mounts no longer write behind. */
+  boolean isSpaceShort(MetaStore.Snapshot snapshot) {
+    Space space = knownSpace(snapshot);
+    return space.totalBytes() > 0 && !room.isAmple(space, new StateFacts(snapshot).sessionCount());
   }
 
   /** As {@link #space}, to judge by: none until the servers have told a new leader of theirs. */

@@ -222,6 +222,11 @@ public final class MetadataState implements ReplicatedState {
     return new StateFacts(store).written(session, sequence);
   }
 
+  /** See {@link StateFacts#takesLeases}; as applied here. */
+  boolean takesLeases(SessionId session) {
+    return new StateFacts(store).takesLeases(session);
+  }
+
   /** A consistent view of the state as applied here. */
   public MetaStore.Snapshot snapshot() {
     return store.snapshot();

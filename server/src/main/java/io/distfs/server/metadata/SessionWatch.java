@@ -9,12 +9,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * When the leader last heard of each session. The leader's memory: a new leader knows nothing and
- * gives every session its full time again. Thread-safe; bounded by the number of sessions alive.
+ * gives every session that is not stale its full time again. Thread-safe; bounded by the number of
+ * sessions alive.
+ *
+ * <pre>
+ *   active -- timeout --> given up -- MarkStale is applied --> stale -- revoke --> revoked
+ *     ^                                                          |
+ *     +------------------------- heard --------------------------+
+ * </pre>
+ *
+ * <p>Keep-alives are refused while a session is given up or revoked: a command about it is in
+ * flight.
  */
 final class SessionWatch {
   private final ReentrantLock lock = new ReentrantLock();
@@ -25,6 +36,12 @@ final class SessionWatch {
   /** Found overdue, so that others may have their locks at any moment: too late for a sign. */
   @GuardedBy("lock")
   private final Set<SessionId> givenUp = new HashSet<>();
+
+  @GuardedBy("lock")
+  private final Set<SessionId> revoked = new HashSet<>();
+
+  /** Changed under the lock. */
+  private final Set<SessionId> stale = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("lock")
   private @Nullable Long roundNanos;
@@ -53,9 +70,10 @@ final class SessionWatch {
   boolean heard(SessionId session, long nowNanos) {
     lock.lock();
     try {
-      if (givenUp.contains(session)) {
+      if (givenUp.contains(session) || revoked.contains(session)) {
         return false;
       }
+      stale.remove(session);
       heardNanos.put(session, nowNanos);
       return true;
     } finally {
@@ -68,6 +86,7 @@ final class SessionWatch {
     lock.lock();
     try {
       if (!givenUp.contains(session)) {
+        stale.remove(session);
         heardNanos.replace(session, nowNanos);
       }
     } finally {
@@ -76,18 +95,22 @@ final class SessionWatch {
   }
 
   /** All timers begin anew: leadership has. */
-  void restart() {
+  void restart(Collection<SessionId> staleBefore) {
     lock.lock();
     try {
       heardNanos.clear();
       givenUp.clear();
+      revoked.clear();
+      stale.clear();
+      stale.addAll(staleBefore);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Which sessions have been silent for too long. Sessions not heard of yet begin their time now.
+   * Which sessions have been silent for too long, and are not stale or revoked yet. Sessions not
+   * heard of yet begin their time now.
    *
    * @param alive all sessions of the state
    */
@@ -97,14 +120,68 @@ final class SessionWatch {
     try {
       heardNanos.keySet().retainAll(alive);
       givenUp.retainAll(alive);
+      revoked.retainAll(alive);
       for (SessionId session : alive) {
         long heard = heardNanos.computeIfAbsent(session, ignored -> nowNanos);
-        if (nowNanos - heard > nanosMax) {
+        if (givenUp.contains(session)
+            || (nowNanos - heard > nanosMax
+                && !stale.contains(session)
+                && !revoked.contains(session))) {
           overdue.add(session);
         }
       }
       givenUp.addAll(overdue);
       return overdue;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** An overdue session is stale in the replicated state now, and may resume. */
+  void markedStale(SessionId session) {
+    lock.lock();
+    try {
+      if (givenUp.remove(session) && !revoked.contains(session)) {
+        stale.add(session);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Only these are stale in the state: a command that was in flight may have cleared a mark. */
+  void retainStale(Set<SessionId> marked) {
+    lock.lock();
+    try {
+      stale.retainAll(marked);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  boolean isStale(SessionId session) {
+    return stale.contains(session);
+  }
+
+  boolean hasStale() {
+    return !stale.isEmpty();
+  }
+
+  /** Decides that a stale or overdue session ends; false if it has resumed, or is revoked. */
+  boolean revoke(SessionId session) {
+    lock.lock();
+    try {
+      return (stale.remove(session) || givenUp.remove(session)) && revoked.add(session);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Revoked sessions that {@link #overdue} last saw alive. */
+  List<SessionId> revoked() {
+    lock.lock();
+    try {
+      return List.copyOf(revoked);
     } finally {
       lock.unlock();
     }

@@ -17,7 +17,11 @@ public final class SystemCommands {
 
   /** Into the same entries as the service's clients. */
   public SystemCommands(MetadataService service) {
-    this.batcher = service.batcher();
+    this(service.batcher());
+  }
+
+  SystemCommands(Batcher batcher) {
+    this.batcher = batcher;
   }
 
   /**

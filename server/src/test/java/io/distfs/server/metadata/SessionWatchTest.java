@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.id.SessionId;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A session is given up after its time without a word, and not before. */
@@ -29,14 +30,14 @@ class SessionWatchTest {
     assertThat(watch.heard(A, 32)).isFalse();
     watch.heardIfKnown(A, 32);
     assertThat(watch.overdue(List.of(A), 33, 30)).containsExactly(A);
-    watch.restart();
+    watch.restart(List.of());
     assertThat(watch.heard(A, 34)).isTrue();
   }
 
   @Test
   void newLeaderGivesEveryoneTheFullTimeAgain() {
     assertThat(watch.overdue(List.of(A), 0, 30)).isEmpty();
-    watch.restart();
+    watch.restart(List.of());
     assertThat(watch.overdue(List.of(A), 100, 30)).isEmpty();
     assertThat(watch.overdue(List.of(A), 131, 30)).containsExactly(A);
   }
@@ -77,5 +78,25 @@ class SessionWatchTest {
     watch.heardIfKnown(A, 60);
     assertThat(watch.overdue(List.of(A), 85, 30)).isEmpty();
     assertThat(watch.overdue(List.of(A), 91, 30)).containsExactly(A);
+  }
+
+  @Test
+  void staleSessionEitherResumesOrIsRevoked() {
+    watch.restart(List.of(A, B));
+    assertThat(watch.heard(A, 1)).isTrue();
+    assertThat(watch.revoke(A)).isFalse();
+    assertThat(watch.revoke(B)).isTrue();
+    assertThat(watch.heard(B, 1)).isFalse();
+    assertThat(watch.revoked()).containsExactly(B);
+  }
+
+  @Test
+  void sessionIsOverdueAgainIfALateCommandClearedItsMark() {
+    assertThat(watch.heard(A, 0)).isTrue();
+    assertThat(watch.overdue(List.of(A), 31, 30)).containsExactly(A);
+    watch.markedStale(A);
+    assertThat(watch.overdue(List.of(A), 32, 30)).isEmpty();
+    watch.retainStale(Set.of());
+    assertThat(watch.overdue(List.of(A), 33, 30)).containsExactly(A);
   }
 }

@@ -26,8 +26,11 @@ public abstract class FeatureLevel {
   /** Sessions take leases, and change what they have leases of before the servers hear of it. */
   public static final int LEASES = 6;
 
+  /** Unresponsive sessions are marked stale instead of being ended. */
+  public static final int STALE_SESSIONS = 7;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = LEASES;
+  public static final int HIGHEST = STALE_SESSIONS;
 
   protected FeatureLevel() {}
 }

@@ -167,6 +167,7 @@ public record Footprint(
       case Mutation.Access access -> noInodes(kindOf(access.change()));
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
+      case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
     };
   }
 

@@ -476,6 +476,15 @@ public sealed interface Mutation {
   record TakeLeases(SessionId session) implements Mutation {}
 
   /**
+   * Marks an unresponsive session as stale; sent by the leader. The session keeps its locks, write
+   * leases and open files, but neither orphan collection nor a new leader waits for it. Its next
+   * command or {@link TakeLeases} clears the mark.
+   *
+   * @param clean the session has released the write leases of its commands up to this sequence
+   */
+  record MarkStale(SessionId session, long clean) implements Mutation {}
+
+  /**
    * As the only part of a {@link Together}: touches those that are unchanged, and no more. None.
    */
   record Claim(List<InodeVersion> inodes) implements Mutation {

@@ -43,7 +43,8 @@ public enum MutationKind {
   ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
   ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
   MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, "membership"),
-  TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, "leases");
+  TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, "leases"),
+  MARK_STALE(FeatureLevel.STALE_SESSIONS, LEADER, ALONE, ORDERED, RETRY, "leases");
 
   /** The permitted sender. */
   public enum Sender {

@@ -50,6 +50,7 @@ public final class MutationCodec {
   private static final int TAKE_LEASES = 60;
   private static final int TOGETHER = 61;
   private static final int CLAIM = 62;
+  private static final int MARK_STALE = 63;
 
   private MutationCodec() {}
 
@@ -93,6 +94,7 @@ public final class MutationCodec {
       case Mutation.SeatServer seat -> IdCodec.write(writer, seat.server());
       case Mutation.Access access -> AccessCodec.write(writer, access.change());
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
+      case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
       case Mutation.Together together -> TogetherCodec.write(writer, together);
       case Mutation.Claim claim -> TogetherCodec.write(writer, claim);
       case Mutation.Members members -> MemberCodec.write(writer, members.change());
@@ -157,6 +159,7 @@ public final class MutationCodec {
       case TOGETHER -> TogetherCodec.read(reader);
       case CLAIM -> TogetherCodec.readClaim(reader);
       case TAKE_LEASES -> new Mutation.TakeLeases(IdCodec.readSession(reader));
+      case MARK_STALE -> SessionMutationCodec.readMarkStale(reader);
       case MEMBERS -> new Mutation.Members(MemberCodec.readChange(reader));
       default -> throw reader.unknown("mutation", tag);
     };
@@ -202,6 +205,7 @@ public final class MutationCodec {
       case Mutation.SeatServer _ -> SEAT_SERVER;
       case Mutation.Access _ -> ACCESS;
       case Mutation.TakeLeases _ -> TAKE_LEASES;
+      case Mutation.MarkStale _ -> MARK_STALE;
       case Mutation.Together _ -> TOGETHER;
       case Mutation.Claim _ -> CLAIM;
       case Mutation.Members _ -> MEMBERS;

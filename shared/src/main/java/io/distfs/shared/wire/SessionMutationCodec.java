@@ -58,6 +58,15 @@ final class SessionMutationCodec {
     return new Mutation.ExpireSession(IdCodec.readSession(reader));
   }
 
+  static void write(WireWriter writer, Mutation.MarkStale mark) {
+    IdCodec.write(writer, mark.session());
+    writer.u63("clean sequence", mark.clean());
+  }
+
+  static Mutation.MarkStale readMarkStale(WireReader reader) {
+    return new Mutation.MarkStale(IdCodec.readSession(reader), reader.u63("clean sequence"));
+  }
+
   static void write(WireWriter writer, Mutation.CollectOrphans collect) {
     writer.u31("segments", collect.segmentsMax(), Integer.MAX_VALUE);
   }

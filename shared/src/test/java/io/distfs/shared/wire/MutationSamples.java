@@ -161,6 +161,7 @@ final class MutationSamples {
     all.put("admit-server", new Mutation.AdmitServer(NONCE, new HostPort("127.0.0.1", 7403)));
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
+    all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",
         new Mutation.Together(

@@ -1,0 +1,168 @@
+package io.distfs.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distfs.server.cluster.Formatter;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.transport.FreePort;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.OtherUsers;
+import io.distfs.shared.wire.LockCodec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An unresponsive mount keeps its session until another one needs what it holds. */
+class LazyExpiryTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final FileLock EXCLUSIVE =
+      new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, 0, 99, 7, 1);
+
+  @TempDir private Path data;
+  private final HostPort address = FreePort.next();
+  private final List<LeasingClient> mounts = new ArrayList<>();
+  private final Deque<ServerAssembly> running = new ArrayDeque<>();
+
+  /** A mount that sends no keep-alives, and the file that it has a lock or a write lease of. */
+  private record Holder(LeasingClient mount, InodeId file) {}
+
+  private void format(int level) {
+    ClusterMap map =
+        Formatter.newCluster(List.of(address), 0, Instant.ofEpochSecond(1_700_000_000));
+    Formatter.format(data, map, level, map.servers().getFirst().id());
+  }
+
+  private void start(int level, Duration timeout) {
+    var settings =
+        new ServerSettings(data, address, 0, 0, StoreSettings.DEFAULT, timeout, OtherUsers.REFUSED);
+    running.add(ServerAssembly.start(settings, level, _ -> {}));
+  }
+
+  @AfterEach
+  void stop() {
+    mounts.forEach(LeasingClient::close);
+    running.forEach(ServerAssembly::close);
+  }
+
+  private LeasingClient mount() {
+    LeasingClient mount = new LeasingClient(List.of(address));
+    mounts.add(mount);
+    return mount;
+  }
+
+  private Holder locker(String name) {
+    LeasingClient mount = mount();
+    InodeId file = mount.plain().create(name);
+    assertThat(lock(mount, file)).isEqualTo(Errno.OK);
+    return new Holder(mount, file);
+  }
+
+  private Holder writer(String name) {
+    LeasingClient mount = mount();
+    InodeId file = mount.plain().create(name);
+    var part = new Mutation.Together.Part(Timestamp.EPOCH, chmod(file));
+    mount.mutate(new Mutation.Together(List.of(part), true, List.of()));
+    mount.givesBack(false);
+    return new Holder(mount, file);
+  }
+
+  private static Mutation chmod(InodeId file) {
+    return new Mutation.SetAttributes(file, AttributeChange.ofMode(0600), Credentials.ROOT);
+  }
+
+  private static Errno lock(LeasingClient mount, InodeId file) {
+    return mount.plain().mutate(new Mutation.SetLock(file, EXCLUSIVE)).errno();
+  }
+
+  /** Returns when the last mount is stale: a waiter is told to try its lock then. */
+  private void awaitTimeout() {
+    Holder last = locker("last");
+    LeasingClient waiter = mount();
+    AwaitLock wish = new AwaitLock(waiter.session(), 1, last.file(), EXCLUSIVE);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                LockCodec.decodeVerdict(
+                        waiter
+                            .plain()
+                            .callLeader(MessageKind.AWAIT_LOCK, LockCodec.encodeAwait(wish)))
+                    == AwaitLock.Verdict.FREE);
+  }
+
+  private static void assertEnded(Holder holder) {
+    assertThatThrownBy(holder.mount()::keepAlive)
+        .isInstanceOfSatisfying(
+            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ESTALE));
+  }
+
+  private static Answer holderOf(LeasingClient asker, InodeId file) {
+    return asker.plain().query(new Query.FindLock(asker.session(), file, EXCLUSIVE));
+  }
+
+  @Test
+  void onlyAConflictEndsAStaleSession() {
+    format(Level.HIGHEST);
+    start(Level.HIGHEST, TIMEOUT);
+    Holder locked = locker("locked");
+    Holder tested = locker("tested");
+    Holder idleLocker = locker("idle locker");
+    Holder read = writer("read");
+    Holder changed = writer("changed");
+    Holder prefetched = writer("prefetched");
+    Holder inherited = locker("inherited");
+    awaitTimeout();
+
+    LeasingClient other = mount();
+    other.query(new Query.Lookup(InodeId.ROOT, List.of(FileName.of("locked")), 100));
+    assertThat(lock(other, locked.file())).as("at the first attempt").isEqualTo(Errno.OK);
+    assertThat(holderOf(other, tested.file())).isEqualTo(new Answer.Lock(null));
+    other.query(new Query.GetAttributes(read.file()));
+    assertThat(other.plain().mutate(chmod(changed.file())).errno()).isEqualTo(Errno.OK);
+    List.of(locked, tested, read, changed).forEach(LazyExpiryTest::assertEnded);
+
+    running.remove().close();
+    start(Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
+    assertThat(lock(other, inherited.file())).as("under a new leader").isEqualTo(Errno.OK);
+    assertEnded(inherited);
+    prefetched.mount().keepAlive();
+    idleLocker.mount().keepAlive();
+    assertThat(lock(other, idleLocker.file())).isEqualTo(Errno.EAGAIN);
+  }
+
+  @Test
+  void sessionEndsAtTheTimeoutBeforeTheFeatureLevel() {
+    format(Level.LEASES);
+    start(Level.LEASES, TIMEOUT);
+    Holder holder = locker("locked");
+    LeasingClient other = mount();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> holderOf(other, holder.file()).equals(new Answer.Lock(null)));
+    assertEnded(holder);
+  }
+}
