@@ -2,6 +2,7 @@ package io.distfs.cli.view;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Rows under a heading, in columns as wide as their widest cell. Not thread-safe. */
 public final class TextTable {
@@ -27,12 +28,13 @@ public final class TextTable {
 
   /** The table as lines, each ended. */
   public String render() {
+    int[] widths = IntStream.range(0, columns).map(this::width).toArray();
     StringBuilder text = new StringBuilder();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < columns; column++) {
         String cell = row.get(column);
-        line.append(cell).append(" ".repeat(width(column) - cell.length())).append(GAP);
+        line.append(cell).append(" ".repeat(widths[column] - cell.length())).append(GAP);
       }
       text.append(line.toString().stripTrailing()).append('\n');
     }
