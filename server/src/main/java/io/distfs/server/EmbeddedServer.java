@@ -6,6 +6,7 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -98,7 +99,7 @@ public final class EmbeddedServer implements AutoCloseable {
     } catch (IOException e) {
       throw new FsException(
           Errno.ENXIO,
-          "cannot listen on " + address + ": " + e.getMessage() + "; take another port (--listen)",
+          "cannot listen on " + address + ": " + Reasons.of(e) + "; take another port (--listen)",
           e);
     }
   }

@@ -3,9 +3,8 @@ package io.distfs.cli.command;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -58,19 +57,9 @@ public final class DistfsMain {
   private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     if (failure instanceof FsException || failure instanceof IOException) {
-      command.getErr().println("distfs: " + reason(failure));
+      command.getErr().println("distfs: " + Reasons.of(failure));
       return ExitCodes.FAILED;
     }
     throw failure;
-  }
-
-  /** For people. Of a missing file, and one that is not permitted, Java tells the name alone. */
-  private static String reason(Exception failure) {
-    return switch (failure) {
-      case FsException error -> error.detail();
-      case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
-      case AccessDeniedException denied -> denied.getFile() + ": permission denied";
-      default -> String.valueOf(failure.getMessage());
-    };
   }
 }

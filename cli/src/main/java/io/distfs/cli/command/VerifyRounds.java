@@ -3,6 +3,7 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.VerifyView;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.message.VerifyReport;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ record VerifyRounds(Function<HostPort, VerifyReport> check, LongSupplier nanos) 
       if (!(e.getCause() instanceof FsException failure)) {
         throw e;
       }
-      view.failed(server, String.valueOf(failure.getMessage()));
+      view.failed(server, Reasons.of(failure));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import java.time.Duration;
@@ -221,7 +222,7 @@ final class LeaderFinder {
     try {
       found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
     } catch (FsException late) {
-      lastFailure = String.valueOf(late.getMessage());
+      lastFailure = Reasons.of(late);
     }
     settle(found, isMajority(round.answered()));
     return found;
@@ -235,7 +236,7 @@ final class LeaderFinder {
   private void heard(@Nullable ClusterState state, @Nullable Throwable thrown, Round round) {
     if (state == null) {
       RuntimeException failure = thrown == null ? null : Waiting.failure(thrown);
-      lastFailure = String.valueOf(failure == null ? null : failure.getMessage());
+      lastFailure = Reasons.of(failure);
       if (failure instanceof FsException known && known.errno() == Errno.ESTALE) {
         replaced(String.valueOf(known.detail()));
       }

@@ -22,6 +22,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -231,7 +232,7 @@ public final class MountAssembly {
     } catch (IOException e) {
       Unmounter.of(point).detach();
       throw new FsException(
-          Errno.EIO, point + " is mounted and does not answer: " + e.getMessage(), e);
+          Errno.EIO, point + " is mounted and does not answer: " + Reasons.of(e), e);
     }
   }
 

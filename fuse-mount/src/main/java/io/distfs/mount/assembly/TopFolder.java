@@ -4,6 +4,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
@@ -40,7 +41,7 @@ final class TopFolder {
       Map<String, Object> owner = Files.readAttributes(data, "unix:uid,gid");
       return AttributeChange.ofOwner((Integer) owner.get("uid"), (Integer) owner.get("gid"));
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "owner of " + data + ": " + e.getMessage(), e);
+      throw new FsException(Errno.EIO, "owner of " + data + ": " + Reasons.of(e), e);
     }
   }
 }

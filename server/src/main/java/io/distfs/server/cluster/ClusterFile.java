@@ -6,6 +6,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
@@ -97,7 +98,7 @@ public record ClusterFile(
           replicas,
           infos);
     } catch (IllegalArgumentException e) {
-      throw new FsException(Errno.EINVAL, "cluster.json is damaged: " + e.getMessage(), e);
+      throw new FsException(Errno.EINVAL, "cluster.json is damaged: " + Reasons.of(e), e);
     }
   }
 }

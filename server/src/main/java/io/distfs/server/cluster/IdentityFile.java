@@ -5,6 +5,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.json.JsonFile;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ public record IdentityFile(int formatVersion, String cluster, int server, String
       try {
         return server(admitted.server(), admitted.uuid(), HostPort.parse(admitted.address()));
       } catch (IllegalArgumentException e) {
-        throw new FsException(Errno.EINVAL, file + " is damaged: " + e.getMessage(), e);
+        throw new FsException(Errno.EINVAL, file + " is damaged: " + Reasons.of(e), e);
       }
     }
     if (!Integer.valueOf(FORMAT_VERSION).equals(version)) {

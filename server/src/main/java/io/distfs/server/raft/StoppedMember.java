@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -117,7 +118,7 @@ public final class StoppedMember implements AutoCloseable {
           ? null
           : entry.getData().asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     } catch (LogEntryCorruptedException e) {
-      throw new FsException(Errno.EIO, String.valueOf(e.getMessage()), e);
+      throw new FsException(Errno.EIO, Reasons.of(e), e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.distfs.shared.transport;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -62,7 +63,7 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
               done -> {
                 if (!done.isSuccess()) {
                   call.fail(
-                      Errno.EHOSTDOWN, "cannot reach " + socket + ": " + done.cause().getMessage());
+                      Errno.EHOSTDOWN, "cannot reach " + socket + ": " + Reasons.of(done.cause()));
                 }
               });
       return call.reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();

@@ -2,6 +2,7 @@ package io.distfs.shared.transport;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -87,7 +88,7 @@ public final class AdminSocket implements AutoCloseable {
       return new AdminSocket(path, loop, bound.channel());
     } catch (IOException e) {
       stop(loop);
-      throw new FsException(Errno.EIO, "no admin socket " + path + ": " + e.getMessage(), e);
+      throw new FsException(Errno.EIO, "no admin socket " + path + ": " + Reasons.of(e), e);
     }
   }
 

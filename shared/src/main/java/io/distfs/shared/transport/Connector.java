@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -86,8 +87,7 @@ final class Connector {
   }
 
   private void end(Greeter.Listener listener, Throwable cause) {
-    String words =
-        String.valueOf(cause instanceof FsException known ? known.detail() : cause.getMessage());
+    String words = Reasons.of(cause);
     String reason = words.contains("Connection refused") ? "connection refused" : words;
     FsException failure = new FsException(Errno.EHOSTDOWN, to + ": " + reason, cause);
     if (loop.inEventLoop()) {

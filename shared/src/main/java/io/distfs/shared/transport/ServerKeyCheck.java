@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyId;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -36,7 +37,7 @@ final class ServerKeyCheck extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!handshake.isSuccess()) {
-      refuse(context, "TLS failed: " + handshake.cause().getMessage());
+      refuse(context, "TLS failed: " + Reasons.of(handshake.cause()));
       return;
     }
     KeyId key = Tls.proved(context.pipeline());

@@ -2,6 +2,7 @@ package io.distfs.shared.transport;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.netty.buffer.ByteBufAllocator;
@@ -33,7 +34,7 @@ final class Tls {
       this.context =
           builder.sslProvider(engine).protocols(VERSION).trustManager(new AnyCertificate()).build();
     } catch (SSLException e) {
-      throw new FsException(Errno.EIO, "no TLS with this key: " + e.getMessage(), e);
+      throw new FsException(Errno.EIO, "no TLS with this key: " + Reasons.of(e), e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyDirectory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -191,7 +192,7 @@ public final class TransportServer implements AutoCloseable {
   }
 
   private static String remedy(int port, Throwable cause) {
-    String why = String.valueOf(cause.getMessage());
+    String why = Reasons.of(cause);
     return why.contains("in use")
         ? "another program has port %d, which 'ss -ltnp sport = :%1$d' names: stop it, or set another port for 'listen' in server.yaml"
             .formatted(port)
