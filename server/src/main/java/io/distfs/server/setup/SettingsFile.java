@@ -1,24 +1,21 @@
 package io.distfs.server.setup;
 
-import io.distfs.shared.config.TypedYaml;
+import io.distfs.shared.config.YamlEditor;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Completes a configuration file: what people wrote there stays as it is. Stateless. */
 public final class SettingsFile {
-  private static final String BYTE_ORDER_MARK = "\ufeff";
-  private static final Pattern KEY = Pattern.compile("[\"']?([\\w-]+)");
+  /** As the kernel's limit. */
+  private static final int LINKS_MAX = 40;
 
   private SettingsFile() {}
 
@@ -28,11 +25,13 @@ public final class SettingsFile {
    * @param wanted keys the file does not have, or with another value, and their values
    * @return whether the file has changed
    */
-  public static boolean complete(Path file, Map<String, String> wanted) {
+  public static boolean complete(Path path, Map<String, String> wanted) {
     if (wanted.isEmpty()) {
       return false;
     }
+    YamlEditor editor = new YamlEditor(wanted, "Written by 'distfs-server'.");
     try {
+      Path file = target(path);
       boolean isThere = Files.exists(file);
       byte[] before = isThere ? Files.readAllBytes(file) : new byte[0];
       Path folder = file.toAbsolutePath().getParent();
@@ -40,13 +39,14 @@ public final class SettingsFile {
         Files.createDirectories(folder);
       }
       var rights = isThere ? Files.readAttributes(file, PosixFileAttributes.class) : null;
-      DurableFile.replace(file, completed(before, wanted));
+      DurableFile.replace(file, editor.edit(path, before));
       if (rights != null) {
         restore(file, rights);
       }
       return true;
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "cannot write " + file + ": " + e, e);
+      throw new FsException(
+          Errno.EIO, "cannot write " + path + ": " + Reasons.of(e) + "; " + editor.remedy(), e);
     }
   }
 
@@ -59,31 +59,15 @@ public final class SettingsFile {
     Files.setPosixFilePermissions(file, rights.permissions());
   }
 
-  /** In the file's own encoding; what is added is ASCII. */
-  private static byte[] completed(byte[] before, Map<String, String> wanted) {
-    Charset found = TypedYaml.encoding(before);
-    // As Latin-1 every byte stays what it is, also those of a comment that are no UTF-8.
-    Charset lossless = found.equals(StandardCharsets.UTF_8) ? StandardCharsets.ISO_8859_1 : found;
-    String text = new String(before, lossless);
-    String mark = new String(BYTE_ORDER_MARK.getBytes(found), lossless);
-    String start = text.startsWith(mark) ? mark : "";
-    return (start + completed(text.substring(start.length()), wanted)).getBytes(lossless);
-  }
-
-  static String completed(String before, Map<String, String> wanted) {
-    StringBuilder text = new StringBuilder();
-    before
-        .lines()
-        .filter(line -> !wanted.containsKey(keyOf(line)))
-        .forEach(line -> text.append(line).append('\n'));
-    text.append(text.isEmpty() ? "" : "\n").append("# Written by 'distfs-server'.\n");
-    wanted.forEach((key, value) -> text.append(key).append(": ").append(value).append('\n'));
-    return text.toString();
-  }
-
-  /** Empty for a line without one. */
-  private static String keyOf(String line) {
-    Matcher key = KEY.matcher(line);
-    return key.lookingAt() ? key.group(1) : "";
+  /** The file behind symbolic links, which need not exist. A rename would replace the link. */
+  private static Path target(Path path) throws IOException {
+    Path target = path;
+    for (int links = 0; Files.isSymbolicLink(target); links++) {
+      if (links == LINKS_MAX) {
+        throw new IOException("too many levels of symbolic links");
+      }
+      target = target.resolveSibling(Files.readSymbolicLink(target));
+    }
+    return target;
   }
 }

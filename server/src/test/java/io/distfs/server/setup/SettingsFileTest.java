@@ -1,6 +1,7 @@
 package io.distfs.server.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -48,7 +49,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void whatPeopleWroteStaysAndOnlyTheNamedKeyGetsAnotherValue() {
+  void whatPeopleWroteStaysAndOnlyTheNamedKeyGetsAnotherValue() throws IOException {
     String before =
         """
         # ours
@@ -56,7 +57,7 @@ class SettingsFileTest {
         address: 10.0.0.1:7400
         #address: auto\
         """;
-    assertThat(SettingsFile.completed(before, Map.of("address", "b:7400")))
+    assertThat(completed(before))
         .isEqualTo(
             """
             # ours
@@ -66,5 +67,47 @@ class SettingsFileTest {
             # Written by 'distfs-server'.
             address: b:7400
             """);
+  }
+
+  @Test
+  void indentationLineEndsAndDocumentEndAreKept() throws IOException {
+    assertThat(completed("---\r\n  address: a\r\n  data: /srv\r\n...\r\n"))
+        .isEqualTo(
+            "---\r\n  data: /srv\r\n\r\n  # Written by 'distfs-server'.\r\n  address: b:7400\r\n...\r\n");
+  }
+
+  @Test
+  void mappingInBracesStaysOne() throws IOException {
+    assertThat(completed("# {ours}\n{data: /srv}\n"))
+        .isEqualTo("# {ours}\n{\"address\": \"b:7400\", data: /srv}\n");
+    assertThat(completed("{\n  \"data\": \"/srv\",\n  \"address\": \"a\"\n}\n"))
+        .isEqualTo("{\n  \"data\": \"/srv\",\n  \"address\": \"b:7400\"\n}\n");
+  }
+
+  @Test
+  void editThatWouldChangeAnotherKeyIsRefused() {
+    String before = "data: /srv\naddress:\n  10.0.0.1\n";
+    assertThatThrownBy(() -> completed(before))
+        .hasMessageContainingAll("unchanged", "address: b:7400");
+    assertThat(folder.resolve("yaml")).hasContent(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void symbolicLinkIsFollowed(boolean targetExists) throws IOException {
+    Path target = folder.resolve("managed");
+    if (targetExists) {
+      Files.writeString(target, "data: /srv\n");
+    }
+    Path link = Files.createSymbolicLink(folder.resolve("yaml"), Path.of("managed"));
+    SettingsFile.complete(link, WANTED);
+    assertThat(link).isSymbolicLink();
+    assertThat(target).content().endsWith("address: b:7400\n");
+  }
+
+  private String completed(String before) throws IOException {
+    Path file = Files.writeString(folder.resolve("yaml"), before);
+    SettingsFile.complete(file, WANTED);
+    return Files.readString(file);
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,7 +39,12 @@ final class YamlFile {
 
   /** The values of a file by key, as they stand there; lists with commas between their words. */
   static Map<String, ConfigValue> read(Path file) {
-    try (JsonParser parser = FACTORY.createParser(TypedYaml.text(bytesOf(file)))) {
+    return parse(file, bytesOf(file));
+  }
+
+  /** As {@link #read}, for content that is not in the file yet. */
+  static Map<String, ConfigValue> parse(Path file, byte[] content) {
+    try (JsonParser parser = FACTORY.createParser(TypedYaml.text(content))) {
       return new YamlFile(file, parser).all();
     } catch (JacksonException e) {
       throw new FsException(
@@ -49,12 +55,8 @@ final class YamlFile {
               + ": want 'key: value'; "
               + problem(e.getOriginalMessage()),
           e);
-    } catch (NoSuchFileException e) {
-      throw new FsException(Errno.ENOENT, "no configuration file " + file, e);
-    } catch (AccessDeniedException e) {
-      throw new FsException(Errno.EACCES, "configuration file " + file + " is not readable", e);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "reading configuration file " + file + ": " + e, e);
+      throw new UncheckedIOException("reading a string", e);
     }
   }
 
@@ -68,12 +70,20 @@ final class YamlFile {
     return lines.get(problem);
   }
 
-  private static byte[] bytesOf(Path file) throws IOException {
-    long size = Files.size(file);
-    if (size > BYTES_MAX) {
-      throw new FsException(Errno.EINVAL, file + " has " + size + " bytes, limit " + BYTES_MAX);
+  private static byte[] bytesOf(Path file) {
+    try {
+      long size = Files.size(file);
+      if (size > BYTES_MAX) {
+        throw new FsException(Errno.EINVAL, file + " has " + size + " bytes, limit " + BYTES_MAX);
+      }
+      return Files.readAllBytes(file);
+    } catch (NoSuchFileException e) {
+      throw new FsException(Errno.ENOENT, "no configuration file " + file, e);
+    } catch (AccessDeniedException e) {
+      throw new FsException(Errno.EACCES, "configuration file " + file + " is not readable", e);
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "reading configuration file " + file + ": " + e, e);
     }
-    return Files.readAllBytes(file);
   }
 
   private Map<String, ConfigValue> all() throws IOException {
