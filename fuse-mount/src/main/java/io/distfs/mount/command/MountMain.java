@@ -4,6 +4,7 @@ import io.distfs.shared.ProcessName;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.config.TypedPath;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.key.TokenInput;
 import io.distfs.shared.logging.Journal;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,10 @@ public final class MountMain {
   }
 
   static int run(String... arguments) {
+    if (TokenInput.isAmong(arguments)) {
+      System.err.println("distfs-mount: " + TokenInput.NOT_AN_ARGUMENT);
+      return ExitCodes.USAGE;
+    }
     CommandLine line =
         new CommandLine(new MountCommand())
             .registerConverter(Path.class, TypedPath::ofArgument)

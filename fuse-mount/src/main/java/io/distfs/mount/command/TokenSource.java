@@ -8,7 +8,8 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.input.SecretText;
+import io.distfs.shared.key.Token;
+import io.distfs.shared.key.TokenInput;
 import io.distfs.shared.transport.Retry;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,17 +59,17 @@ final class TokenSource {
   private String token(boolean inBackground) {
     String known = text;
     if (known == null) {
-      known = file == null ? ask(inBackground) : SecretText.read(file);
+      known = (file == null ? ask(inBackground) : TokenInput.read(file)).text();
       text = known;
     }
     return known;
   }
 
-  private static String ask(boolean inBackground) {
+  private static Token ask(boolean inBackground) {
     if (inBackground) {
       System.out.println(WANTED);
     }
-    String typed = SecretText.ask("Token: ");
+    Token typed = TokenInput.ask();
     if (typed == null) {
       throw new FsException(
           Errno.EACCES,

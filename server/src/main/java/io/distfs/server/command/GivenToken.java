@@ -2,8 +2,8 @@ package io.distfs.server.command;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.input.SecretText;
 import io.distfs.shared.key.Token;
+import io.distfs.shared.key.TokenInput;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +48,14 @@ final class GivenToken {
   private Token get() {
     Token known = token;
     if (known == null) {
-      known = Token.parse(file == null ? typed() : SecretText.read(file));
+      known = file == null ? typed() : TokenInput.read(file);
       token = known;
     }
     return known;
   }
 
-  private static String typed() {
-    String typed = SecretText.ask("Token: ");
+  private static Token typed() {
+    Token typed = TokenInput.ask();
     if (typed == null) {
       throw new FsException(
           Errno.EINVAL,

@@ -4,6 +4,7 @@ import io.distfs.shared.ProcessName;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.config.TypedPath;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.key.TokenInput;
 import io.distfs.shared.logging.Journal;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -23,6 +24,10 @@ public final class ServerMain {
   }
 
   static int run(String... arguments) {
+    if (TokenInput.isAmong(arguments)) {
+      System.err.println("distfs-server: " + TokenInput.NOT_AN_ARGUMENT);
+      return ExitCodes.USAGE;
+    }
     CommandLine program =
         new CommandLine(new ServerCommand())
             .registerConverter(Path.class, TypedPath::ofArgument)

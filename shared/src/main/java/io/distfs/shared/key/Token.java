@@ -93,12 +93,12 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
   }
 
   /**
-   * Reads what somebody has pasted: blanks, line ends and quotation marks do no harm.
+   * Finds the token in pasted or saved text, where it may be quoted or wrapped.
    *
    * @throws FsException EINVAL with what is wrong, and never with the text
    */
   public static Token parse(String text) {
-    return TokenText.parse(text);
+    return TokenScanner.find(text);
   }
 
   /** As people pass it on. Whoever reads it can use it. */

@@ -4,7 +4,6 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
-import io.distfs.shared.input.TypedText;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The text of a {@link Token}: a word that people and secret scanners know it by, then base64url of
@@ -51,16 +49,11 @@ final class TokenText {
     return word(token.role()) + Base64.getUrlEncoder().withoutPadding().encodeToString(whole);
   }
 
-  static Token parse(String text) {
-    String bare = bare(text);
-    Token.Role role = role(bare);
-    if (role == null) {
-      throw refused(
-          bare.isEmpty()
-              ? "there is no token"
-              : "this is no token: one begins with 'distfs-mount-' or 'distfs-server-'");
-    }
-    byte[] bytes = decode(bare.substring(word(role).length()));
+  /** Decodes the token at the start of a run of base64url characters; ignores what follows it. */
+  static Token decode(Token.Role role, String encoded) {
+    // One character alone encodes no byte, and the decoder refuses it.
+    int length = encoded.length() % 4 == 1 ? encoded.length() - 1 : encoded.length();
+    byte[] bytes = Base64.getUrlDecoder().decode(encoded.substring(0, length));
     try {
       return read(role, ByteBuffer.wrap(bytes));
     } catch (BufferUnderflowException _) { // its message would say nothing
@@ -91,9 +84,6 @@ final class TokenText {
     if (bytes.getInt() != sum || servers.size() != count) {
       throw refused("this token is mistyped: copy it as a whole");
     }
-    if (bytes.hasRemaining()) {
-      throw refused("there is something behind the end of this token");
-    }
     return new Token(role, number, secret, servers);
   }
 
@@ -103,49 +93,8 @@ final class TokenText {
     return ByteString.wrap(taken);
   }
 
-  /** Without what mail programs and terminals put into long words, and around them. */
-  private static String bare(String text) {
-    StringBuilder bare = new StringBuilder(text.length());
-    text.chars()
-        .filter(letter -> !TypedText.isBlank((char) letter) && !TypedText.isQuote((char) letter))
-        .forEach(letter -> bare.append((char) letter));
-    while (!bare.isEmpty() && ".,;".indexOf(bare.charAt(bare.length() - 1)) >= 0) {
-      bare.setLength(bare.length() - 1); // of the sentence it stood in
-    }
-    return bare.toString();
-  }
-
-  private static Token.@Nullable Role role(String text) {
-    for (Token.Role role : Token.Role.values()) {
-      if (text.regionMatches(true, 0, word(role), 0, word(role).length())) {
-        return role;
-      }
-    }
-    return null;
-  }
-
   private static String word(Token.Role role) {
     return PREFIX + role.word() + "-";
-  }
-
-  private static byte[] decode(String encoded) {
-    try {
-      return Base64.getUrlDecoder().decode(encoded);
-    } catch (IllegalArgumentException _) { // its message has letters of the token
-      boolean cut = encoded.chars().allMatch(TokenText::isOfTokens);
-      throw refused(
-          cut
-              ? "this token is cut short, or has a letter too many: copy it as a whole"
-              : "this token has a letter that none has: copy it as a whole, and nothing else");
-    }
-  }
-
-  private static boolean isOfTokens(int letter) {
-    return (letter >= 'a' && letter <= 'z')
-        || (letter >= 'A' && letter <= 'Z')
-        || (letter >= '0' && letter <= '9')
-        || letter == '-'
-        || letter == '_';
   }
 
   private static int checksum(Token.Role role, ByteBuffer bytes) {

@@ -110,4 +110,38 @@ class TokenTest {
     assertThat(TOKEN).hasToString("mount token 7");
     assertThat(TOKEN.secretSha256().length()).isEqualTo(KeyId.BYTES);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# for the build hosts\nHEADTAIL\n",
+        "export TOKEN='HEADTAIL' # ours\nOTHER=1",
+        "Use `HEADTAIL` please",
+        "```\nHEADTAIL\n```",
+        "> > it is HEAD\r\n> > TAIL\r\n> > Regards",
+        "HEAD\\\nTAIL",
+        "{\"token\": \"HEADTAIL\", \"number\": 7}",
+        "# echo HEADTAIL",
+        "Run distfs-server --config x, then paste this line:\n  HEADTAIL\nroot@a:~# ",
+        "HEADTAIL\n\n> HEADTAIL"
+      })
+  void tokenIsFoundInTheTextAroundIt(String form) {
+    for (int servers = 0; servers <= Token.SERVERS_MAX; servers++) {
+      Token token = token(Token.Role.SERVER, servers);
+      String text = token.text();
+      for (int wrap = 1; wrap < text.length(); wrap++) {
+        String typed =
+            form.replace("HEAD", text.substring(0, wrap)).replace("TAIL", text.substring(wrap));
+        assertThat(Token.parse(typed)).isEqualTo(token);
+      }
+    }
+  }
+
+  @Test
+  void secondTokenIsRefusedUnlessItIsCommentedOut() {
+    String other = token(Token.Role.MOUNT, 1).text();
+    assertThatThrownBy(() -> Token.parse(other + "\n" + TEXT)).hasMessageContaining("2 tokens");
+    assertThat(Token.parse("# " + other + "\n" + TEXT)).isEqualTo(TOKEN);
+    requireRefused("# " + other + "\n" + TEXT.substring(0, 40));
+  }
 }

@@ -141,16 +141,20 @@ final class FiveMachinesIT {
     run("x", "diff -r --no-dereference /usr/sbin /mnt/distfs/sbin");
   }
 
-  /** At a terminal, twice: a token is pasted when it is asked for, which is the first time. */
+  /** At a terminal, twice: a wrapped token is pasted when it is asked for, the first time. */
   private String typed(String name, String command, String token) {
     String paste =
         token.isEmpty()
             ? ":"
-            : "timeout 120 sh -c 'until grep -qs Token: seen; do sleep 0.2; done'; echo " + token;
+            : "timeout 120 sh -c 'until grep -qs Token: seen; do sleep 0.2; done'; echo "
+                + token
+                + " | fold -w 50";
     String terminal = "script -qfec '%s' seen".formatted(command);
     String shown = run(name, "rm -f seen; { %s; } | %s".formatted(paste, terminal));
     if (!token.isEmpty()) {
-      assertThat(shown).contains("Token:").doesNotContain(token);
+      assertThat(shown)
+          .contains("Token:")
+          .doesNotContain(token.substring(0, 50), token.substring(50, 70));
     }
     assertThat(again(name, terminal)).doesNotContain("Token:");
     return shown;

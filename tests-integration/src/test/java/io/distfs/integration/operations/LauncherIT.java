@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launchers find a Java and the jars, wherever they stand, and leave nothing behind. */
@@ -42,6 +43,16 @@ class LauncherIT {
   void eachProgramTellsItsVersion(String name) {
     Shell.Output ended = run(BIN.resolve(name).toString(), "--version");
     assertThat(ended.text().strip()).matches(name + " \\d+\\.\\d+\\.\\d+.*");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"distfs-mount, 1", "distfs-server, 2"})
+  void tokenInPlaceOfAFileNameIsNotEchoed(String name, int usageStatus) {
+    String secret = "AQAAAAdzaXh0ZWVuIGxldHRlcnMh";
+    Shell.Output ended =
+        run(BIN.resolve(name).toString(), "--token-file", "distfs-mount-" + secret);
+    assertThat(ended.status()).isEqualTo(usageStatus);
+    assertThat(ended.text()).contains("--token-file").doesNotContain(secret);
   }
 
   @Test
