@@ -87,6 +87,8 @@ final class BlockFile {
   /** What the allocator could give; read without the lock to pass by full files. */
   private volatile int longestRun;
 
+  private volatile boolean evacuating;
+
   BlockFile(StoreContext context, int number, Geometry geometry, BlockFileMedium medium) {
     this.context = context;
     this.number = number;
@@ -146,6 +148,29 @@ final class BlockFile {
     }
   }
 
+  /**
+   * Bytes as the device has them, whatever the page cache holds.
+   *
+   * @throws FsException EIO when they cannot be read, and the file is sealed
+   */
+  MemorySegment readDirect(long offset, int bytes) {
+    ByteBuffer into = ByteBuffer.allocate(bytes);
+    try {
+      medium.readDirect(offset, into);
+    } catch (IOException e) {
+      throw deviceFailed(offset, e);
+    }
+    return MemorySegment.ofBuffer(into);
+  }
+
+  /** As {@link #header}, from the device. */
+  @Nullable SlotHeader headerOnDisk(int unit) {
+    return codec.decode(readDirect(geometry.slotOffset(unit), SlotCodec.SLOT_BYTES), 0);
+  }
+
+  /** While set, the file takes no new blocks. */
+  void setEvacuating(boolean now) { evacuating = now; }
+
   Pins pins() {
     return pins;
   }
@@ -169,7 +194,7 @@ final class BlockFile {
    * one moment, so that space on its way from deleted to free is not missed.
    */
   int reserve(int units) {
-    if (isSealed()) {
+ if (isSealed() || evacuating) {
       return UnitAllocator.NONE;
     }
     int unit;
@@ -289,15 +314,19 @@ final class BlockFile {
       MemorySegment.copy(checksums, 0, medium.memory(), LittleEndian.INT, sums, checksums.length);
       codec.encode(medium.memory(), slot, header);
     } catch (InternalError e) {
-      byte[] bytes = new byte[checksums.length * Geometry.CHECKSUM_BYTES];
-      MemorySegment.copy(
-          checksums, 0, MemorySegment.ofArray(bytes), LittleEndian.INT, 0, checksums.length);
-      writeAfterFault(sums, bytes);
-      bytes = new byte[SlotCodec.SLOT_BYTES];
+      storeChecksums(header.unit(), checksums);
+ byte[] bytes = new byte[SlotCodec.SLOT_BYTES];
       codec.encode(MemorySegment.ofArray(bytes), 0, header);
       writeAfterFault(slot, bytes);
     }
     group.add(request, true);
+  }
+
+  /** Writes the checksums of a reserved run ahead of {@link #commit}. */
+  void storeChecksums(int unit, int[] checksums) {
+    byte[] bytes = new byte[checksums.length * Geometry.CHECKSUM_BYTES];
+    MemorySegment.copy(checksums, 0, MemorySegment.ofArray(bytes), LittleEndian.INT, 0, checksums.length);
+    writeAfterFault(geometry.checksumOffset(unit), bytes);
   }
 
   /**

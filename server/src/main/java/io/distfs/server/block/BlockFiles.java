@@ -39,7 +39,9 @@ final class BlockFiles {
    */
   private static final int SEARCHES_MAX = 4;
 
-  private final StoreContext context;
+  private static final int NEARLY_EMPTY_PART = 8;
+
+ private final StoreContext context;
   private final BlockStoreSettings settings;
   private final BlockFileOpening opening;
   private final ConcurrentSkipListMap<Integer, BlockFile> files = new ConcurrentSkipListMap<>();
@@ -232,6 +234,32 @@ final class BlockFiles {
     } finally {
       growing.set(null);
       mine.complete(true); // who waited for a new file looks again
+    }
+  }
+
+  /** Whether a file is sealed, or nearly empty on a full disk, and the others can take its blocks. */
+  boolean isWorthEvacuating(BlockFile file, long keptBytes) {
+    if (file.isSealed()) {
+      return usage().freeBytes() > keptBytes;
+    }
+    int units = file.geometry().unitCount();
+    int used = units - file.vacantUnits();
+    return used > 0 && used <= units / NEARLY_EMPTY_PART && isReserveTouched() && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes;
+  }
+
+  /** Removes a sealed file that has no block and no user. */
+  void removeSealed(BlockFile file) {
+    context.directory().remove(file.number());
+    files.remove(file.number());
+    file.end();
+    LOG.info("{}: sealed, removed after its blocks were moved", file.name());
+  }
+
+  /** Frees a location that the caller has taken out of the index. */
+  void delete(long location) {
+    BlockFile file = find(BlockLocation.file(location));
+    if (file != null) { // a sealed one goes with its last index entry
+      file.delete(BlockLocation.unit(location), BlockLocation.length(location));
     }
   }
 

@@ -13,6 +13,8 @@ import io.distfs.shared.id.BlockId;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads and verifies blocks. Thread-safe.
@@ -26,6 +28,9 @@ import java.util.function.BiFunction;
  * matches them.
  */
 final class BlockReads {
+  /** A replica that is rewritten under a reader is looked up again so often. */
+  private static final int ATTEMPTS_MAX = 3;
+
   private final BlockIndex index;
   private final BlockFiles files;
   private final BlockCounters counters;
@@ -39,19 +44,39 @@ final class BlockReads {
   /** A block held still. */
   record Held(BlockId block, BlockFile file, int unit, int length) {}
 
-  /** Runs a reading of a block, pinned meanwhile. */
-  <T> T withBlock(BlockId block, BiFunction<Held, SlotHeader, T> reading) {
-    Held held = pin(block);
-    try {
-      return reading.apply(held, header(held));
-    } catch (InternalError e) {
-      throw held.file().deviceFailed(held.file().geometry().slotOffset(held.unit()), e);
-    } finally {
-      held.file().pins().unpin(held.unit());
+  /** Runs a reading of a block, pinned meanwhile, without looking at its slot. */
+  <T> T pinned(BlockId block, Function<Held, T> reading) {
+    return followingMoves(block, () -> {
+      Held held = pin(block);
+      try {
+        return reading.apply(held);
+      } catch (InternalError e) {
+        throw held.file().deviceFailed(held.file().geometry().slotOffset(held.unit()), e);
+      } finally {
+        held.file().pins().unpin(held.unit());
+      }
+    });
+  }
+
+  private <T> T followingMoves(BlockId block, Supplier<T> reading) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return reading.get();
+      } catch (FsException e) {
+        boolean moved = e.errno() == Errno.ENOENT && index.get(block.value()) != BlockLocation.NONE;
+        if (!moved || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
     }
   }
 
-  /** Where a block lies, with the checksums its header sums up. EOPNOTSUPP: in no file. */
+  /** Runs a reading of a block, pinned meanwhile. */
+  <T> T withBlock(BlockId block, BiFunction<Held, SlotHeader, T> reading) {
+ return pinned(block, held -> reading.apply(held, header(held)));
+ }
+
+ /** Where a block lies, with the checksums its header sums up. EOPNOTSUPP: in no file. */
   BlockPlace place(BlockId block) {
     return withBlock(
         block,
@@ -69,15 +94,21 @@ final class BlockReads {
 
   /** A pinned range; the caller closes it. */
   PinnedBlock read(BlockId block, int offset, int length, boolean verified) {
+    return followingMoves(block, () -> readOnce(block, offset, length, verified));
+  }
+
+  static void requireRange(Held held, int offset, int length) {
+    if (offset < 0 || length < 1 || length > held.length() - offset) {
+      throw new FsException(Errno.EINVAL, "block %s of %d bytes: range %d+%d".formatted(held.block(), held.length(), offset, length));
+    }
+  }
+
+  private PinnedBlock readOnce(BlockId block, int offset, int length, boolean verified) {
     Held held = pin(block);
     boolean kept = false;
     try {
-      if (offset < 0 || length < 1 || length > held.length() - offset) {
-        throw new FsException(
-            Errno.EINVAL,
-            "block %s of %d bytes: range %d+%d".formatted(block, held.length(), offset, length));
-      }
-      PinnedBlock pinned = slice(held, offset, length, verified);
+ requireRange(held, offset, length);
+ PinnedBlock pinned = slice(held, offset, length, verified);
       kept = true;
       return pinned;
     } catch (InternalError e) {
@@ -157,7 +188,7 @@ final class BlockReads {
     return header;
   }
 
-  private void requireSum(Held held, int[] stored, int want) {
+  void requireSum(Held held, int[] stored, int want) {
     int have = Crc.ofChecksums(stored);
     if (have != want) {
       throw damaged(
@@ -167,7 +198,7 @@ final class BlockReads {
     }
   }
 
-  private void requireMatch(Held held, int start, int[] want, int[] have) {
+  void requireMatch(Held held, int start, int[] want, int[] have) {
     int wrong = Arrays.mismatch(want, have);
     if (wrong >= 0) {
       int inBlock = start + wrong * Geometry.CHECKSUM_UNIT_BYTES;
@@ -179,9 +210,10 @@ final class BlockReads {
     }
   }
 
-  private FsException damaged(Held held, long offset, String what) {
-    if (index.get(held.block().value()) == BlockLocation.NONE) {
-      return absent(held.block()); // deleted under our eyes: its slot is cleared
+  FsException damaged(Held held, long offset, String what) {
+    long location = BlockLocation.of(held.file().number(), held.unit(), held.length());
+ if (index.get(held.block().value()) != location) {
+      return absent(held.block()); // deleted or rewritten under our eyes: its slot is cleared
     }
     counters.checksumMismatches.increment();
     return new FsException(

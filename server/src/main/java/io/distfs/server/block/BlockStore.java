@@ -7,11 +7,14 @@ import io.distfs.server.block.space.BlockIndex;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -24,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +56,15 @@ public final class BlockStore implements AutoCloseable {
   /** How long {@link #close} waits for readers and writers. */
   private static final long CLOSE_SECONDS_MAX = 5;
 
-  private final StoreContext context;
+  private static final BlockPiece.Hint NO_HINT = new BlockPiece.Hint(new InodeId(0), 0, 0);
+
+private final StoreContext context;
   private final BlockFiles files;
   private final BlockReads reads;
+  private final DeviceReads deviceReads;
+  private final BlockRewrites rewrites;
+  private final BlockLocks locks = new BlockLocks();
+  private volatile Consumer<BlockId> damageListener = _ -> {};
   private final Runnable stopForces;
   private final Set<BlockId> writing = ConcurrentHashMap.newKeySet();
 
@@ -67,6 +79,8 @@ public final class BlockStore implements AutoCloseable {
     this.stopForces = stopForces;
     files = new BlockFiles(context, settings);
     reads = new BlockReads(context.index(), files, context.counters());
+ deviceReads = new DeviceReads(reads);
+ rewrites = new BlockRewrites(context, files, this);
   }
 
   /**
@@ -245,7 +259,7 @@ public final class BlockStore implements AutoCloseable {
    */
   public PinnedBlock read(BlockId block, int offset, int length) {
     requireOpen();
-    return reads.read(block, offset, length, true);
+    return reportingDamage(block, () -> reads.read(block, offset, length, true));
   }
 
   /**
@@ -257,12 +271,123 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /**
-   * Checks a whole block as {@link #read} does: the scrubber's step.
+   * Checks a whole block as {@link #read} does, through the page cache.
    *
    * @throws FsException ENOENT when it is not here, EIO when it is damaged
    */
   public void verify(BlockId block) {
     read(block, 0, describe(block).length()).close();
+  }
+
+  /**
+   * Checks slot, checksums and data against a row of the block table, bypassing the page cache.
+   *
+   * @throws FsException ENOENT when the block is not here; EIO when it is damaged, which is reported
+   */
+  public void verifyOnDisk(BlockInfo row) {
+    FsException damage = damageOnDisk(row);
+    if (damage != null) {
+      reportDamage(row.block());
+      throw damage;
+    }
+  }
+
+  /** As {@link #verifyOnDisk}, but returns the damage without reporting it; null if there is none. */
+  public @Nullable FsException damageOnDisk(BlockInfo row) {
+    requireOpen();
+    try {
+      deviceReads.verify(row);
+      return null;
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO) {
+        throw e;
+      }
+      return e;
+    }
+  }
+
+  /**
+   * What the device still has of a range, unverified; unreadable sectors come as zeros.
+   *
+   * @throws FsException ENOENT when the block is not here, EINVAL for a range outside it
+   */
+  public RawReplica salvage(BlockId block, int offset, int length) {
+    requireOpen();
+    return deviceReads.salvage(block, offset, length);
+  }
+
+  /**
+   * Stores a block durably in place of the replica that is here, if any. A failure or a crash leaves
+   * the old replica or the new one.
+   *
+   * @throws FsException EBADMSG when the data does not match the row; EAGAIN while the block is
+   *     being written; ENOSPC, EIO
+   */
+  public void replace(BlockInfo row, ByteBuffer data) {
+    rewrite(row.block(), () -> rewrites.write(row.block(), row.checksum(), data, NO_HINT));
+  }
+
+  /** Moves an intact replica to another place in this store. */
+  void relocate(BlockId block) {
+    rewrite(block, () -> {
+      BlockDescription old = reportingDamage(block, () -> describe(block));
+      ByteBuffer data = ByteBuffer.allocate(old.length());
+      try (PinnedBlock pinned = read(block, 0, old.length())) {
+        data.put(pinned.buffer()).flip();
+      }
+      rewrites.write(block, old.checksum(), data, old.hint());
+    });
+  }
+
+  private void rewrite(BlockId block, Runnable write) {
+    requireOpen();
+    boolean written = locks.exclusively(block, () -> {
+      if (!writing.add(block)) {
+        return false;
+      }
+      try {
+        write.run();
+        return true;
+      } finally {
+        writeEnded(block);
+      }
+    });
+    if (!written) {
+      throw new FsException(Errno.EAGAIN, "block " + block + " is being written already");
+    }
+  }
+
+  /**
+   * Empties and removes block files that are sealed, or nearly empty on a full disk. May take minutes.
+   *
+   * @param keptBytes free space for blocks that has to stay
+   */
+  public void evacuateFiles(long keptBytes, BooleanSupplier isStopped) {
+    requireOpen();
+    rewrites.evacuate(keptBytes, isStopped);
+  }
+
+  /** The first blocks from a position on, in disk order. Scans the whole index. */
+  public List<StoredBlock> blocksFrom(long position, int countMax) {
+    requireOpen();
+    return StoredBlock.from(context.index(), position, countMax);
+  }
+
+  /** Sets the listener for damaged replicas. It runs on the reader's thread and must not block. */
+  public void onDamage(Consumer<BlockId> listener) { damageListener = listener; }
+
+  /** Tells the listener of a replica that is damaged or missing. */
+  public void reportDamage(BlockId block) { damageListener.accept(block); }
+
+  private <T> T reportingDamage(BlockId block, Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (FsException e) {
+      if (e.errno() == Errno.EIO && !closed.get()) {
+        reportDamage(block);
+      }
+      throw e;
+    }
   }
 
   /**
@@ -287,7 +412,7 @@ public final class BlockStore implements AutoCloseable {
    */
   public BlockPlace place(BlockId block) {
     requireOpen();
-    return reads.place(block);
+    return reportingDamage(block, () -> reads.place(block));
   }
 
   static BlockPiece.Hint hint(SlotHeader header) {
@@ -309,6 +434,10 @@ public final class BlockStore implements AutoCloseable {
    */
   public boolean delete(BlockId block) {
     requireOpen();
+ return locks.exclusively(block, () -> deleteOrAbandon(block));
+ }
+
+ private boolean deleteOrAbandon(BlockId block) {
     if (writing.contains(block)) {
       abandoned.add(block);
       if (writing.contains(block) || !abandoned.remove(block)) {
@@ -323,9 +452,8 @@ public final class BlockStore implements AutoCloseable {
     if (location == BlockLocation.NONE) {
       return false;
     }
-    BlockFile file = files.file(BlockLocation.file(location));
     try {
-      file.delete(BlockLocation.unit(location), BlockLocation.length(location));
+ files.delete(location);
     } catch (FsException e) {
       if (e.errno() == Errno.ENOSPC) {
         context.index().putIfAbsent(block.value(), location); // to be deleted another time

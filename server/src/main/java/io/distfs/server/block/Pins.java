@@ -70,6 +70,11 @@ final class Pins {
     action.run();
   }
 
+  boolean isEmpty() {
+    lock.lock();
+    try { return pins.isEmpty(); } finally { lock.unlock(); }
+  }
+
   /** Waits until nothing is pinned; false when it is not by then. */
   boolean awaitEmpty(long nanosMax) throws InterruptedException {
     long nanos = nanosMax;

@@ -111,6 +111,17 @@ final class FaultyMedium implements BlockFileMedium {
   }
 
   @Override
+  public void readDirect(long offset, ByteBuffer into) throws IOException {
+    load(offset, into.remaining());
+    into.put(into.position(), durable, Math.toIntExact(offset), into.remaining());
+  }
+
+  /** Flips a bit on the device, which the page cache goes on hiding. */
+  void rot(long offset) {
+    durable[Math.toIntExact(offset)] ^= 1;
+  }
+
+  @Override
   public void force() throws IOException {
     forceBegins.run();
     if (forcesUntilFailure <= 0) {

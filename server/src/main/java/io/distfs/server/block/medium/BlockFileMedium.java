@@ -54,6 +54,14 @@ public interface BlockFileMedium {
    */
   void writeDirect(long offset, ByteBuffer bytes) throws IOException;
 
+  /**
+   * Fills a buffer from the device, bypassing the page cache where the system can. The buffer's
+   * position does not move.
+   *
+   * @throws IOException when the device cannot read a page of it
+   */
+  void readDirect(long offset, ByteBuffer into) throws IOException;
+
   /** Makes durable every change made before the call; after a failure nothing is known. */
   void force() throws IOException;
 

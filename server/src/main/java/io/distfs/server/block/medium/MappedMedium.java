@@ -31,14 +31,14 @@ final class MappedMedium implements BlockFileMedium {
   private final Arena arena;
   private final MemorySegment memory;
   private final DataMapping data;
-  private final @Nullable DirectWrites direct;
+  private final @Nullable DirectIo direct;
 
   private MappedMedium(
       Path path, RawFile file, Arena arena, MemorySegment memory, DataMapping data) {
     this.name = path.toString();
     this.data = data;
     this.file = file;
-    this.direct = DirectWrites.open(path);
+    this.direct = DirectIo.open(path);
     this.arena = arena;
     this.memory = memory;
   }
@@ -119,6 +119,11 @@ final class MappedMedium implements BlockFileMedium {
     } else {
       direct.write(offset, bytes);
     }
+  }
+
+  @Override
+  public void readDirect(long offset, ByteBuffer into) throws IOException {
+    DirectIo.read(direct == null ? file : direct.file(), offset, into);
   }
 
   @Override

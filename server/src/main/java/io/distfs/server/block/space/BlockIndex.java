@@ -32,6 +32,11 @@ public final class BlockIndex {
     return shard(block).putIfAbsent(block, location);
   }
 
+  /** Sets a block's location in one step; the previous one, or {@link BlockLocation#NONE}. */
+  public long put(long block, long location) {
+    return shard(block).put(block, location);
+  }
+
   /** Removes a block; the location it had, or {@link BlockLocation#NONE}. */
   public long remove(long block) {
     return shard(block).remove(block);
@@ -91,6 +96,17 @@ public final class BlockIndex {
       lock.lock();
       try {
         return map.putIfAbsent(block, location);
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    long put(long block, long location) {
+      lock.lock();
+      try {
+        long previous = map.remove(block);
+        map.putIfAbsent(block, location);
+        return previous;
       } finally {
         lock.unlock();
       }

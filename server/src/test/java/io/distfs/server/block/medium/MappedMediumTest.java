@@ -34,7 +34,7 @@ class MappedMediumTest {
 
   @Test
   void thisFilesystemTakesWritesPastThePageCache() throws IOException {
-    try (DirectWrites direct = DirectWrites.open(file())) {
+    try (DirectIo direct = DirectIo.open(file())) {
       assertThat(direct).as("or the other tests would show nothing").isNotNull();
     }
   }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes of whole pages past the page cache (O_DIRECT). Thread-safe. */
-final class DirectWrites implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DirectWrites.class);
+/** Transfers of whole pages past the page cache (O_DIRECT). Thread-safe. */
+final class DirectIo implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectIo.class);
 
   private static final int PAGE_BYTES = 4096;
   private static final int STAGED_BYTES_MAX = 512 << 10;
@@ -27,12 +27,12 @@ final class DirectWrites implements AutoCloseable {
 
   private final RawFile file;
 
-  private DirectWrites(RawFile file) {
+  private DirectIo(RawFile file) {
     this.file = file;
   }
 
   /** Null where the system, or the filesystem the file is on, has none for pages of 4 KiB. */
-  static @Nullable DirectWrites open(Path path) {
+  static @Nullable DirectIo open(Path path) {
     if (RawFile.pageBytes() != PAGE_BYTES) {
       return null; // what the page cache holds as one may be larger than a block file allows for
     }
@@ -41,7 +41,7 @@ final class DirectWrites implements AutoCloseable {
       file = RawFile.open(path, RawFile.O_DIRECT);
       // Some filesystems take the flag, and refuse what is done with it.
       long _ = file.read(0, arena.allocate(PAGE_BYTES, PAGE_BYTES));
-      return new DirectWrites(file);
+      return new DirectIo(file);
     } catch (FsException | IOException e) {
       LOG.info("{}: written through the page cache, O_DIRECT is refused: {}", path, e.getMessage());
       if (file != null) {
@@ -69,6 +69,20 @@ final class DirectWrites implements AutoCloseable {
       file.write(at, MemorySegment.ofBuffer(staged(rest, count)));
       at += count;
       rest = rest.slice(rest.position() + count, rest.remaining() - count);
+    }
+  }
+
+  RawFile file() { return file; }
+
+  /** Reads any range by way of whole, aligned pages, as a descriptor with O_DIRECT requires. */
+  static void read(RawFile from, long offset, ByteBuffer into) throws IOException {
+    for (int done = 0; done < into.remaining(); ) {
+      int skipped = (int) ((offset + done) % PAGE_BYTES);
+      int count = Math.min(into.remaining() - done, STAGED_BYTES_MAX - skipped);
+      ByteBuffer stage = STAGE.get().clear().limit(Math.ceilDiv(skipped + count, PAGE_BYTES) * PAGE_BYTES);
+      from.readFully(offset + done - skipped, MemorySegment.ofBuffer(stage));
+      into.put(into.position() + done, stage, skipped, count);
+      done += count;
     }
   }
 
