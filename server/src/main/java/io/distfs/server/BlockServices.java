@@ -16,6 +16,7 @@ import io.distfs.server.replication.BlockTable;
 import io.distfs.server.replication.CopyService;
 import io.distfs.server.replication.ReclaimRecord;
 import io.distfs.server.replication.Reclaimer;
+import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.replication.Sweeper;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
@@ -46,6 +47,7 @@ final class BlockServices {
   private final BlockTable table;
   private final BlockService transfers;
   private final Reclaimer reclaimer;
+  private final ReplicaReader replicas;
   private final CopyService copies;
   private final Repair repair;
   private final LostCopiesService lostCopies;
@@ -70,6 +72,7 @@ final class BlockServices {
                 System::nanoTime));
     reclaimer =
         new Reclaimer(table, blocks, ReclaimRecord.open(core.folder().layout().reclaimed()));
+    replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
     copies =
         new CopyService(
             core.peers(),
@@ -96,6 +99,10 @@ final class BlockServices {
     return repair;
   }
 
+  ReplicaReader replicas() {
+    return replicas;
+  }
+
   Reclaimer reclaimer() {
     return reclaimer;
   }
@@ -113,6 +120,7 @@ final class BlockServices {
     handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
     handlers.put(MessageKind.BLOCK_COPY, copies::copy);
     handlers.put(MessageKind.COPIES_LOST, lostCopies::lost);
+    handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockReaders()));
     return handlers;
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server;
 
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.Admission;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.SessionAgreement;
@@ -110,8 +111,12 @@ final class MemberServices {
   }
 
   /** Who takes which kind from connections. */
-  Map<MessageKind, RequestHandler> handlers(Upgrades upgrades) {
+  Map<MessageKind, RequestHandler> handlers(Upgrades upgrades, MaintenanceService maintenance) {
     return Map.of(
+        MessageKind.MAINTAIN,
+        relay.fromServers(maintenance.jobHandler()),
+        MessageKind.ACTIVITIES,
+        maintenance.statusHandler(),
         MessageKind.ENROLL,
         enrolment::enrol,
         MessageKind.ADMIN,
@@ -121,8 +126,11 @@ final class MemberServices {
   }
 
   /** Who takes which kind from the admin socket. */
-  Map<MessageKind, RequestHandler> adminHandlers(Upgrades upgrades) {
+  Map<MessageKind, RequestHandler> adminHandlers(
+      Upgrades upgrades, MaintenanceService maintenance) {
     return Map.of(
+        MessageKind.MAINTAIN,
+        relay.fromSocket(MessageKind.MAINTAIN, maintenance.jobHandler()),
         MessageKind.ADMIT,
         admission::admit,
         MessageKind.ADMIN,

@@ -9,6 +9,7 @@ import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.Reporter;
+import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.FirstContact;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
@@ -219,8 +220,9 @@ public final class ServerAssembly implements AutoCloseable {
             settings.data(),
             BlockSpace.reserveBytes(settings.data()),
             new ServerRoom(state, store, raft));
+    MaintenanceService maintenance = new MaintenanceService(raft, pools.maintenance());
     ServerCore core =
-        new ServerCore(settings, parts, folder, state, raft, peers, rpc, board, pools);
+        new ServerCore(settings, parts, folder, state, raft, peers, rpc, board, pools, maintenance);
     MetadataServices metadata = new MetadataServices(core);
     VerifyService verify = metadata.verify();
     SystemCommands commands = metadata.commands();
@@ -291,8 +293,9 @@ public final class ServerAssembly implements AutoCloseable {
     blockServices.schedule(closing, chores);
 
     // From here on requests come in.
-    serveAdmin(folder.layout(), identity, members.adminHandlers(upgrades));
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(members.handlers(upgrades));
+    serveAdmin(folder.layout(), identity, members.adminHandlers(upgrades, maintenance));
+    Map<MessageKind, RequestHandler> handlers =
+        new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
     handlers.putAll(blockServices.handlers());
     handlers.put(MessageKind.CLUSTER, cluster::cluster);

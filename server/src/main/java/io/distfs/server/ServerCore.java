@@ -2,6 +2,7 @@ package io.distfs.server;
 
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.security.Whereabouts;
@@ -18,7 +19,8 @@ record ServerCore(
     Whereabouts peers,
     NettyRpcClient rpc,
     ReportBoard board,
-    ServerPools pools) {
+    ServerPools pools,
+    MaintenanceService maintenance) {
   ServerId id() {
     return folder.self().id();
   }

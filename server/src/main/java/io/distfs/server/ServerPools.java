@@ -11,7 +11,8 @@ record ServerPools(
     ExecutorService blockReaders,
     ExecutorService blockWriters,
     ExecutorService copiers,
-    ExecutorService verifier) {
+    ExecutorService verifier,
+    ExecutorService maintenance) {
   private static final int READERS = 4;
   private static final int READS_QUEUED_MAX = 1024;
   private static final int BLOCK_READERS = 4;
@@ -26,6 +27,9 @@ record ServerPools(
 
   private static final int COPIES_QUEUED_MAX = 64;
 
+  private static final int MAINTAINERS = 3;
+  private static final int MAINTENANCE_QUEUED_MAX = 64;
+
   static ServerPools start(Closing closing) {
     return new ServerPools(
         Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX),
@@ -33,6 +37,7 @@ record ServerPools(
         Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
         Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
         Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX),
-        Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX));
+        Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX),
+        Pools.of(closing, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX));
   }
 }

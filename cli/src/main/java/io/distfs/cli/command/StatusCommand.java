@@ -2,9 +2,13 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.view.ClusterView;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.ClusterState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,9 +41,27 @@ final class StatusCommand implements Callable<Integer> {
       if (wait) {
         await(client);
       }
-      ClusterView view = new ClusterView(client.clusterState());
+      ClusterState state = client.clusterState();
+      ClusterView view = new ClusterView(state, activities(client, state));
       options.print(view::statusJson, view::statusText);
       return view.problems().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
+    }
+  }
+
+  private static List<Activity> activities(AdminClient client, ClusterState state) {
+    if (state.reports().isEmpty()) {
+      return List.of(); // no leader has responded, which the view reports
+    }
+    try {
+      return new MaintenanceClient(client).status().activities();
+    } catch (FsException e) {
+      return List.of(
+          new Activity(
+              "leader",
+              "the leader did not report its background work: " + e.detail(),
+              0,
+              -1,
+              true));
     }
   }
 

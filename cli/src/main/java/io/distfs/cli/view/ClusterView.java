@@ -2,6 +2,7 @@ package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
@@ -22,10 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterView {
   private final ClusterState state;
+  private final List<Activity> activities;
 
   /** The view of one server's answer, best the leader's. */
   public ClusterView(ClusterState state) {
+    this(state, List.of());
+  }
+
+  /** The same with the background work of the cluster. */
+  public ClusterView(ClusterState state, List<Activity> activities) {
     this.state = state;
+    this.activities = List.copyOf(activities);
   }
 
   /** What is wrong, a sentence each; empty if all is well. */
@@ -42,6 +50,7 @@ public final class ClusterView {
         repair.addProblems(problems);
       }
     }
+    activities.stream().filter(Activity::problem).map(Activity::detail).forEach(problems::add);
     return problems;
   }
 
@@ -68,6 +77,11 @@ public final class ClusterView {
     }
     for (AwaitedMount mount : state.local().awaited()) {
       line(text, "awaited", AwaitedView.text(mount));
+    }
+    for (Activity activity : activities) {
+      if (!activity.problem()) {
+        line(text, activity.name(), ActivityView.text(activity));
+      }
     }
     List<String> problems = problems();
     line(text, "health", problems.isEmpty() ? "ok" : "degraded");
@@ -116,6 +130,7 @@ public final class ClusterView {
     json.put("repair", repair == null ? null : repair.json());
     json.put("waiting", state.local().waiting().stream().map(WaitingView::json).toList());
     json.put("awaited", state.local().awaited().stream().map(AwaitedView::json).toList());
+    json.put("activities", activities.stream().map(ActivityView::json).toList());
     json.put("healthy", problems().isEmpty());
     json.put("problems", problems());
     return json;

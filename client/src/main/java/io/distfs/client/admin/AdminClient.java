@@ -291,7 +291,7 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
-  private ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {
+  ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {
     HostPort leader = leader(clusterState()).address();
     return call(leader, kind, header, limit(leader));
   }

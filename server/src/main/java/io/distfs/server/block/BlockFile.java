@@ -169,7 +169,9 @@ final class BlockFile {
   }
 
   /** While set, the file takes no new blocks. */
-  void setEvacuating(boolean now) { evacuating = now; }
+  void setEvacuating(boolean now) {
+    evacuating = now;
+  }
 
   Pins pins() {
     return pins;
@@ -194,7 +196,7 @@ final class BlockFile {
    * one moment, so that space on its way from deleted to free is not missed.
    */
   int reserve(int units) {
- if (isSealed() || evacuating) {
+    if (isSealed() || evacuating) {
       return UnitAllocator.NONE;
     }
     int unit;
@@ -315,7 +317,7 @@ final class BlockFile {
       codec.encode(medium.memory(), slot, header);
     } catch (InternalError e) {
       storeChecksums(header.unit(), checksums);
- byte[] bytes = new byte[SlotCodec.SLOT_BYTES];
+      byte[] bytes = new byte[SlotCodec.SLOT_BYTES];
       codec.encode(MemorySegment.ofArray(bytes), 0, header);
       writeAfterFault(slot, bytes);
     }
@@ -325,7 +327,8 @@ final class BlockFile {
   /** Writes the checksums of a reserved run ahead of {@link #commit}. */
   void storeChecksums(int unit, int[] checksums) {
     byte[] bytes = new byte[checksums.length * Geometry.CHECKSUM_BYTES];
-    MemorySegment.copy(checksums, 0, MemorySegment.ofArray(bytes), LittleEndian.INT, 0, checksums.length);
+    MemorySegment.copy(
+        checksums, 0, MemorySegment.ofArray(bytes), LittleEndian.INT, 0, checksums.length);
     writeAfterFault(geometry.checksumOffset(unit), bytes);
   }
 

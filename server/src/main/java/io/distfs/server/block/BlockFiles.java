@@ -41,7 +41,7 @@ final class BlockFiles {
 
   private static final int NEARLY_EMPTY_PART = 8;
 
- private final StoreContext context;
+  private final StoreContext context;
   private final BlockStoreSettings settings;
   private final BlockFileOpening opening;
   private final ConcurrentSkipListMap<Integer, BlockFile> files = new ConcurrentSkipListMap<>();
@@ -237,14 +237,19 @@ final class BlockFiles {
     }
   }
 
-  /** Whether a file is sealed, or nearly empty on a full disk, and the others can take its blocks. */
+  /**
+   * Whether a file is sealed, or nearly empty on a full disk, and the others can take its blocks.
+   */
   boolean isWorthEvacuating(BlockFile file, long keptBytes) {
     if (file.isSealed()) {
       return usage().freeBytes() > keptBytes;
     }
     int units = file.geometry().unitCount();
     int used = units - file.vacantUnits();
-    return used > 0 && used <= units / NEARLY_EMPTY_PART && isReserveTouched() && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes;
+    return used > 0
+        && used <= units / NEARLY_EMPTY_PART
+        && isReserveTouched()
+        && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes;
   }
 
   /** Removes a sealed file that has no block and no user. */

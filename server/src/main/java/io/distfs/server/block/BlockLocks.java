@@ -16,7 +16,9 @@ final class BlockLocks {
   /** Runs an action alone on a block and returns its result. ETIMEDOUT behind one that hangs. */
   boolean exclusively(BlockId block, BooleanSupplier action) {
     CompletableFuture<Boolean> mine = new CompletableFuture<>();
-    for (var other = held.putIfAbsent(block, mine); other != null; other = held.putIfAbsent(block, mine)) {
+    for (var other = held.putIfAbsent(block, mine);
+        other != null;
+        other = held.putIfAbsent(block, mine)) {
       BlockFiles.await(other, "rewriting block " + block);
     }
     try {

@@ -46,16 +46,18 @@ final class BlockReads {
 
   /** Runs a reading of a block, pinned meanwhile, without looking at its slot. */
   <T> T pinned(BlockId block, Function<Held, T> reading) {
-    return followingMoves(block, () -> {
-      Held held = pin(block);
-      try {
-        return reading.apply(held);
-      } catch (InternalError e) {
-        throw held.file().deviceFailed(held.file().geometry().slotOffset(held.unit()), e);
-      } finally {
-        held.file().pins().unpin(held.unit());
-      }
-    });
+    return followingMoves(
+        block,
+        () -> {
+          Held held = pin(block);
+          try {
+            return reading.apply(held);
+          } catch (InternalError e) {
+            throw held.file().deviceFailed(held.file().geometry().slotOffset(held.unit()), e);
+          } finally {
+            held.file().pins().unpin(held.unit());
+          }
+        });
   }
 
   private <T> T followingMoves(BlockId block, Supplier<T> reading) {
@@ -73,10 +75,10 @@ final class BlockReads {
 
   /** Runs a reading of a block, pinned meanwhile. */
   <T> T withBlock(BlockId block, BiFunction<Held, SlotHeader, T> reading) {
- return pinned(block, held -> reading.apply(held, header(held)));
- }
+    return pinned(block, held -> reading.apply(held, header(held)));
+  }
 
- /** Where a block lies, with the checksums its header sums up. EOPNOTSUPP: in no file. */
+  /** Where a block lies, with the checksums its header sums up. EOPNOTSUPP: in no file. */
   BlockPlace place(BlockId block) {
     return withBlock(
         block,
@@ -99,7 +101,10 @@ final class BlockReads {
 
   static void requireRange(Held held, int offset, int length) {
     if (offset < 0 || length < 1 || length > held.length() - offset) {
-      throw new FsException(Errno.EINVAL, "block %s of %d bytes: range %d+%d".formatted(held.block(), held.length(), offset, length));
+      throw new FsException(
+          Errno.EINVAL,
+          "block %s of %d bytes: range %d+%d"
+              .formatted(held.block(), held.length(), offset, length));
     }
   }
 
@@ -107,8 +112,8 @@ final class BlockReads {
     Held held = pin(block);
     boolean kept = false;
     try {
- requireRange(held, offset, length);
- PinnedBlock pinned = slice(held, offset, length, verified);
+      requireRange(held, offset, length);
+      PinnedBlock pinned = slice(held, offset, length, verified);
       kept = true;
       return pinned;
     } catch (InternalError e) {
@@ -212,7 +217,7 @@ final class BlockReads {
 
   FsException damaged(Held held, long offset, String what) {
     long location = BlockLocation.of(held.file().number(), held.unit(), held.length());
- if (index.get(held.block().value()) != location) {
+    if (index.get(held.block().value()) != location) {
       return absent(held.block()); // deleted or rewritten under our eyes: its slot is cleared
     }
     counters.checksumMismatches.increment();

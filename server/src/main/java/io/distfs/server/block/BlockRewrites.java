@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a replica to a new place in the same store, and empties block files that way. Thread-safe.
  *
- * <p>Write order: data, fsync, slot, fsync, then the old slot is cleared. Recovery prefers the newer
- * of two slots, so that one must never be durable before its data.
+ * <p>Write order: data, fsync, slot, fsync, then the old slot is cleared. Recovery prefers the
+ * newer of two slots, so that one must never be durable before its data.
  */
 final class BlockRewrites {
   private static final Logger LOG = LoggerFactory.getLogger(BlockRewrites.class);
@@ -40,11 +40,23 @@ final class BlockRewrites {
     int length = data.remaining();
     int[] checksums = new Crc32c().units(data);
     if (Crc.ofChecksums(checksums) != checksum) {
-      throw new FsException(Errno.EBADMSG, "block %s: replacement has checksum %08x, want %08x".formatted(block, Crc.ofChecksums(checksums), checksum));
+      throw new FsException(
+          Errno.EBADMSG,
+          "block %s: replacement has checksum %08x, want %08x"
+              .formatted(block, Crc.ofChecksums(checksums), checksum));
     }
     BlockFiles.Run run = files.reserve(length);
     BlockFile file = run.file();
-    SlotHeader header = new SlotHeader(context.nextSequence().getAndIncrement(), block.value(), hint.inode().value(), hint.fileOffset(), hint.timeMillis(), length, run.unit(), checksum);
+    SlotHeader header =
+        new SlotHeader(
+            context.nextSequence().getAndIncrement(),
+            block.value(),
+            hint.inode().value(),
+            hint.fileOffset(),
+            hint.timeMillis(),
+            length,
+            run.unit(),
+            checksum);
     Commit commit = new Commit(run, new CompletableFuture<>());
     try {
       file.store(file.geometry().dataOffset(run.unit()), data);
@@ -58,7 +70,8 @@ final class BlockRewrites {
     long previous;
     try {
       BlockFiles.await(commit.done(), file.name() + ": fsync");
-      previous = context.index().put(block.value(), BlockLocation.of(file.number(), run.unit(), length));
+      previous =
+          context.index().put(block.value(), BlockLocation.of(file.number(), run.unit(), length));
     } catch (FsException e) {
       file.delete(run.unit(), length);
       throw e;
@@ -70,7 +83,8 @@ final class BlockRewrites {
     }
   }
 
-  private record Commit(BlockFiles.Run run, CompletableFuture<Boolean> done) implements ForceRequest {
+  private record Commit(BlockFiles.Run run, CompletableFuture<Boolean> done)
+      implements ForceRequest {
     @Override
     public void forced() {
       run.file().markUsed(run.unit(), run.units());
@@ -78,7 +92,9 @@ final class BlockRewrites {
     }
 
     @Override
-    public void failed(FsException cause) { done.completeExceptionally(cause); }
+    public void failed(FsException cause) {
+      done.completeExceptionally(cause);
+    }
   }
 
   /** See {@link BlockStore#evacuateFiles}. */
@@ -103,11 +119,15 @@ final class BlockRewrites {
 
   /** A writer stays pinned until its block is indexed; a reader pins only what is indexed. */
   private boolean isUnused(BlockFile file) {
-    return file.pins().isEmpty() && blocksOf(file, StoredBlock.startOf(file.number())).isEmpty() && file.pins().isEmpty();
+    return file.pins().isEmpty()
+        && blocksOf(file, StoredBlock.startOf(file.number())).isEmpty()
+        && file.pins().isEmpty();
   }
 
   private void moveAll(BlockFile file, BooleanSupplier isStopped) {
-    for (var page = blocksOf(file, StoredBlock.startOf(file.number())); !page.isEmpty(); page = blocksOf(file, page.getLast().position() + 1)) {
+    for (var page = blocksOf(file, StoredBlock.startOf(file.number()));
+        !page.isEmpty();
+        page = blocksOf(file, page.getLast().position() + 1)) {
       for (StoredBlock stored : page) {
         if (isStopped.getAsBoolean()) {
           return;
@@ -125,6 +145,8 @@ final class BlockRewrites {
   }
 
   private List<StoredBlock> blocksOf(BlockFile file, long from) {
-    return StoredBlock.from(context.index(), from, PAGE).stream().filter(stored -> stored.file() == file.number()).toList();
+    return StoredBlock.from(context.index(), from, PAGE).stream()
+        .filter(stored -> stored.file() == file.number())
+        .toList();
   }
 }

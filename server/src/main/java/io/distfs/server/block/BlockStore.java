@@ -58,7 +58,7 @@ public final class BlockStore implements AutoCloseable {
 
   private static final BlockPiece.Hint NO_HINT = new BlockPiece.Hint(new InodeId(0), 0, 0);
 
-private final StoreContext context;
+  private final StoreContext context;
   private final BlockFiles files;
   private final BlockReads reads;
   private final DeviceReads deviceReads;
@@ -79,8 +79,8 @@ private final StoreContext context;
     this.stopForces = stopForces;
     files = new BlockFiles(context, settings);
     reads = new BlockReads(context.index(), files, context.counters());
- deviceReads = new DeviceReads(reads);
- rewrites = new BlockRewrites(context, files, this);
+    deviceReads = new DeviceReads(reads);
+    rewrites = new BlockRewrites(context, files, this);
   }
 
   /**
@@ -282,7 +282,8 @@ private final StoreContext context;
   /**
    * Checks slot, checksums and data against a row of the block table, bypassing the page cache.
    *
-   * @throws FsException ENOENT when the block is not here; EIO when it is damaged, which is reported
+   * @throws FsException ENOENT when the block is not here; EIO when it is damaged, which is
+   *     reported
    */
   public void verifyOnDisk(BlockInfo row) {
     FsException damage = damageOnDisk(row);
@@ -292,7 +293,9 @@ private final StoreContext context;
     }
   }
 
-  /** As {@link #verifyOnDisk}, but returns the damage without reporting it; null if there is none. */
+  /**
+   * As {@link #verifyOnDisk}, but returns the damage without reporting it; null if there is none.
+   */
   public @Nullable FsException damageOnDisk(BlockInfo row) {
     requireOpen();
     try {
@@ -317,8 +320,8 @@ private final StoreContext context;
   }
 
   /**
-   * Stores a block durably in place of the replica that is here, if any. A failure or a crash leaves
-   * the old replica or the new one.
+   * Stores a block durably in place of the replica that is here, if any. A failure or a crash
+   * leaves the old replica or the new one.
    *
    * @throws FsException EBADMSG when the data does not match the row; EAGAIN while the block is
    *     being written; ENOSPC, EIO
@@ -329,36 +332,42 @@ private final StoreContext context;
 
   /** Moves an intact replica to another place in this store. */
   void relocate(BlockId block) {
-    rewrite(block, () -> {
-      BlockDescription old = reportingDamage(block, () -> describe(block));
-      ByteBuffer data = ByteBuffer.allocate(old.length());
-      try (PinnedBlock pinned = read(block, 0, old.length())) {
-        data.put(pinned.buffer()).flip();
-      }
-      rewrites.write(block, old.checksum(), data, old.hint());
-    });
+    rewrite(
+        block,
+        () -> {
+          BlockDescription old = reportingDamage(block, () -> describe(block));
+          ByteBuffer data = ByteBuffer.allocate(old.length());
+          try (PinnedBlock pinned = read(block, 0, old.length())) {
+            data.put(pinned.buffer()).flip();
+          }
+          rewrites.write(block, old.checksum(), data, old.hint());
+        });
   }
 
   private void rewrite(BlockId block, Runnable write) {
     requireOpen();
-    boolean written = locks.exclusively(block, () -> {
-      if (!writing.add(block)) {
-        return false;
-      }
-      try {
-        write.run();
-        return true;
-      } finally {
-        writeEnded(block);
-      }
-    });
+    boolean written =
+        locks.exclusively(
+            block,
+            () -> {
+              if (!writing.add(block)) {
+                return false;
+              }
+              try {
+                write.run();
+                return true;
+              } finally {
+                writeEnded(block);
+              }
+            });
     if (!written) {
       throw new FsException(Errno.EAGAIN, "block " + block + " is being written already");
     }
   }
 
   /**
-   * Empties and removes block files that are sealed, or nearly empty on a full disk. May take minutes.
+   * Empties and removes block files that are sealed, or nearly empty on a full disk. May take
+   * minutes.
    *
    * @param keptBytes free space for blocks that has to stay
    */
@@ -374,10 +383,14 @@ private final StoreContext context;
   }
 
   /** Sets the listener for damaged replicas. It runs on the reader's thread and must not block. */
-  public void onDamage(Consumer<BlockId> listener) { damageListener = listener; }
+  public void onDamage(Consumer<BlockId> listener) {
+    damageListener = listener;
+  }
 
   /** Tells the listener of a replica that is damaged or missing. */
-  public void reportDamage(BlockId block) { damageListener.accept(block); }
+  public void reportDamage(BlockId block) {
+    damageListener.accept(block);
+  }
 
   private <T> T reportingDamage(BlockId block, Supplier<T> reading) {
     try {
@@ -434,10 +447,10 @@ private final StoreContext context;
    */
   public boolean delete(BlockId block) {
     requireOpen();
- return locks.exclusively(block, () -> deleteOrAbandon(block));
- }
+    return locks.exclusively(block, () -> deleteOrAbandon(block));
+  }
 
- private boolean deleteOrAbandon(BlockId block) {
+  private boolean deleteOrAbandon(BlockId block) {
     if (writing.contains(block)) {
       abandoned.add(block);
       if (writing.contains(block) || !abandoned.remove(block)) {
@@ -453,7 +466,7 @@ private final StoreContext context;
       return false;
     }
     try {
- files.delete(location);
+      files.delete(location);
     } catch (FsException e) {
       if (e.errno() == Errno.ENOSPC) {
         context.index().putIfAbsent(block.value(), location); // to be deleted another time

@@ -21,7 +21,9 @@ final class DeviceReads {
 
   private final BlockReads reads;
 
-  DeviceReads(BlockReads reads) { this.reads = reads; }
+  DeviceReads(BlockReads reads) {
+    this.reads = reads;
+  }
 
   /** See {@link BlockStore#verifyOnDisk}. */
   void verify(BlockInfo row) {
@@ -32,30 +34,42 @@ final class DeviceReads {
     BlockFile file = held.file();
     Geometry geometry = file.geometry();
     SlotHeader slot = file.headerOnDisk(held.unit());
-    if (slot == null || slot.block() != row.block().value() || slot.length() != row.length() || slot.checksum() != row.checksum()) {
-      throw reads.damaged(held, geometry.slotOffset(held.unit()), "slot want %s have %s".formatted(row, slot));
+    if (slot == null
+        || slot.block() != row.block().value()
+        || slot.length() != row.length()
+        || slot.checksum() != row.checksum()) {
+      throw reads.damaged(
+          held, geometry.slotOffset(held.unit()), "slot want %s have %s".formatted(row, slot));
     }
     int tableBytes = Geometry.checksumCount(held.length()) * Geometry.CHECKSUM_BYTES;
-    int[] stored = file.readDirect(geometry.checksumOffset(held.unit()), tableBytes).toArray(LittleEndian.INT);
+    int[] stored =
+        file.readDirect(geometry.checksumOffset(held.unit()), tableBytes).toArray(LittleEndian.INT);
     reads.requireSum(held, stored, row.checksum());
     for (int at = 0; at < held.length(); at += CHUNK_BYTES) {
       int bytes = Math.min(CHUNK_BYTES, held.length() - at);
-      int[] have = Crc.ofUnits(file.readDirect(geometry.dataOffset(held.unit()) + at, bytes), 0, bytes);
-      reads.requireMatch(held, at, Arrays.copyOfRange(stored, at / UNIT, at / UNIT + have.length), have);
+      int[] have =
+          Crc.ofUnits(file.readDirect(geometry.dataOffset(held.unit()) + at, bytes), 0, bytes);
+      reads.requireMatch(
+          held, at, Arrays.copyOfRange(stored, at / UNIT, at / UNIT + have.length), have);
     }
     return slot;
   }
 
   /** See {@link BlockStore#salvage}. */
   RawReplica salvage(BlockId block, int offset, int length) {
-    return reads.pinned(block, held -> {
-      BlockReads.requireRange(held, offset, length);
-      BlockFile file = held.file();
-      int tableBytes = Geometry.checksumCount(held.length()) * Geometry.CHECKSUM_BYTES;
-      MemorySegment table = readable(file, file.geometry().checksumOffset(held.unit()), tableBytes);
-      MemorySegment data = readable(file, file.geometry().dataOffset(held.unit()) + offset, length);
-      return new RawReplica(Checksums.wrap(table.toArray(LittleEndian.INT)), data.asByteBuffer());
-    });
+    return reads.pinned(
+        block,
+        held -> {
+          BlockReads.requireRange(held, offset, length);
+          BlockFile file = held.file();
+          int tableBytes = Geometry.checksumCount(held.length()) * Geometry.CHECKSUM_BYTES;
+          MemorySegment table =
+              readable(file, file.geometry().checksumOffset(held.unit()), tableBytes);
+          MemorySegment data =
+              readable(file, file.geometry().dataOffset(held.unit()) + offset, length);
+          return new RawReplica(
+              Checksums.wrap(table.toArray(LittleEndian.INT)), data.asByteBuffer());
+        });
   }
 
   /** Bisects around bad sectors and leaves them zero, which the checksums then expose. */

@@ -72,7 +72,11 @@ final class Pins {
 
   boolean isEmpty() {
     lock.lock();
-    try { return pins.isEmpty(); } finally { lock.unlock(); }
+    try {
+      return pins.isEmpty();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Waits until nothing is pinned; false when it is not by then. */

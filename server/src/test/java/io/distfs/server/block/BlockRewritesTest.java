@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BlockRewritesTest {
   private static final int FILE_BYTES = 256 << 10;
   private static final Geometry GEOMETRY = Geometry.of(FILE_BYTES, 4096);
-  private static final BlockStoreSettings SETTINGS = new BlockStoreSettings(3 * FILE_BYTES, FILE_BYTES, 4096, FILE_BYTES);
+  private static final BlockStoreSettings SETTINGS =
+      new BlockStoreSettings(3 * FILE_BYTES, FILE_BYTES, 4096, FILE_BYTES);
   private static final BlockId BLOCK = new BlockId(11);
   private static final int LENGTH = 10_000;
 
@@ -38,13 +39,19 @@ class BlockRewritesTest {
     return new BlockInfo(block, length, checksum, List.of(new ServerId(1)), 1);
   }
 
-  private static ByteBuffer content() { return ByteBuffer.wrap(SampleBlocks.content(BLOCK, LENGTH)); }
+  private static ByteBuffer content() {
+    return ByteBuffer.wrap(SampleBlocks.content(BLOCK, LENGTH));
+  }
 
   @Test
   void damageUnderThePageCacheIsFoundAndReported() {
     List<BlockId> reported = new ArrayList<>();
     store.onDamage(reported::add);
-    for (long offset : List.of(GEOMETRY.slotOffset(0) + 20, GEOMETRY.checksumOffset(2), GEOMETRY.dataOffset(0) + LENGTH - 1)) {
+    for (long offset :
+        List.of(
+            GEOMETRY.slotOffset(0) + 20,
+            GEOMETRY.checksumOffset(2),
+            GEOMETRY.dataOffset(0) + LENGTH - 1)) {
       store.verifyOnDisk(row);
       directory.medium(0).rot(offset);
       SampleBlocks.requireWhole(store, BLOCK, LENGTH);
@@ -87,7 +94,9 @@ class BlockRewritesTest {
   void readersOfRealFilesNeverMissAReplicaThatIsReplaced(@TempDir Path folder) {
     try (BlockStore real = SampleBlocks.open(folder, SETTINGS, BlockStoreTest.STORE)) {
       real.replace(row, content());
-      CompletableFuture<Void> rewrites = CompletableFuture.runAsync(() -> IntStream.range(0, 50).forEach(_ -> real.replace(row, content())));
+      CompletableFuture<Void> rewrites =
+          CompletableFuture.runAsync(
+              () -> IntStream.range(0, 50).forEach(_ -> real.replace(row, content())));
       while (!rewrites.isDone()) {
         SampleBlocks.requireWhole(real, BLOCK, LENGTH);
         real.verifyOnDisk(row);
@@ -101,7 +110,8 @@ class BlockRewritesTest {
   void sealedFileGoesOnlyAfterItsLastBlockHasMoved() {
     BlockInfo intact = write(store, new BlockId(12), LENGTH);
     directory.medium(0).badSector(GEOMETRY.dataOffset(1));
-    assertThat(store.salvage(BLOCK, 0, LENGTH).data()).isEqualTo(content().put(4096, new byte[4096]));
+    assertThat(store.salvage(BLOCK, 0, LENGTH).data())
+        .isEqualTo(content().put(4096, new byte[4096]));
 
     store.evacuateFiles(0, () -> false);
     assertThat(directory.numbers()).containsExactly(0, 1);

@@ -57,9 +57,19 @@ public enum MessageKind {
   /** A session has given leases back. */
   RECALLED(36),
   /** A session waits for leases of others to end; the leader holds the reply back. */
-  AWAIT_LEASE(37);
+  AWAIT_LEASE(37),
+  /** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
+  MAINTAIN(50),
+  /** Asks the leader what background work is under way. */
+  ACTIVITIES(51),
+  /** A range of a replica as it is, damaged or not, with the checksums of the whole block. */
+  BLOCK_SALVAGE(52),
+  /** The leader has a server assemble a new block from ranges of others. */
+  BLOCK_BUILD(53),
+  /** The leader starts or polls a server's scrub. */
+  SCRUB(54);
 
-  private static final int NUMBER_LIMIT = 38;
+  private static final int NUMBER_LIMIT = 256;
   private static final @Nullable MessageKind[] BY_NUMBER = index();
 
   private final int number;

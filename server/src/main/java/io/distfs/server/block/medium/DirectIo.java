@@ -72,14 +72,17 @@ final class DirectIo implements AutoCloseable {
     }
   }
 
-  RawFile file() { return file; }
+  RawFile file() {
+    return file;
+  }
 
   /** Reads any range by way of whole, aligned pages, as a descriptor with O_DIRECT requires. */
   static void read(RawFile from, long offset, ByteBuffer into) throws IOException {
     for (int done = 0; done < into.remaining(); ) {
       int skipped = (int) ((offset + done) % PAGE_BYTES);
       int count = Math.min(into.remaining() - done, STAGED_BYTES_MAX - skipped);
-      ByteBuffer stage = STAGE.get().clear().limit(Math.ceilDiv(skipped + count, PAGE_BYTES) * PAGE_BYTES);
+      ByteBuffer stage =
+          STAGE.get().clear().limit(Math.ceilDiv(skipped + count, PAGE_BYTES) * PAGE_BYTES);
       from.readFully(offset + done - skipped, MemorySegment.ofBuffer(stage));
       into.put(into.position() + done, stage, skipped, count);
       done += count;

@@ -228,7 +228,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     try {
       record.remove(number); // first: a crash after it leaves a file more than there must be
       Files.delete(file);
- boolean _ = Files.deleteIfExists(path(number, "sealed"));
+      boolean _ = Files.deleteIfExists(path(number, "sealed"));
     } catch (IOException e) {
       throw failure(file, "cannot be removed", e);
     }

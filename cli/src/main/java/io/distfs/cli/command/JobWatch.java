@@ -1,0 +1,103 @@
+package io.distfs.cli.command;
+
+import io.distfs.cli.view.ActivityView;
+import io.distfs.shared.config.TimeSpan;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.TimeToGo;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls a maintenance job through elections and restarts of servers.
+ *
+ * @param hasAdminSocket whether a first request that failed can succeed later
+ * @param pause waits between two polls
+ * @param report takes a line of progress
+ */
+record JobWatch(
+    Supplier<JobProgress> poll,
+    BooleanSupplier hasAdminSocket,
+    LongSupplier nanoClock,
+    Runnable pause,
+    Consumer<String> report) {
+  /** Long enough for an election. */
+  private static final Duration START_MAX = Duration.ofSeconds(30);
+
+  private static final Duration REPORT_PERIOD_MIN = Duration.ofSeconds(2);
+  private static final Duration REPORT_PERIOD_MAX = Duration.ofSeconds(30);
+  private static final Set<Errno> TRANSIENT =
+      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
+
+  /** Starts the job and returns its first progress. */
+  JobProgress start() {
+    long began = nanoClock.getAsLong();
+    while (true) {
+      try {
+        return poll.get();
+      } catch (FsException e) {
+        if (!mayPass(e, false) || since(began).compareTo(START_MAX) >= 0) {
+          throw e;
+        }
+      }
+      pause.run();
+    }
+  }
+
+  /** Starts the job and returns its result, which is a failure once the timeout has passed. */
+  JobProgress await(@Nullable Duration timeout) {
+    long began = nanoClock.getAsLong();
+    Duration nextReport = REPORT_PERIOD_MIN;
+    TimeToGo estimate = new TimeToGo();
+    JobProgress progress = JobProgress.running("starting", 0);
+    for (boolean reached = false; ; reached = true) {
+      progress = next(progress, reached);
+      Duration elapsed = since(began);
+      if (progress.state() != JobProgress.State.RUNNING) {
+        return progress;
+      }
+      if (timeout != null && elapsed.compareTo(timeout) >= 0) {
+        return progress.as(
+            JobProgress.State.FAILED,
+            "timed out after " + TimeSpan.text(timeout) + ": " + progress.detail());
+      }
+      long seconds = estimate.seconds(progress.bytesLeft(), nanoClock.getAsLong());
+      if (elapsed.compareTo(nextReport) >= 0) {
+        report.accept(ActivityView.line(progress.detail(), progress.bytesLeft(), seconds));
+        nextReport =
+            elapsed.plusMillis(
+                Math.clamp(
+                    elapsed.toMillis() / 4,
+                    REPORT_PERIOD_MIN.toMillis(),
+                    REPORT_PERIOD_MAX.toMillis()));
+      }
+      pause.run();
+    }
+  }
+
+  private JobProgress next(JobProgress last, boolean reached) {
+    try {
+      return poll.get();
+    } catch (FsException e) {
+      if (!mayPass(e, reached)) {
+        throw e;
+      }
+      return last.as(JobProgress.State.RUNNING, "waiting for the leader: " + e.detail());
+    }
+  }
+
+  private boolean mayPass(FsException failure, boolean reached) {
+    return TRANSIENT.contains(failure.errno())
+        && (reached || failure.errno() == Errno.EAGAIN || hasAdminSocket.getAsBoolean());
+  }
+
+  private Duration since(long nanos) {
+    return Duration.ofNanos(nanoClock.getAsLong() - nanos);
+  }
+}

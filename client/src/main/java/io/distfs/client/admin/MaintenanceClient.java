@@ -1,0 +1,73 @@
+package io.distfs.client.admin;
+
+import io.distfs.client.machine.ServersHere;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
+import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.wire.MaintenanceCodec;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Starts and watches background work, for the command line; not part of the supported API.
+ * Thread-safe; every call blocks for a bounded time.
+ */
+public final class MaintenanceClient {
+  private final AdminClient client;
+
+  /** Over a client that stays the caller's. */
+  public MaintenanceClient(AdminClient client) {
+    this.client = client;
+  }
+
+  /** Starts or polls a job, over the admin socket of a server on this machine. */
+  public JobProgress poll(JobRequest request) {
+    try {
+      return MaintenanceCodec.decodeProgress(
+          client.askSocket(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(request)));
+    } catch (FsException e) {
+      throw e.errno() == Errno.EOPNOTSUPP
+          ? new FsException(
+              e.errno(), "a server is too old for this command: upgrade all servers first", e)
+          : e;
+    }
+  }
+
+  /**
+   * Whether a server of the cluster has an admin socket on this machine that the caller may use.
+   */
+  public boolean hasAdminSocket() {
+    return client.clusterState().map().servers().stream()
+        .map(ServerInfo::address)
+        .filter(ServersHere::isHere)
+        .anyMatch(this::hasAdminSocket);
+  }
+
+  private boolean hasAdminSocket(HostPort server) {
+    try {
+      String socket = client.clusterState(server).local().adminSocket();
+      return !socket.isEmpty() && Files.isWritable(Path.of(socket));
+    } catch (FsException _) {
+      return false; // it is down
+    }
+  }
+
+  /** What the leader is working on; unknown if it is of an earlier version. */
+  public MaintenanceStatus status() {
+    try {
+      return MaintenanceCodec.decodeStatus(
+          client.askLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)));
+    } catch (FsException e) {
+      if (e.errno() != Errno.EOPNOTSUPP) {
+        throw e;
+      }
+      return MaintenanceStatus.UNKNOWN;
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.distfs.server.maintenance;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.raft.RaftEngine;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
+import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.wire.MaintenanceCodec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and tracks the jobs of maintenance commands while this server leads. Thread-safe. */
+public final class MaintenanceService {
+  /** Jobs remembered; the one polled longest ago is dropped, and starts anew if polled again. */
+  private static final int JOBS_MAX = 64;
+
+  private final RaftEngine raft;
+  private final Executor pool;
+  private final Map<Operation, LongFunction<Job>> starters = new ConcurrentHashMap<>();
+  private final List<Supplier<List<Activity>>> activities = new CopyOnWriteArrayList<>();
+  private volatile LongSupplier reclaimableBytes = MaintenanceStatus.UNKNOWN::reclaimableBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final LinkedHashMap<Key, Job> jobs = new LinkedHashMap<>();
+
+  /** A job does not outlive the term in which it began. */
+  private record Key(long term, JobRequest request) {}
+
+  /** A service whose jobs are started and polled on that pool. */
+  public MaintenanceService(RaftEngine raft, Executor pool) {
+    this.raft = raft;
+    this.pool = pool;
+  }
+
+  /**
+   * Sets how an operation starts, given the request's target. An FsException from the starter or
+   * its job fails the command with that reason, except EAGAIN, at which the command asks again.
+   */
+  public void register(Operation operation, LongFunction<Job> starter) {
+    starters.put(operation, starter);
+  }
+
+  /** Adds a source of lines for {@code distfs status}. */
+  public void addActivities(Supplier<List<Activity>> source) {
+    activities.add(source);
+  }
+
+  /** Sets the source of {@link MaintenanceStatus#reclaimableBytes}. */
+  public void setReclaimableBytes(LongSupplier source) {
+    reclaimableBytes = source;
+  }
+
+  /** Serves {@code MAINTAIN}. */
+  public RequestHandler jobHandler() {
+    return PooledHandler.ofHeaders(
+        pool,
+        header -> MaintenanceCodec.encodeProgress(poll(MaintenanceCodec.decodeRequest(header))));
+  }
+
+  /** Serves {@code ACTIVITIES}. */
+  public RequestHandler statusHandler() {
+    return PooledHandler.ofHeaders(pool, _ -> MaintenanceCodec.encodeStatus(status()));
+  }
+
+  private MaintenanceStatus status() {
+    requireLeader(raft.term());
+    return new MaintenanceStatus(
+        activities.stream().flatMap(source -> source.get().stream()).toList(),
+        reclaimableBytes.getAsLong());
+  }
+
+  private JobProgress poll(JobRequest request) {
+    Key key = new Key(raft.term(), request);
+    requireLeader(key.term());
+    JobProgress progress;
+    try {
+      Job known = find(key);
+      Job job = known == null ? start(request) : known;
+      remember(key, job);
+      progress = job.progress();
+    } catch (FsException e) {
+      if (e.errno() == Errno.EAGAIN) {
+        throw e;
+      }
+      progress = JobProgress.failed(e.detail());
+    }
+    requireLeader(key.term()); // a job that failed with the leadership starts again elsewhere
+    return progress;
+  }
+
+  private Job start(JobRequest request) {
+    LongFunction<Job> starter = starters.get(request.operation());
+    if (starter == null) {
+      throw new FsException(Errno.EOPNOTSUPP, "the leader does not support " + request.operation());
+    }
+    return starter.apply(request.target());
+  }
+
+  private void requireLeader(long term) {
+    if (!raft.isLeader() || raft.term() != term) {
+      throw new NotLeaderException(raft.leader());
+    }
+  }
+
+  private @Nullable Job find(Key key) {
+    lock.lock();
+    try {
+      return jobs.get(key);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void remember(Key key, Job job) {
+    lock.lock();
+    try {
+      jobs.putLast(key, job);
+      if (jobs.size() > JOBS_MAX) {
+        jobs.pollFirstEntry();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

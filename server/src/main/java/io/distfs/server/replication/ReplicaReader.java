@@ -1,0 +1,157 @@
+package io.distfs.server.replication;
+
+import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.RawReplica;
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.shared.checksum.Crc32c;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Checksums;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.transport.Lane;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Reply;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.BlockCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Reads blocks for a server's own use, each 4 KiB from any replica where it is intact. All that it
+ * returns is verified against the block's row. Thread-safe; blocks on disk and network.
+ */
+public final class ReplicaReader {
+  private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
+  private static final int CHUNK_BYTES = 512 << 10;
+  private static final Duration CHUNK_LIMIT = Duration.ofSeconds(30);
+
+  private final ServerId self;
+  private final Peers peers;
+  private final RpcClient rpc;
+  private final BlockStore store;
+
+  /** A reader over these parts, which stay the caller's. */
+  public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, BlockStore store) {
+    this.self = self;
+    this.peers = peers;
+    this.rpc = rpc;
+    this.store = store;
+  }
+
+  /** The whole block; errors as {@link #read}. */
+  public ByteBuffer assemble(BlockInfo row) {
+    return read(row, 0, row.length());
+  }
+
+  /**
+   * A range of a block. The local replica is tried first, others only as needed.
+   *
+   * @throws FsException EIO if all holders responded and their replicas do not suffice; EAGAIN if
+   *     one that did not respond may have what is missing
+   */
+  public ByteBuffer read(BlockInfo row, int offset, int length) {
+    int from = offset / UNIT * UNIT;
+    int to = Math.min(row.length(), Math.ceilDiv(offset + length, UNIT) * UNIT);
+    Set<ServerId> holders = new LinkedHashSet<>(List.of(self));
+    holders.addAll(row.servers());
+    List<RawReplica> replicas = new ArrayList<>();
+    FsException failure =
+        new FsException(
+            Errno.EIO,
+            "block %s is damaged or missing on all of servers %s"
+                .formatted(row.block(), row.servers()));
+    for (ServerId holder : holders) {
+      try {
+        RawReplica replica = fetch(holder, new BlockRead(row.block(), from, to - from));
+        if (replica.checksums().count() == Crc32c.unitsOf(row.length())) {
+          replicas.add(replica);
+          ByteBuffer data = Salvage.combine(row, from, replicas);
+          if (data != null) {
+            return data.slice(offset - from, length);
+          }
+        }
+      } catch (FsException e) {
+        if (e.errno() != Errno.ENOENT && e.errno() != Errno.EINVAL) {
+          failure =
+              new FsException(
+                  Errno.EAGAIN,
+                  "block %s needs the replica of server %s: %s"
+                      .formatted(row.block(), holder, e.detail()),
+                  e);
+        }
+      }
+    }
+    throw failure;
+  }
+
+  private RawReplica fetch(ServerId holder, BlockRead range) {
+    if (holder.equals(self)) {
+      return store.salvage(range.block(), range.offset(), range.length());
+    }
+    HostPort address = peers.address(holder);
+    if (address == null) {
+      throw new FsException(Errno.ENOENT, "server " + holder + " is not in the cluster");
+    }
+    ByteBuffer data = ByteBuffer.allocate(range.length());
+    Checksums checksums;
+    do {
+      BlockRead chunk =
+          new BlockRead(
+              range.block(),
+              range.offset() + data.position(),
+              Math.min(CHUNK_BYTES, data.remaining()));
+      checksums = fetchChunk(address, chunk, data);
+    } while (data.hasRemaining());
+    return new RawReplica(checksums, data.flip());
+  }
+
+  private Checksums fetchChunk(HostPort address, BlockRead chunk, ByteBuffer into) {
+    Reply reply;
+    try {
+      reply =
+          rpc.call(
+                  address,
+                  Lane.BULK,
+                  MessageKind.BLOCK_SALVAGE,
+                  RpcClient.Outgoing.of(BlockCodec.encodeRead(chunk)),
+                  CHUNK_LIMIT)
+              .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof FsException known ? known : e;
+    }
+    try (Payload payload = reply.payload()) {
+      if (payload.bytes() != chunk.length()) {
+        throw new FsException(
+            Errno.EBADMSG, "%s sent %d bytes for %s".formatted(address, payload.bytes(), chunk));
+      }
+      for (ByteBuffer view : payload.views()) {
+        into.put(view);
+      }
+      return BlockCodec.decodeReadReply(reply.header()).checksums();
+    }
+  }
+
+  /** Serves {@code BLOCK_SALVAGE} from the local store, on a pool that may wait for the disk. */
+  public RequestHandler handler(Executor pool) {
+    return new PooledHandler(
+        pool,
+        header -> {
+          BlockRead range = BlockCodec.decodeRead(header);
+          RawReplica replica = fetch(self, range);
+          return new Reply(
+              BlockCodec.encodeReadReply(new BlockRead.Reply(0, replica.checksums())),
+              Payload.of(replica.data()));
+        });
+  }
+}

@@ -1,0 +1,10 @@
+package io.distfs.shared.maintenance;
+
+/** Background work that a command can hurry. The name is what goes over the wire. */
+public enum Operation {
+  HEAL,
+  COMPACT,
+  SCRUB,
+  DRAIN,
+  REBALANCE
+}

@@ -1,0 +1,136 @@
+package io.distfs.shared.wire;
+
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
+import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.maintenance.Operation;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Bytes of the maintenance messages. Decoders throw FsException EBADMSG. Stateless. */
+public final class MaintenanceCodec {
+  private static final int ENTRIES_MAX = 255;
+
+  /** A character takes up to three bytes of UTF-8. */
+  private static final int CHARACTERS_MAX = WireLimits.TEXT_BYTES_MAX / 3;
+
+  private MaintenanceCodec() {}
+
+  /** The request {@code MAINTAIN}. */
+  public static ByteBuffer encodeRequest(JobRequest request) {
+    WireWriter writer = new WireWriter();
+    writer.text("operation", request.operation().name());
+    writer.i64(request.id());
+    writer.i64(request.target());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeRequest}. */
+  public static JobRequest decodeRequest(ByteBuffer bytes) {
+    return Decoding.decode(
+        "maintenance request",
+        bytes,
+        reader -> new JobRequest(readName(reader, Operation.class), reader.i64(), reader.i64()));
+  }
+
+  /** The response to {@code MAINTAIN}. */
+  public static ByteBuffer encodeProgress(JobProgress progress) {
+    WireWriter writer = new WireWriter();
+    writer.text("state", progress.state().name());
+    writeLine(writer, progress.detail());
+    writer.i64(progress.bytesLeft());
+    writer.count8("counts", progress.counts().size(), ENTRIES_MAX);
+    progress
+        .counts()
+        .forEach(
+            (field, count) -> {
+              writer.text("field", field);
+              writer.i64(count);
+            });
+    writer.count16("files", progress.lostFiles().size(), JobProgress.FILES_MAX);
+    Decoding.writeAll(writer, progress.lostFiles(), MaintenanceCodec::writeLine);
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeProgress}. */
+  public static JobProgress decodeProgress(ByteBuffer bytes) {
+    return Decoding.decode(
+        "job progress",
+        bytes,
+        reader ->
+            new JobProgress(
+                readName(reader, JobProgress.State.class),
+                reader.text("detail"),
+                reader.i64(),
+                readCounts(reader),
+                Decoding.readAll(
+                    reader,
+                    reader.count16("files", JobProgress.FILES_MAX, Short.BYTES),
+                    each -> each.text("path"))));
+  }
+
+  private static Map<String, Long> readCounts(WireReader reader) {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    for (int left = reader.count8("counts", ENTRIES_MAX, Long.BYTES); left > 0; left--) {
+      String field = reader.text("field");
+      if (counts.put(field, reader.i64()) != null) {
+        throw reader.invalid("field " + field + " comes twice", null);
+      }
+    }
+    return counts;
+  }
+
+  /** The response to {@code ACTIVITIES}. */
+  public static ByteBuffer encodeStatus(MaintenanceStatus status) {
+    WireWriter writer = new WireWriter();
+    writer.count8("activities", status.activities().size(), ENTRIES_MAX);
+    for (Activity activity : status.activities()) {
+      writer.text("name", activity.name());
+      writeLine(writer, activity.detail());
+      writer.i64(activity.bytesLeft());
+      writer.i64(activity.secondsLeft());
+      writer.flag(activity.problem());
+    }
+    writer.i64(status.reclaimableBytes());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeStatus}. */
+  public static MaintenanceStatus decodeStatus(ByteBuffer bytes) {
+    return Decoding.decode(
+        "maintenance status",
+        bytes,
+        reader ->
+            new MaintenanceStatus(
+                Decoding.readAll(
+                    reader,
+                    reader.count8("activities", ENTRIES_MAX, Long.BYTES),
+                    MaintenanceCodec::readActivity),
+                reader.i64()));
+  }
+
+  private static Activity readActivity(WireReader reader) {
+    return new Activity(
+        reader.text("name"),
+        reader.text("detail"),
+        reader.i64(),
+        reader.i64(),
+        reader.flag("problem"));
+  }
+
+  /** A text for people is cut rather than refused. */
+  private static void writeLine(WireWriter writer, String text) {
+    writer.text("line", text.substring(0, Math.min(text.length(), CHARACTERS_MAX)));
+  }
+
+  private static <E extends Enum<E>> E readName(WireReader reader, Class<E> type) {
+    String name = reader.text(type.getSimpleName());
+    try {
+      return Enum.valueOf(type, name);
+    } catch (IllegalArgumentException e) {
+      throw reader.invalid("want a known " + type.getSimpleName() + ", have " + name, e);
+    }
+  }
+}
