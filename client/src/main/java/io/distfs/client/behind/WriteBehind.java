@@ -85,8 +85,11 @@ public final class WriteBehind {
   }
 
   /**
-   * From now on this hears of the inodes of each change that is {@linkplain #waited waited} for.
+   * Sets a listener for the inodes of each {@linkplain #waited synchronous} change.
+   *
+   * @deprecated unused by the client
    */
+  @Deprecated
   public void beforeWaited(Consumer<List<InodeId>> listener) {
     beforeWaited = listener;
   }

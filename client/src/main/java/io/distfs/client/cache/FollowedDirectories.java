@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A name is one bit, by its hash, that is never taken out: no order of outcomes can make one
  * look free that is not. A name that was removed, or shares its bit, is asked for.
+ *
+ * @deprecated unused by the client; kept for programs built against version 0.1.0
  */
+@Deprecated
 public final class FollowedDirectories {
   /** Most names that come with one question; a large directory takes several. */
   public static final int PAGE_ENTRIES = 128;

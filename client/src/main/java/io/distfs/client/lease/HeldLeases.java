@@ -10,7 +10,6 @@ import io.distfs.shared.message.Lease;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,8 +66,6 @@ public final class HeldLeases implements Validity {
   @GuardedBy("lock")
   private @Nullable Long strayNanos;
 
-  /** The last lease that came with a number. */
-  private volatile @Nullable Lease lent;
 
   /**
    * The time in which leases of one generation count.
@@ -289,9 +286,6 @@ public final class HeldLeases implements Validity {
             && askedNanos - since >= 0) {
           leases.put(inode, since);
           bare.remove(inode);
-          if (lease.number() != 0) {
-            lent = lease;
-          }
         }
       }
       bare.forEach(this::giveUp);
@@ -301,11 +295,6 @@ public final class HeldLeases implements Validity {
     }
   }
 
-  /** The lease of one of these that can be given back unasked, if there is one. */
-  @Nullable Lease lent(List<InodeId> inodes) {
-    Lease last = lent;
-    return last != null && inodes.contains(last.inode()) ? last : null;
-  }
 
   /** An inode was made here, and nobody else can know it yet. */
   void born(InodeId inode) {
@@ -335,10 +324,6 @@ public final class HeldLeases implements Validity {
   private void giveUp(InodeId inode) {
     givenUpNanos.set(place(inode), clock.nanos());
     leases.remove(inode);
-    Lease last = lent;
-    if (last != null && last.inode().equals(inode)) {
-      lent = null;
-    }
   }
 
   @GuardedBy("lock")

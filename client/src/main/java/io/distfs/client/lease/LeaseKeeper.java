@@ -74,8 +74,15 @@ public final class LeaseKeeper {
      */
     long forget(InodeId inode);
 
-    /** As {@link #forget}, for who is about to change a name in it. */
-    long forgetDirectory(InodeId directory);
+/**
+   * As {@link #forget}.
+   *
+   * @deprecated never called
+   */
+  @Deprecated
+default long forgetDirectory(InodeId directory) {
+return forget(directory);
+}
 
     /**
      * Has it answer nothing out of its caches any more that it has of the content of open files.
@@ -136,10 +143,13 @@ public final class LeaseKeeper {
         firstAnswer.completeOnTimeout(null, ALIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /** These are about to be changed by a command that is waited for; on its caller's thread. */
-  public void changing(List<InodeId> inodes) {
-    recalls.giveBackLent(inodes);
-  }
+/**
+   * Does nothing.
+   *
+   * @deprecated leases are released only when the leader recalls them
+   */
+  @Deprecated
+  public void changing(List<InodeId> inodes) {}
 
   /** Sends what is due. */
   public void tick() {

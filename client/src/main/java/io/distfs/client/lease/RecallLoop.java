@@ -6,7 +6,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
-import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.List;
@@ -121,18 +120,6 @@ final class RecallLoop {
     }
   }
 
-  /**
-   * Gives a directory back unasked that is about to be changed here, and by another mount next: the
-   * leader would recall it with the outcome, which costs as much as half a commit.
-   */
-  void giveBackLent(List<InodeId> changed) {
-    Lease lent = parts.held().lent(changed);
-    Line on = line;
-    if (lent != null && on != null && !parts.writes().has(lent.inode())) {
-      parts.held().drop(lent.inode());
-      answer(on, List.of(done(lent.number(), parts.frontEnd().forgetDirectory(lent.inode()))));
-    }
-  }
 
   private void answer(Line on, List<Recalled.Done> done) {
     var _ =
@@ -161,10 +148,8 @@ final class RecallLoop {
     }
     parts.frontEnd().awaitUsers(recall.inode());
     parts.held().drop(recall.inode());
-    return done(recall.number(), parts.frontEnd().forget(recall.inode()));
+    long namedNanos = parts.frontEnd().forget(recall.inode());
+return new Recalled.Done(recall.number(), (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
   }
 
-  private static Recalled.Done done(long number, long namedNanos) {
-    return new Recalled.Done(number, (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
-  }
 }

@@ -262,7 +262,12 @@ public final class MetadataClient implements AutoCloseable {
     }
   }
 
-  /** A question that nobody waits for; the answer, if any, is handed to what must not block. */
+  /**
+   * Sends a query once, without waiting; the consumer of the response must not block.
+   *
+   * @deprecated unused by the client; call {@link #query}
+   */
+  @Deprecated
   public void queryAhead(Query query, Consumer<Answer> onAnswer) {
     questions.askAhead(query, onAnswer);
   }

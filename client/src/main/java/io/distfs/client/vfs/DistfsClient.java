@@ -194,7 +194,6 @@ public final class DistfsClient {
                   background,
                   late.frontEnd));
       late.frontEnd.takeLeases = keeper::begin;
-      behind.beforeWaited(keeper::changing);
       metadata.onTick(_ -> keeper.tick());
     }
     return new DistfsVfs(

@@ -36,10 +36,6 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
     return invalidations.recalled(inode);
   }
 
-  @Override
-  public long forgetDirectory(InodeId directory) {
-    return invalidations.directoryRecalled(directory);
-  }
 
   @Override
   public void awaitUsers(InodeId inode) {

@@ -37,7 +37,12 @@ public interface InvalidationListener {
     return 0;
   }
 
-  /** As {@link #recalled} of a directory, within an operation that changes it. */
+  /**
+   * As {@link #recalled} of a directory.
+   *
+   * @deprecated never called
+   */
+  @Deprecated
   default long directoryRecalled(InodeId directory) {
     return recalled(directory);
   }

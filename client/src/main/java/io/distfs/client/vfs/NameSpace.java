@@ -1,10 +1,7 @@
 package io.distfs.client.vfs;
 
-import static io.distfs.client.cache.FollowedDirectories.PAGE_ENTRIES;
-
 import io.distfs.client.cache.AttributeCache;
 import io.distfs.client.cache.CompleteDirectories;
-import io.distfs.client.cache.FollowedDirectories;
 import io.distfs.client.cache.NameCache;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
@@ -36,7 +33,6 @@ final class NameSpace implements FileParts.AttributeSink {
   private final AttributeCache attributes;
   private final NameCache names;
   private final CompleteDirectories complete;
-  private final FollowedDirectories followed;
   private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
   private final Consumer<Attributes> onLearned;
@@ -53,7 +49,6 @@ final class NameSpace implements FileParts.AttributeSink {
     this.attributes = new AttributeCache(clock, validity);
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
-    this.followed = new FollowedDirectories(validity);
     this.onLearned = onLearned;
   }
 
@@ -69,7 +64,7 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Found _ -> false;
       case NameCache.Known.Unknown _ ->
           complete.absence(parent, name) == CompleteDirectories.Absence.CERTAIN
-              || followed.isAbsent(parent, name);
+              ;
     };
   }
 
@@ -204,42 +199,11 @@ final class NameSpace implements FileParts.AttributeSink {
     if (known != null) {
       return known;
     }
-    long asked = clock.nanos();
-    FollowedDirectories.Place place = followed.next(inode);
-    return place == null
-        ? askAttributes(inode, asked)
-        : caughtUp(place, page(newest(inode, place)), asked);
+    return askAttributes(inode, clock.nanos());
   }
 
-  /** The question for a directory's attributes together with its newest names. */
-  private static Query.ReadDirectory newest(InodeId directory, FollowedDirectories.Place from) {
-    return new Query.ReadDirectory(directory, from.cookie(), PAGE_ENTRIES, false);
-  }
 
-  private Attributes caughtUp(FollowedDirectories.Place from, Answer.Listing page, long asked) {
-    followed.listed(from, page, asked);
-    return learn(page.directory(), asked);
-  }
 
-  /**
-   * An own command has made a name. Where two mounts take turns, this asks for what the next own
-   * turn needs: the answer comes while the other is still busy with its file.
-   */
-  void askForNextTurn(InodeId directory) {
-    boolean isPassedOn = validity.isByLease() && attributes.get(directory) == null;
-    FollowedDirectories.Place from = isPassedOn ? followed.nextIfTakingTurns(directory) : null;
-    if (from == null) {
-      return;
-    }
-    long asked = clock.nanos();
-    metadata.queryAhead(
-        new Query.AfterNextChange(newest(directory, from)),
-        answer -> {
-          if (answer instanceof Answer.Listing page) {
-            Attributes _ = caughtUp(from, page, asked);
-          }
-        });
-  }
 
   private Answer.Listing page(Query.ReadDirectory query) {
     if (metadata.query(query) instanceof Answer.Listing listing) {
@@ -320,7 +284,6 @@ final class NameSpace implements FileParts.AttributeSink {
     boolean isInOrder = by == MadeBy.DIRTY_CHANGE;
     names.change(parent, name, made.inode(), askedNanos);
     complete.added(parent, name, made.inode(), isInOrder);
-    followed.added(parent, name);
     if (made.type() == FileType.DIRECTORY) {
       complete.moved(made.inode(), parent, isInOrder);
     }
@@ -349,7 +312,6 @@ final class NameSpace implements FileParts.AttributeSink {
   void doubt(InodeId parent, FileName name) {
     names.forget(parent, name);
     complete.forget(parent);
-    followed.forget(parent);
     attributes.invalidate(parent);
   }
 
@@ -363,7 +325,6 @@ final class NameSpace implements FileParts.AttributeSink {
   void forget(InodeId inode) {
     attributes.forget(inode);
     complete.forget(inode);
-    followed.forget(inode);
   }
 
   /** See {@link NameCache#paths}. */
@@ -380,7 +341,6 @@ final class NameSpace implements FileParts.AttributeSink {
   void forgetNames() {
     names.forgetAll();
     complete.forgetAll();
-    followed.forgetAll();
   }
 
   private @Nullable Attributes cached(InodeId parent, FileName name) {
@@ -388,7 +348,7 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Found found -> attributes.get(found.inode());
       case NameCache.Known.Absent _ -> throw absent(parent, name);
       case NameCache.Known.Unknown _ -> {
-        if (followed.isAbsent(parent, name) || isAbsentFromComplete(parent, name)) {
+        if ( isAbsentFromComplete(parent, name)) {
           throw absent(parent, name);
         }
         yield null;
@@ -457,7 +417,6 @@ final class NameSpace implements FileParts.AttributeSink {
   }
 
   private void missed(InodeId directory) {
-    followed.missed(directory);
     if (misses.areMany(directory)) {
       Answer.Listing _ = list(directory, 0, Query.PAGE_MAX); // tells of all other free names
     }

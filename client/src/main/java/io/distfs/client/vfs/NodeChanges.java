@@ -356,7 +356,6 @@ final class NodeChanges {
           Result.Node node = node(metadata.make(make::apply));
           space.made(parent, node.attributes(), asked);
           learn(node, parent, name, asked);
-          space.askForNextTurn(parent);
           return node;
         });
   }

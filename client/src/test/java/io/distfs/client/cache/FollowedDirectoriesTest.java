@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class FollowedDirectoriesTest {
   private static final InodeId DIRECTORY = new InodeId(7);
 

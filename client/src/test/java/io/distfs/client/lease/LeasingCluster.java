@@ -31,12 +31,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +68,7 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** What the last question said of its generation. */
   public volatile Generation sureOf = Generation.NONE;
 
-  /** Whether the root's leases come with a number, by which they can be given back unasked. */
+  /** Whether the root's leases come with a number, as from a server of version 0.1.0. */
   public volatile boolean lends;
 
   /** Whether outcomes bring no lease of the root, as where it changes hands each time. */
@@ -86,14 +83,11 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   private final Map<SessionId, Deque<CompletableFuture<AwaitRecall.Reply>>> waits = new HashMap<>();
   private final List<Wish> wishes = new ArrayList<>();
 
-  /** Questions for the next change of the root. */
-  private final Queue<HeldBack> heldBack = new ConcurrentLinkedQueue<>();
 
   private long lastNumber;
 
   private record Holding(SessionId session, InodeId inode) {}
 
-  private record HeldBack(SessionId by, Supplier<CompletableFuture<?>> answer) {}
 
   private record Wish(SessionId by, Set<InodeId> inodes, CompletableFuture<Void> free) {}
 
@@ -122,18 +116,6 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   public CompletableFuture<LeasedQuery.Reply> query(
       HostPort to, LeasedQuery message, Duration deadline) {
     sureOf = message.sureOf();
-    if (!(message.query() instanceof Query.AfterNextChange)) {
-      return answer(to, message, deadline);
-    }
-    CompletableFuture<LeasedQuery.Reply> reply = new CompletableFuture<>();
-    heldBack.add(
-        new HeldBack(
-            message.session(), () -> answer(to, message, deadline).thenAccept(reply::complete)));
-    return reply;
-  }
-
-  private CompletableFuture<LeasedQuery.Reply> answer(
-      HostPort to, LeasedQuery message, Duration deadline) {
     return known(
         () ->
             query(to, message.query(), deadline)
@@ -180,22 +162,10 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
                       new Mutation.NotYet()); // it uses the number up
           return mutate(to, carriedOut, deadline)
               .thenApply(outcome -> ended(command, outcome, inTheWay))
-              .thenCompose(ended -> answerHeldBack(command, ended).thenApply(_ -> ended));
+              ;
         });
   }
 
-  /**
-   * The changer hears its outcome after the asker has its answer. Else the next change could pass
-   * between that answer and its lease, which this leader would not notice.
-   */
-  private CompletableFuture<?> answerHeldBack(Command command, LeasedOutcome ended) {
-    boolean isChanged =
-        ended.inTheWay().isEmpty() && touched(command.mutation()).contains(InodeId.ROOT);
-    HeldBack question = isChanged ? heldBack.poll() : null;
-    return question == null || question.by().equals(command.session())
-        ? CompletableFuture.completedFuture(null)
-        : question.answer().get();
-  }
 
   private synchronized LeasedOutcome ended(
       Command command, Outcome outcome, List<AwaitLease.Wanted> inTheWay) {

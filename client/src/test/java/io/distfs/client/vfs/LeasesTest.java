@@ -66,18 +66,14 @@ class LeasesTest {
   }
 
   @Test
-  void whoLooksForFreeNamesBesideAnotherAsksOnceForEachChange() {
+  void negativeEntriesEndWhenAnotherClientCreatesTheName() {
     takeLeases();
     for (int round = 0; round < 30; round++) {
       String name = "f" + round;
       String next = "f" + (round + 1);
       one.vfs.release(one.create(name));
       assertThat(other.vfs.getAttributes(InodeId.ROOT).inode()).isEqualTo(InodeId.ROOT);
-      int asked = cluster.queries.get();
       TestClient.assertErrno(Errno.ENOENT, () -> other.lookup(next));
-      if (round >= 10) {
-        assertThat(cluster.queries.get()).isEqualTo(asked);
-      }
       assertThat(other.lookup(name).size()).isZero();
     }
     other.vfs.release(other.create("own"));
@@ -90,39 +86,21 @@ class LeasesTest {
   }
 
   @Test
-  void twoThatTakeTurnsKnowOfTheOthersNameBeforeTheyAsk() {
+  void alternatingClientsStayCoherentUnderAnOlderServersNumberedLeases() {
     takeLeases();
     cluster.lends = true;
     cluster.passesOn = true;
-    int unasked = 0;
     for (int turn = 0; turn < 60; turn++) {
       TestClient next = turn % 2 == 0 ? one : other;
       String name = "f" + turn;
-      int asked = cluster.queries.get();
       assertThat(next.vfs.getAttributes(InodeId.ROOT).times().mtime())
           .isEqualTo(cluster.attributes(InodeId.ROOT).times().mtime());
       TestClient.assertErrno(Errno.ENOENT, () -> next.lookup(name));
-      unasked += cluster.queries.get() == asked ? 1 : 0;
       next.vfs.release(next.create(name));
     }
-    assertThat(unasked).isGreaterThan(20);
     assertThat(one.lookup("f59").size()).isZero();
   }
 
-  @Test
-  void aLeaseWithANumberIsForgottenAndGivenBackWithTheNextChange() {
-    takeLeases();
-    TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("first"));
-    one.vfs.release(one.create("first")); // by now the other listens for recalls
-    forgotten.clear();
-    cluster.lends = true;
-    assertThat(other.vfs.getAttributes(InodeId.ROOT).inode()).isEqualTo(InodeId.ROOT);
-    assertThat(forgotten).isEmpty();
-    int before = cluster.givenBack.get();
-    other.vfs.release(other.create("f"));
-    assertThat(cluster.givenBack).as("its own, and the one in its way").hasValue(before + 2);
-    assertThat(forgotten).containsExactly(InodeId.ROOT);
-  }
 
   @Test
   void whoHasAFileOpenReadsWhatTheOtherHasWrittenToIt() {

@@ -83,11 +83,6 @@ public final class LeasedKernel implements AutoCloseable {
     return told.waitNanos(inode);
   }
 
-  /** As {@link #recalled}. A directory has no pages, so a worker can tell the kernel itself. */
-  long directoryRecalled(InodeId directory) {
-    boolean isKnown = kernel.send(directory, Invalidation.ATTRIBUTES_ONLY, 0);
-    return isKnown ? told.waitNanos(directory) : recalled(directory);
-  }
 
   /** Returns when the reads are answered that are under way, or after a moment. */
   void awaitReads(InodeId inode) {

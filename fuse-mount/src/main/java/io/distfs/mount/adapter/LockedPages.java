@@ -64,10 +64,6 @@ public final class LockedPages implements InvalidationListener {
     return leased.recalled(inode);
   }
 
-  @Override
-  public long directoryRecalled(InodeId directory) {
-    return leased.directoryRecalled(directory);
-  }
 
   @Override
   public void doubted(InodeId inode, boolean contentToo) {

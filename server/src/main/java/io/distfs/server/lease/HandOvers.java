@@ -23,7 +23,7 @@ final class HandOvers {
   private final @Nullable Last[] last = new Last[PLACES];
 
   private record Last(
-      InodeId inode, boolean isDirectory, SessionId by, long atNanos, int handOvers) {
+      InodeId inode,  SessionId by, long atNanos, int handOvers) {
     boolean isRecent(long nowNanos) {
       return nowNanos - atNanos < APART_NANOS_MAX;
     }
@@ -38,9 +38,7 @@ final class HandOvers {
           before != null && !before.by.equals(landed.by()) && before.isRecent(nowNanos)
               ? Math.min(IN_A_ROW, before.handOvers + 1)
               : 0;
-      boolean isDirectory =
-          landed.change().entries().stream().anyMatch(name -> name.directory().equals(inode));
-      last[place(inode)] = new Last(inode, isDirectory, landed.by(), nowNanos, handOvers);
+      last[place(inode)] = new Last(inode,  landed.by(), nowNanos, handOvers);
       if (handOvers == IN_A_ROW) {
         passedOn.add(inode);
       }
@@ -55,14 +53,6 @@ final class HandOvers {
     }
   }
 
-  /** Whether who looks at it now is likely to change one name, and then leave it to another. */
-  boolean isDirectoryInTurns(InodeId inode, long nowNanos) {
-    Last known = of(inode);
-    return known != null
-        && known.isDirectory
-        && known.handOvers == IN_A_ROW
-        && known.isRecent(nowNanos);
-  }
 
   private @Nullable Last of(InodeId inode) {
     Last there = last[place(inode)];

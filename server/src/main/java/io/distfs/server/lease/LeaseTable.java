@@ -145,7 +145,7 @@ public final class LeaseTable {
       recent.changed(inode, told.session(), told.index());
       handOvers.changedAhead(inode);
       if (session != null && !session.silent) {
-        hold(session, inode);
+        holders.add(inode, session.holder);
       }
     }
   }
@@ -325,23 +325,14 @@ public final class LeaseTable {
     for (InodeId inode : told.inodes()) {
       askers.fulfil(inode, session.id);
       if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
-        leases.add(grant(session, inode, nowNanos));
+        holders.add(inode, session.holder);
+leases.add(new Lease(inode, Lease.Kind.READ));
       }
     }
     return leases;
   }
 
-  private Lease grant(LeaseSession session, InodeId inode, long nowNanos) {
-    hold(session, inode);
-    return handOvers.isDirectoryInTurns(inode, nowNanos)
-        ? session.lend(inode, outbox.nextNumber())
-        : new Lease(inode, Lease.Kind.READ);
-  }
 
-  private void hold(LeaseSession session, InodeId inode) {
-    holders.add(inode, session.holder);
-    session.granted(inode);
-  }
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
     return !recent.isAsOf(inode, session.id, index)
@@ -510,15 +501,12 @@ public final class LeaseTable {
     }
     for (Recalled.Done one : done) {
       Recall recall = session.recalls.done(one.number());
-      InodeId inode = recall == null ? session.returned(one.number()) : recall.inode();
-      if (recall != null) {
-        answered(session, recall, nowNanos);
-      } else if (inode != null) {
-        // Unasked, it says nothing of a write lease: the outcome that brings one may be on its way.
-        holders.remove(inode, session.holder);
+      if (recall == null) {
+        continue;
       }
-      if (inode != null && one.namedMillis() > 0) {
-        believed.note(id, inode, nowNanos + one.namedMillis() * NANOS_PER_MILLI);
+      answered(session, recall, nowNanos);
+      if (one.namedMillis() > 0) {
+        believed.note(id, recall.inode(), nowNanos + one.namedMillis() * NANOS_PER_MILLI);
       }
     }
   }

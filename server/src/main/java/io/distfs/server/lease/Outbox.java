@@ -28,7 +28,7 @@ final class Outbox {
   }
 
   /** With the term in front no number is ever another leader's. */
-  long nextNumber() {
+  private long nextNumber() {
     return ((term << Integer.SIZE) | (++lastRecall & 0xFFFF_FFFFL)) & Long.MAX_VALUE;
   }
 

@@ -54,7 +54,7 @@ final class ChangeGate {
   private final LongSupplier nanoClock;
   private final Leases leases;
   private final Batcher batcher;
-  private final NextChangeLine nextChanges;
+  
 
   /** Has what is held up looked at again, on another thread. */
   private final Runnable lookSoon;
@@ -80,13 +80,12 @@ final class ChangeGate {
       LongSupplier nanoClock,
       Leases leases,
       Batcher batcher,
-      NextChangeLine nextChanges,
+      
       Runnable lookSoon) {
     this.state = state;
     this.nanoClock = nanoClock;
     this.leases = leases;
     this.batcher = batcher;
-    this.nextChanges = nextChanges;
     this.lookSoon = lookSoon;
   }
 
@@ -300,9 +299,6 @@ final class ChangeGate {
                   table.generation(session),
                   written == null ? given : table.widen(given, written, now));
             });
-    if (entrant != null && !entrant.change().isFlush()) {
-      nextChanges.changed(session, entrant.change().inodes());
-    }
     if (!idle || isAnyRecalled()) {
       lookSoon.run(); // somebody may wait for just these names, or is to give a lease back
     }

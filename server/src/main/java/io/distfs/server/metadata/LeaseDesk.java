@@ -36,7 +36,6 @@ final class LeaseDesk {
   private final RecallLine line;
   private final ChangeGate gate;
   private final QuestionLine questions;
-  private final NextChangeLine nextChanges = new NextChangeLine();
 
   /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
   private final AtomicInteger reasons = new AtomicInteger();
@@ -49,7 +48,7 @@ final class LeaseDesk {
     this.times = LeaseTimes.of(parts.session());
     this.leases = new Leases(state::appliedIndex);
     this.line = new RecallLine(leases);
-    this.gate = new ChangeGate(state, nanoClock, leases, batcher, nextChanges, this::lookSoon);
+    this.gate = new ChangeGate(state, nanoClock, leases, batcher, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
     state.onApplied(this::applied);
   }
@@ -70,9 +69,6 @@ final class LeaseDesk {
     return questions;
   }
 
-  NextChangeLine nextChanges() {
-    return nextChanges;
-  }
 
   LeaseTimes times() {
     return times;
@@ -166,7 +162,6 @@ final class LeaseDesk {
       LOG.info("sessions {} are silent: what they believe holds up nobody any more", lapsed);
     }
     line.endPeriods(now);
-    nextChanges.tick(now);
     lookSoon();
   }
 

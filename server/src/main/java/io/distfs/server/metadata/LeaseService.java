@@ -153,13 +153,10 @@ public final class LeaseService {
     if (!isServed(responder)) {
       return;
     }
-    Runnable answer = () -> metadata.ask(query, responder, this::withLeases);
-    if (query.query() instanceof Query.AfterNextChange next) {
-      var question =
-          new NextChangeLine.Question(query.session(), responder, answer, nanoClock.getAsLong());
-      desk.nextChanges().hold(next.read().directory(), question);
+    if (query.query() instanceof Query.AfterNextChange) {
+      responder.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
     } else {
-      answer.run();
+      metadata.ask(query, responder, this::withLeases);
     }
   }
 

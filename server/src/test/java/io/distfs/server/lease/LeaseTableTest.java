@@ -15,8 +15,6 @@ import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader knows of leases, rule by rule; {@link LeaseModelTest} has them all at once. */
 class LeaseTableTest {
@@ -317,31 +315,8 @@ class LeaseTableTest {
     assertThat(keeps(WRITER, 0)).as("who goes on alone").isTrue();
   }
 
-  /** The number of the reader's lease, when the hand-overs are found out and it looks. */
-  private long lend() {
-    handOverThreeTimes();
-    assertThat(keeps(READER, 0)).isFalse();
-    answerRecall(READER);
-    return look(0).getFirst().number();
-  }
 
-  @Test
-  void aLeaseThatIsGivenBackUnaskedNeedsNoRecall() {
-    table.givenBack(READER, List.of(new Recalled.Done(lend(), 400)), 0);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
-    assertThat(table.isFree(WRITER, List.of(new Wanted(INODE, true)), 0)).as("its name").isFalse();
-    assertThat(keeps(WRITER, 0)).isFalse();
-    assertThat(keeps(READER, 0)).isFalse();
-    assertThat(table.recalls(READER, 0)).isEmpty();
-  }
 
-  @Test
-  void aWriteLeaseIsNotGivenBackUnasked() {
-    long number = lend();
-    table.written(READER, 7, List.of(INODE));
-    table.givenBack(READER, List.of(new Recalled.Done(number, 0)), 0);
-    assertThat(table.isShared(WRITER, List.of(INODE), 0)).isFalse();
-  }
 
   @Test
   void aSessionThatIsOverIsToBeToldNothing() {
@@ -352,13 +327,12 @@ class LeaseTableTest {
     assertThat(table.recalled()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, SECOND})
-  void aNumberThatComesBackLateIsNothingToTheNextLease(long nextNanos) {
-    long number = lend();
-    assertThat(look(nextNanos)).hasSize(1);
-    table.givenBack(READER, List.of(new Recalled.Done(number, 0)), nextNanos);
-    assertThat(table.isFree(WRITER, CHANGED, nextNanos)).isFalse();
+  @Test
+  void aReleaseThatMatchesNoRecallIsIgnored() {
+    table.heard(READER, Generation.NONE, 0);
+    assertThat(look(0)).hasSize(1);
+    table.givenBack(READER, List.of(new Recalled.Done(7, 0)), 0);
+    assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
   }
 
   @Test

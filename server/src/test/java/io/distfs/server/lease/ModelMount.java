@@ -31,7 +31,6 @@ final class ModelMount {
   private final Map<Integer, Long> overtaken = new HashMap<>();
 
   private final Map<Integer, Integer> changing = new HashMap<>();
-  private @Nullable Lease lent;
   private Generation generation = Generation.NONE;
   private long forgottenAt;
   private long trustedUntil = -1;
@@ -147,7 +146,6 @@ final class ModelMount {
       if (lease.kind() == Lease.Kind.READ && isCurrent(answer, inode, asked, ownChanges)) {
         cache.put(inode, answer.told().get(inode));
         taken.add(inode);
-        lent = lease.number() == 0 ? lent : lease;
       }
     }
     return taken;
@@ -313,17 +311,9 @@ final class ModelMount {
       changing.merge(inode, 1, Integer::sum);
       overtaken.put(inode, at - 1);
     }
-    giveBackLent(touched);
     submit(wish, ++lastCommand, at, new boolean[1], done);
   }
 
-  private void giveBackLent(List<Integer> forgotten) {
-    Lease last = lent;
-    if (last != null && forgotten.contains((int) last.inode().value())) {
-      var done = new Recalled.Done(last.number(), namedMillis((int) last.inode().value()));
-      toLeader(leader -> leader.givenBack(session, List.of(done)));
-    }
-  }
 
   /** Again and again until there is an outcome. */
   private void submit(Wish wish, long number, long at, boolean[] answered, Runnable done) {

@@ -50,8 +50,7 @@ public sealed interface Query {
       implements Query {}
 
   /**
-   * As {@link ReadDirectory}, not before another session has changed the directory: asked ahead by
-   * one that takes turns with it. Fails with ENODATA if no such change comes next, and soon.
+   * A prefetch that clients of version 0.1.0 send when two mounts alternate in a directory. The leader responds with ENODATA, and those clients then read the directory when they need it.
    */
   record AfterNextChange(ReadDirectory read) implements Query {}
 
