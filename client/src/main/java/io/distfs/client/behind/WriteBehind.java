@@ -19,6 +19,7 @@ import io.distfs.shared.message.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -156,6 +157,29 @@ public final class WriteBehind {
     try {
       endGathering();
       return judge.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Runs a step during which no other change is queued or completed and no write lease comes or
+   * goes. The step must not wait for a server or for the kernel.
+   */
+  public boolean atomically(BooleanSupplier step) {
+    lock.lock();
+    try {
+      return step.getAsBoolean();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #atomically} without a result. */
+  public void runAtomically(Runnable step) {
+    lock.lock();
+    try {
+      step.run();
     } finally {
       lock.unlock();
     }

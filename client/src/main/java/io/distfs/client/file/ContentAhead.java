@@ -14,7 +14,6 @@ import io.distfs.shared.rules.NewAttributes;
 import io.distfs.shared.rules.NewContent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +40,11 @@ final class ContentAhead {
    */
   boolean write(
       FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
-    Lock lock = behind.leases().lock();
-    lock.lock();
-    try {
+    return behind.atomically(() -> writeIfLeased(file, batch, segments, blocks));
+  }
+
+  private boolean writeIfLeased(
+      FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
       FileContent.Told told = file.lastTold();
       if (told == null
           || !behind.isOn()
@@ -60,9 +61,7 @@ final class ContentAhead {
           batch,
           last,
           new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
-    } finally {
-      lock.unlock();
-    }
+    
   }
 
   private boolean write(

@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -206,13 +205,7 @@ final class OpenInode implements WriteBehind.Gathering {
 
   @Override
   public void flushSoon() {
-    Lock lock = parts.behind().leases().lock(); // no other change comes in between
-    lock.lock();
-    try {
-      content.takeAll().forEach(this::start);
-    } finally {
-      lock.unlock();
-    }
+    parts.behind().runAtomically(() -> content.takeAll().forEach(this::start));
   }
 
   /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
