@@ -151,8 +151,8 @@ class LeaseServiceTest {
 
   @Test
   void anOlderClientsPrefetchOfTheNextChangeGetsEnodata() {
-start(1);
-LeasingClient asker = mount();
+    start(1);
+    LeasingClient asker = mount();
     Query next = new Query.AfterNextChange(new Query.ReadDirectory(InodeId.ROOT, 0, 128, false));
     assertThatThrownBy(() -> asker.query(next))
         .isInstanceOfSatisfying(

@@ -45,23 +45,19 @@ final class ContentAhead {
 
   private boolean writeIfLeased(
       FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
-      FileContent.Told told = file.lastTold();
-      if (told == null
-          || !behind.isOn()
-          || !batch.session().alive()
-          || !behind.leases().mayFlush(file.inode())
-          || file.reservations().isPending()) {
-        return false;
-      }
-      Attributes last = told.attributes();
-      List<Segment> placed =
-          batch.isAppend() ? WriteCommands.placed(segments, last.size()) : segments;
-      return write(
-          file,
-          batch,
-          last,
-          new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
-    
+    FileContent.Told told = file.lastTold();
+    if (told == null
+        || !behind.isOn()
+        || !batch.session().alive()
+        || !behind.leases().mayFlush(file.inode())
+        || file.reservations().isPending()) {
+      return false;
+    }
+    Attributes last = told.attributes();
+    List<Segment> placed =
+        batch.isAppend() ? WriteCommands.placed(segments, last.size()) : segments;
+    return write(
+        file, batch, last, new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
   }
 
   private boolean write(

@@ -66,7 +66,6 @@ public final class HeldLeases implements Validity {
   @GuardedBy("lock")
   private @Nullable Long strayNanos;
 
-
   /**
    * The time in which leases of one generation count.
    *
@@ -294,7 +293,6 @@ public final class HeldLeases implements Validity {
       lock.unlock();
     }
   }
-
 
   /** An inode was made here, and nobody else can know it yet. */
   void born(InodeId inode) {

@@ -74,15 +74,15 @@ public final class LeaseKeeper {
      */
     long forget(InodeId inode);
 
-/**
-   * As {@link #forget}.
-   *
-   * @deprecated never called
-   */
-  @Deprecated
-default long forgetDirectory(InodeId directory) {
-return forget(directory);
-}
+    /**
+     * As {@link #forget}.
+     *
+     * @deprecated never called
+     */
+    @Deprecated
+    default long forgetDirectory(InodeId directory) {
+      return forget(directory);
+    }
 
     /**
      * Has it answer nothing out of its caches any more that it has of the content of open files.
@@ -143,7 +143,7 @@ return forget(directory);
         firstAnswer.completeOnTimeout(null, ALIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-/**
+  /**
    * Does nothing.
    *
    * @deprecated leases are released only when the leader recalls them

@@ -120,7 +120,6 @@ final class RecallLoop {
     }
   }
 
-
   private void answer(Line on, List<Recalled.Done> done) {
     var _ =
         parts
@@ -149,7 +148,6 @@ final class RecallLoop {
     parts.frontEnd().awaitUsers(recall.inode());
     parts.held().drop(recall.inode());
     long namedNanos = parts.frontEnd().forget(recall.inode());
-return new Recalled.Done(recall.number(), (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
+    return new Recalled.Done(recall.number(), (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
   }
-
 }

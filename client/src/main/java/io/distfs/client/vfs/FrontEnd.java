@@ -36,7 +36,6 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
     return invalidations.recalled(inode);
   }
 
-
   @Override
   public void awaitUsers(InodeId inode) {
     invalidations.beforeRecall(inode);

@@ -63,8 +63,7 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Absent _ -> true;
       case NameCache.Known.Found _ -> false;
       case NameCache.Known.Unknown _ ->
-          complete.absence(parent, name) == CompleteDirectories.Absence.CERTAIN
-              ;
+          complete.absence(parent, name) == CompleteDirectories.Absence.CERTAIN;
     };
   }
 
@@ -201,9 +200,6 @@ final class NameSpace implements FileParts.AttributeSink {
     }
     return askAttributes(inode, clock.nanos());
   }
-
-
-
 
   private Answer.Listing page(Query.ReadDirectory query) {
     if (metadata.query(query) instanceof Answer.Listing listing) {
@@ -348,7 +344,7 @@ final class NameSpace implements FileParts.AttributeSink {
       case NameCache.Known.Found found -> attributes.get(found.inode());
       case NameCache.Known.Absent _ -> throw absent(parent, name);
       case NameCache.Known.Unknown _ -> {
-        if ( isAbsentFromComplete(parent, name)) {
+        if (isAbsentFromComplete(parent, name)) {
           throw absent(parent, name);
         }
         yield null;

@@ -2,7 +2,6 @@ package io.distfs.client.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.cache.FollowedDirectories.Place;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
@@ -38,11 +37,11 @@ class FollowedDirectoriesTest {
     }
   }
 
-  private Place next() {
+  private FollowedDirectories.Place next() {
     return Objects.requireNonNull(directories.next(DIRECTORY));
   }
 
-  private void list(Place from, boolean isLast, String... names) {
+  private void list(FollowedDirectories.Place from, boolean isLast, String... names) {
     List<DirectoryEntry> entries = new ArrayList<>();
     for (String name : names) {
       long cookie = from.cookie() + entries.size() + 1;
@@ -74,7 +73,7 @@ class FollowedDirectoriesTest {
     list(next(), true, "a", "b");
     leasedNanos++;
     assertThat(isAbsent("d")).isFalse();
-    Place behind = next();
+    FollowedDirectories.Place behind = next();
     assertThat(behind.cookie()).isEqualTo(2);
     list(behind, true, "c");
     assertThat(List.of("a", "b", "c", "d")).filteredOn(this::isAbsent).containsExactly("d");
@@ -95,7 +94,7 @@ class FollowedDirectoriesTest {
 
   @Test
   void anOwnNameCountsThatOvertakesAnAnswer() {
-    Place from = next();
+    FollowedDirectories.Place from = next();
     directories.added(DIRECTORY, FileName.of("own"));
     list(from, true, "a");
     assertThat(isAbsent("own")).isFalse();
@@ -104,7 +103,7 @@ class FollowedDirectoriesTest {
   @Test
   void aLateAnswerIsNothingToWhatWasBegunAnew() {
     list(next(), true, "a");
-    Place late = next();
+    FollowedDirectories.Place late = next();
     directories.forget(DIRECTORY);
     miss(10);
     assertThat(next().cookie()).isZero();

@@ -83,11 +83,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   private final Map<SessionId, Deque<CompletableFuture<AwaitRecall.Reply>>> waits = new HashMap<>();
   private final List<Wish> wishes = new ArrayList<>();
 
-
   private long lastNumber;
 
   private record Holding(SessionId session, InodeId inode) {}
-
 
   private record Wish(SessionId by, Set<InodeId> inodes, CompletableFuture<Void> free) {}
 
@@ -161,11 +159,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
                       command.lowestOpen(),
                       new Mutation.NotYet()); // it uses the number up
           return mutate(to, carriedOut, deadline)
-              .thenApply(outcome -> ended(command, outcome, inTheWay))
-              ;
+              .thenApply(outcome -> ended(command, outcome, inTheWay));
         });
   }
-
 
   private synchronized LeasedOutcome ended(
       Command command, Outcome outcome, List<AwaitLease.Wanted> inTheWay) {

@@ -101,7 +101,6 @@ class LeasesTest {
     assertThat(one.lookup("f59").size()).isZero();
   }
 
-
   @Test
   void whoHasAFileOpenReadsWhatTheOtherHasWrittenToIt() {
     takeLeases();

@@ -83,7 +83,6 @@ public final class LeasedKernel implements AutoCloseable {
     return told.waitNanos(inode);
   }
 
-
   /** Returns when the reads are answered that are under way, or after a moment. */
   void awaitReads(InodeId inode) {
     CompletableFuture<?>[] ends =

@@ -64,7 +64,6 @@ public final class LockedPages implements InvalidationListener {
     return leased.recalled(inode);
   }
 
-
   @Override
   public void doubted(InodeId inode, boolean contentToo) {
     if (contentToo) {

@@ -22,8 +22,7 @@ final class HandOvers {
 
   private final @Nullable Last[] last = new Last[PLACES];
 
-  private record Last(
-      InodeId inode,  SessionId by, long atNanos, int handOvers) {
+  private record Last(InodeId inode, SessionId by, long atNanos, int handOvers) {
     boolean isRecent(long nowNanos) {
       return nowNanos - atNanos < APART_NANOS_MAX;
     }
@@ -38,7 +37,7 @@ final class HandOvers {
           before != null && !before.by.equals(landed.by()) && before.isRecent(nowNanos)
               ? Math.min(IN_A_ROW, before.handOvers + 1)
               : 0;
-      last[place(inode)] = new Last(inode,  landed.by(), nowNanos, handOvers);
+      last[place(inode)] = new Last(inode, landed.by(), nowNanos, handOvers);
       if (handOvers == IN_A_ROW) {
         passedOn.add(inode);
       }
@@ -52,7 +51,6 @@ final class HandOvers {
       last[place(inode)] = null;
     }
   }
-
 
   private @Nullable Last of(InodeId inode) {
     Last there = last[place(inode)];

@@ -19,14 +19,10 @@ final class LeaseSession {
   /** Its leases have lapsed, and it was not heard since. */
   boolean silent;
 
-
   LeaseSession(SessionId id, long heardNanos) {
     this.id = id;
     this.heardNanos = heardNanos;
   }
-
-
-
 
   /** For how long it has been silent, or has owed a lease. */
   long lateNanos(long nowNanos) {

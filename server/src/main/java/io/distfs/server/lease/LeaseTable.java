@@ -326,13 +326,11 @@ public final class LeaseTable {
       askers.fulfil(inode, session.id);
       if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
         holders.add(inode, session.holder);
-leases.add(new Lease(inode, Lease.Kind.READ));
+        leases.add(new Lease(inode, Lease.Kind.READ));
       }
     }
     return leases;
   }
-
-
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
     return !recent.isAsOf(inode, session.id, index)

@@ -54,7 +54,6 @@ final class ChangeGate {
   private final LongSupplier nanoClock;
   private final Leases leases;
   private final Batcher batcher;
-  
 
   /** Has what is held up looked at again, on another thread. */
   private final Runnable lookSoon;
@@ -80,7 +79,6 @@ final class ChangeGate {
       LongSupplier nanoClock,
       Leases leases,
       Batcher batcher,
-      
       Runnable lookSoon) {
     this.state = state;
     this.nanoClock = nanoClock;

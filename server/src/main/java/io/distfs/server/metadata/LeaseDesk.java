@@ -69,7 +69,6 @@ final class LeaseDesk {
     return questions;
   }
 
-
   LeaseTimes times() {
     return times;
   }

@@ -315,9 +315,6 @@ class LeaseTableTest {
     assertThat(keeps(WRITER, 0)).as("who goes on alone").isTrue();
   }
 
-
-
-
   @Test
   void aSessionThatIsOverIsToBeToldNothing() {
     table.heard(READER, Generation.NONE, 0);

@@ -314,7 +314,6 @@ final class ModelMount {
     submit(wish, ++lastCommand, at, new boolean[1], done);
   }
 
-
   /** Again and again until there is an outcome. */
   private void submit(Wish wish, long number, long at, boolean[] answered, Runnable done) {
     if (answered[0]) {

@@ -9,7 +9,8 @@ import io.distfs.shared.id.InodeId;
  *
  * @param namedMillis with {@link Kind#WRITE}: how long others may still believe a name of it that
  *     they no longer have a lease of; else 0
- * @param number nonzero only from servers of version 0.1.0, which let a client release such a lease without a recall; ignored
+ * @param number nonzero only from servers of version 0.1.0, which let a client release such a lease
+ *     without a recall; ignored
  */
 public record Lease(InodeId inode, Kind kind, int namedMillis, long number) {
   /** Greatest number in one answer: a walk, and a page of a directory with its attributes. */

@@ -50,7 +50,8 @@ public sealed interface Query {
       implements Query {}
 
   /**
-   * A prefetch that clients of version 0.1.0 send when two mounts alternate in a directory. The leader responds with ENODATA, and those clients then read the directory when they need it.
+   * A prefetch that clients of version 0.1.0 send when two mounts alternate in a directory. The
+   * leader responds with ENODATA, and those clients then read the directory when they need it.
    */
   record AfterNextChange(ReadDirectory read) implements Query {}
 
