@@ -1,5 +1,5 @@
-# The configuration of a DistFS server: distfs-server --config server.yaml
-# Every key stands here with its default; a key the server does not know is an error.
+# Configuration of a DistFS server: distfs-server --config server.yaml
+# Every key is shown with its default. An unknown key is an error.
 
 # The folder with everything this server keeps: blocks, metadata, its identity. Required.
 #data:

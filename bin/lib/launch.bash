@@ -91,7 +91,7 @@ start_only=(
 )
 
 # What server and mount have in common. Huge pages, where the kernel gives them to who asks: under a
-# hypervisor each miss of the address cache costs twice (docs/decisions/figures.md). Regions so large
+# hypervisor each miss of the address cache costs twice (docs/internals/decisions/tuning.md). Regions so large
 # that a command of 512 KiB is an ordinary object: each would start a marking of the heap.
 # shellcheck disable=SC2034 # for the programs that read this file
 staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)

@@ -25,14 +25,14 @@ import picocli.CommandLine.Spec;
     name = "mount-bench",
     mixinStandardHelpOptions = true,
     description =
-        "Measures the filesystem a folder lies on. Prints one JSON line per figure on standard"
-            + " output. Compare figures of one sitting only, as ratios.")
+        "Benchmark the filesystem that holds a directory. Prints one JSON line per"
+            + " figure. Compare only figures that were measured back to back.")
 public final class MountBench implements Callable<Integer> {
   private static final int EXIT_INCOMPLETE = 1;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "DIRECTORY", description = "An existing folder.")
+  @Parameters(index = "0", paramLabel = "DIRECTORY", description = "An existing directory.")
   private Path directory = Path.of(".");
 
   @Option(names = "--label", description = "Name in each line (default: ${DEFAULT-VALUE}).")
@@ -57,7 +57,7 @@ public final class MountBench implements Callable<Integer> {
   @Option(
       names = "--cpu-of",
       paramLabel = "PID",
-      description = "The process behind the mount; its CPU time for each operation is told too.")
+      description = "PID of the mount daemon; also report its CPU time per operation.")
   private @Nullable Long serverPid;
 
   @Option(names = "--quick", description = "Small sizes, for a quick look.")
@@ -67,9 +67,8 @@ public final class MountBench implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "SECONDS",
       description =
-          "Work like what is measured, done before it and not counted, so that a filesystem that"
-              + " has been up for a while is measured and not its start (default: 0)."
-              + " After a restart other files are read: what is measured cold stays cold.")
+          "Run an unmeasured warm-up load first (default: 0). It uses other files, so cold"
+              + " reads stay cold.")
   private int warmUpSeconds;
 
   /** Runs and exits 0 if every workload finished, 1 if not. */

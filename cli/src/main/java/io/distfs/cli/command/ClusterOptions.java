@@ -19,14 +19,13 @@ final class ClusterOptions {
       names = "--servers",
       paramLabel = "HOST:PORT,...",
       description =
-          "Servers of the cluster. Default: those of the mount this machine has, else"
-              + " 127.0.0.1:7400.")
+          "Servers to contact (default: those of this machine's mount, or 127.0.0.1:7400).")
   private List<String> servers = new ArrayList<>();
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  @Option(names = "--json", description = "Print JSON, for programs.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   /** Prints an answer, as JSON where asked for. */

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
     name = "copies",
     mixinStandardHelpOptions = true,
     description = {
-      "Tells on how many servers each block is to be, or sets it.",
-      "To set it is for root and the servers' account, on the machine of a server."
+      "Show or set the replication factor.",
+      "To set it, run this on a server, as root or the server's user."
     })
 final class CopiesCommand implements Callable<Integer> {
   private static final String AUTO = "auto";
@@ -31,7 +31,7 @@ final class CopiesCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "N|auto",
-      description = "So many from now on; auto is three, or as many as there are servers.")
+      description = "Replicas per block; auto is 3, or the number of servers if lower.")
   private @Nullable String wanted;
 
   @Override

@@ -14,13 +14,13 @@ import picocli.CommandLine.HelpCommand;
 @Command(
     name = "distfs",
     mixinStandardHelpOptions = true,
-    description = "Asks a DistFS cluster about itself and about the files in it.",
+    description = "Inspect and administer a DistFS cluster.",
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-      "0:All is well.",
-      "1:Answered, and something is wrong (degraded or damaged).",
-      "2:The command line was wrong.",
-      "3:The question could not be answered."
+      "0:Success; the cluster is healthy.",
+      "1:The cluster is degraded or damaged.",
+      "2:Invalid command line.",
+      "3:The request failed."
     },
     subcommands = {
       StatusCommand.class,

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "info",
     mixinStandardHelpOptions = true,
-    description = "Shows where a file lies: its segments, blocks and the servers that hold them.")
+    description = "Show a file's segments, and the servers that hold its blocks.")
 final class InfoCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "PATH", description = "A file on a DistFS mount.")
   private Path path = Path.of(".");

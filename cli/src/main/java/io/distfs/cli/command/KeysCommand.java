@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
     name = "keys",
     mixinStandardHelpOptions = true,
     description = {
-      "Lists the machines whose keys the cluster knows: servers, and those that may mount.",
-      "For root and the servers' account, on the machine of a server."
+      "List the keys of servers and clients.",
+      "Run this on a server, as root or the server's user."
     },
     subcommands = KeysCommand.Remove.class)
 final class KeysCommand implements Callable<Integer> {
@@ -36,14 +36,13 @@ final class KeysCommand implements Callable<Integer> {
       name = "remove",
       mixinStandardHelpOptions = true,
       description = {
-        "Takes a machine's key away: its connections end, and it needs a token to come back.",
-        "Do so for every key that somebody else may have. A server whose key is removed gets a new"
-            + " one by 'distfs-server join' on its machine."
+        "Revoke a machine's key and close its connections.",
+        "The machine needs a new token to return; on a server, run 'distfs-server join'."
       })
   static final class Remove implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
 
-    @Parameters(paramLabel = "NUMBER", description = "Of the key, by 'distfs keys'.")
+    @Parameters(paramLabel = "NUMBER", description = "Key number from 'distfs keys'.")
     private int number;
 
     @Override

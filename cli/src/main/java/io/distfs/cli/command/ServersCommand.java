@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "servers",
     mixinStandardHelpOptions = true,
-    description = "Lists the servers with their state and space, and those that wait to come in.",
+    description = "List the servers with their state and space, including joining ones.",
     subcommands = {ServersCommand.Pair.class, ServersCommand.Remove.class})
 final class ServersCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -35,9 +35,8 @@ final class ServersCommand implements Callable<Integer> {
       name = "pair",
       mixinStandardHelpOptions = true,
       description = {
-        "Has two servers go on as two, instead of waiting for a third.",
-        "Each file is on both. But both always have to run: while one does not, everything waits. A"
-            + " third one ends that."
+        "Form a two-server cluster without waiting for a third.",
+        "Both servers are then needed for quorum."
       })
   static final class Pair implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
@@ -60,14 +59,13 @@ final class ServersCommand implements Callable<Integer> {
       name = "remove",
       mixinStandardHelpOptions = true,
       description = {
-        "Waits no more for a server that has joined and never came in, as where it was not"
-            + " started.",
-        "One that belongs to the cluster is replaced instead: 'distfs-server join --replace N'."
+        "Cancel the join of a server that never started.",
+        "To replace a member, use 'distfs-server join --replace N'."
       })
   static final class Remove implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
 
-    @Parameters(paramLabel = "N", description = "Its number, as 'distfs servers' shows it.")
+    @Parameters(paramLabel = "N", description = "Server ID from 'distfs servers'.")
     private int server;
 
     @Override

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "stat",
     mixinStandardHelpOptions = true,
-    description = "Shows the filesystem's space (already divided by the replicas) and inodes.")
+    description = "Show usable space (after replication) and inodes.")
 final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
 

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
     name = "token",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a token, by which further machines come in: to mount, or as servers.",
-      "For root and the servers' account, on the machine of a server. Who reads the token can use"
-          + " it until it ends, so it is told once, and nowhere else."
+      "Manage the tokens that admit new clients and servers.",
+      "Run this on a server, as root or the server's user. A token is a secret, and is"
+          + " shown only once."
     },
     subcommands = {
       TokenCommand.Mount.class,
@@ -52,13 +52,13 @@ final class TokenCommand implements Runnable {
     @Option(
         names = "--valid",
         paramLabel = "TIME",
-        description = "How long it is good for: 30m, 12h, 30d. Default: 1h.")
+        description = "Validity, such as 30m, 12h or 30d (default: 1h).")
     private String valid = "1h";
 
     @Option(
         names = "--uses",
         paramLabel = "N",
-        description = "How many machines may come in by it. Default: any number.")
+        description = "Number of machines that may use it (default: unlimited).")
     private int uses = IssuedToken.ANY_NUMBER;
 
     AdminRequest.MakeToken request(Token.Role role) {
@@ -76,8 +76,8 @@ final class TokenCommand implements Runnable {
       name = "mount",
       mixinStandardHelpOptions = true,
       description = {
-        "Prints a token for machines that mount, and nothing else.",
-        "Root on such a machine is root on all files of the filesystem."
+        "Print a new token for clients.",
+        "Root on such a client has root access to all files."
       })
   static final class Mount implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
@@ -97,7 +97,7 @@ final class TokenCommand implements Runnable {
   @Command(
       name = "server",
       mixinStandardHelpOptions = true,
-      description = "Prints a token for machines that are to be servers, and nothing else.")
+      description = "Print a new token for servers.")
   static final class Server implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
     @Mixin private Limits limits = new Limits();
@@ -129,7 +129,7 @@ final class TokenCommand implements Runnable {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Lists the tokens there are, without their secrets.")
+      description = "List the tokens, without their secrets.")
   static final class ListAll implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
 
@@ -147,11 +147,11 @@ final class TokenCommand implements Runnable {
   @Command(
       name = "revoke",
       mixinStandardHelpOptions = true,
-      description = "Ends a token. Machines that came in by it stay: see 'distfs keys'.")
+      description = "Revoke a token. Keys registered with it stay valid: see 'distfs keys'.")
   static final class Revoke implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
 
-    @Parameters(paramLabel = "NUMBER", description = "Of the token, by 'distfs token list'.")
+    @Parameters(paramLabel = "NUMBER", description = "Token number from 'distfs token list'.")
     private int number;
 
     @Override

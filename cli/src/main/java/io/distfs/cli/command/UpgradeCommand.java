@@ -19,10 +19,9 @@ import picocli.CommandLine.Option;
     name = "upgrade",
     mixinStandardHelpOptions = true,
     description = {
-      "Lets the new functions of a version begin, when all servers run it: after a day, in which"
-          + " one can go back to the version before, or now.",
-      "For root and the servers' account, on the machine of a server. Exit status 1 if a server"
-          + " still runs an older version."
+      "Enable the features of a new version, after one day in which you can roll back.",
+      "Run this on a server, as root or the server's user. Exits with status 1 if a"
+          + " server still runs an older version."
     })
 final class UpgradeCommand implements Callable<Integer> {
   private static final Duration BEGIN_MAX = Duration.ofSeconds(30);
@@ -30,7 +29,7 @@ final class UpgradeCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions options = new ClusterOptions();
 
-  @Option(names = "--now", description = "Now; there is no way back then.")
+  @Option(names = "--now", description = "Enable them now; rollback is then impossible.")
   private boolean now;
 
   @Override

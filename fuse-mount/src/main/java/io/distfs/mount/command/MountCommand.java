@@ -30,23 +30,22 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Mounts a DistFS filesystem. Returns when it is mounted and goes on in the background;",
-      "ends when it is unmounted: umount MOUNTPOINT, or fusermount -u MOUNTPOINT."
+      "Mount a DistFS filesystem.",
+      "Returns once it is mounted. The daemon runs until 'umount MOUNTPOINT' or"
+          + " 'fusermount3 -u MOUNTPOINT'."
     },
-    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
-      "0:mounted; in the foreground: unmounted with everything saved",
-      "1:the command line or the configuration is wrong",
-      "2:something of the system is missing or failed",
-      "4:a fault in DistFS itself",
-      "32:the mount point cannot be used, or the kernel refused",
-      "33:no server answered",
-      "35:unmounted, but something written could not be saved"
+      "0:Mounted. With --foreground: unmounted, and all data is saved.",
+      "1:Invalid command line or configuration.",
+      "2:System error or missing dependency.",
+      "4:Internal error.",
+      "32:The mount point is unusable, or the kernel rejected the mount.",
+      "33:No server responded.",
+      "35:Unmounted, but some data could not be saved."
     })
 final class MountCommand implements Callable<Integer> {
-  @Parameters(
-      paramLabel = "MOUNTPOINT",
-      description = "An empty folder; it is made if it is missing.")
+  @Parameters(paramLabel = "MOUNTPOINT", description = "An empty directory; created if missing.")
   private Path mountPoint = Path.of("");
 
   @Option(
@@ -58,15 +57,13 @@ final class MountCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Configuration; the command line goes before it.")
+      description = "Configuration file; the command line overrides it.")
   private @Nullable Path config;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description =
-          "Where the token is that lets this machine in, if the servers do not know it yet; - is"
-              + " standard input.")
+      description = "File with the token for this machine's first mount; - is standard input.")
   private @Nullable String tokenFile;
 
   @Option(
@@ -78,25 +75,25 @@ final class MountCommand implements Callable<Integer> {
   @Option(
       names = "--embedded",
       paramLabel = "DIR",
-      description = "Run a one-server filesystem in this process, with its data in DIR.")
+      description = "Run a single server in this process, with its data in DIR.")
   private @Nullable Path embedded;
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Where the embedded server listens (default: 127.0.0.1:7400).")
+      description = "Listen address of the embedded server (default: 127.0.0.1:7400).")
   private String listen = "127.0.0.1:" + HostPort.DEFAULT_PORT;
 
   @Option(
       names = "--adapter",
       paramLabel = "direct|jnr",
-      description = "How to speak to the kernel (default: direct).")
+      description = "FUSE adapter (default: direct).")
   private @Nullable String adapter;
 
   @Option(
       names = "--source",
       paramLabel = "TEXT",
-      description = "What the table of mounts shows as the device (default: the servers).")
+      description = "Device name in the mount table (default: the servers).")
   private @Nullable String source;
 
   @Option(
@@ -113,19 +110,19 @@ final class MountCommand implements Callable<Integer> {
   @Option(
       names = "--pid-file",
       paramLabel = "FILE",
-      description = "Keep the process id there while mounted.")
+      description = "Write the process ID to FILE while mounted.")
   private @Nullable Path pidFile;
 
   @Option(
       names = "--log-file",
       paramLabel = "FILE",
-      description = "Log there instead of the default place.")
+      description = "Log to FILE instead of the default location.")
   private @Nullable Path logFile;
 
   @Option(
       names = "--access-log",
       paramLabel = "FILE",
-      description = "Log every operation there, with its result and time.")
+      description = "Log every operation to FILE, with its result and duration.")
   private @Nullable Path accessLog;
 
   /** Set by the launching process: the folder that relative paths are meant from. */

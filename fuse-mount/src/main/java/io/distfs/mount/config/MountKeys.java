@@ -35,7 +35,7 @@ public final class MountKeys {
           "servers",
           ConfigType.ADDRESSES,
           "127.0.0.1:7400",
-          "Some or all servers of the cluster; the others are learned from them.");
+          "Some or all servers of the cluster; the others are discovered.");
 
   /** Whose servers. */
   public static final ConfigKey<String> SERVER_USER =
@@ -43,7 +43,8 @@ public final class MountKeys {
           "server-user",
           ConfigType.TEXT,
           ClientSettings.SERVER_USER_DEFAULT,
-          "Whose servers on this machine are believed, besides root's and one's own.");
+          "Trust local servers that run as this user, in addition to root and the mounting"
+              + " user.");
 
   /** This machine's key. */
   public static final ConfigKey<Optional<Path>> KEY =
@@ -51,8 +52,8 @@ public final class MountKeys {
           "key",
           ConfigType.pathOr("auto"),
           "auto",
-          "The key by which servers on other machines know this one; auto is /etc/distfs/key.p12"
-              + " for root, else ~/.config/distfs/key.p12.");
+          "This machine's key file; auto is /etc/distfs/key.p12 for root, otherwise"
+              + " ~/.config/distfs/key.p12.");
 
   /** Which FUSE adapter. */
   public static final ConfigKey<AdapterKind> ADAPTER =
@@ -60,7 +61,7 @@ public final class MountKeys {
           "adapter",
           ConfigType.choice(AdapterKind.class),
           "direct",
-          "How to speak to the kernel: direct, or jnr, which needs libfuse 2 and can do less.");
+          "FUSE adapter: direct, or jnr, which needs libfuse 2 and supports fewer calls.");
 
   /** Worker threads. */
   public static final ConfigKey<Integer> THREADS =
@@ -68,8 +69,7 @@ public final class MountKeys {
           "threads",
           ConfigType.integer(1, FuseSettings.THREADS_MAX),
           "16",
-          "How many system calls are worked on at once; more only help when many wait for"
-              + " servers.");
+          "FUSE worker threads; more help only when many calls wait for servers.");
 
   /** Kernel attribute cache. */
   public static final ConfigKey<Duration> ATTRIBUTE_TIMEOUT =
@@ -77,7 +77,7 @@ public final class MountKeys {
           "attribute-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the kernel answers stat(2) by itself, unless another mount changes the file.");
+          "How long the kernel caches attributes, unless another mount changes the file.");
 
   /** Kernel name cache. */
   public static final ConfigKey<Duration> ENTRY_TIMEOUT =
@@ -85,7 +85,8 @@ public final class MountKeys {
           "entry-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the kernel believes a name; another mount's rename or unlink may wait for it.");
+          "How long the kernel caches a directory entry; another mount's rename or unlink"
+              + " may wait this long.");
 
   /** Client cache. */
   public static final ConfigKey<Duration> CACHE_TIMEOUT =
@@ -93,7 +94,7 @@ public final class MountKeys {
           "cache-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "How long the mount's own cache is believed where the servers are too old to give leases.");
+          "Metadata cache timeout with servers that are too old to grant leases.");
 
   /** Whether this is the only mount. */
   public static final ConfigKey<Boolean> UNSHARED =
@@ -101,8 +102,8 @@ public final class MountKeys {
           "unshared",
           ConfigType.FLAG,
           "false",
-          "Whether no other mount uses these files: what is known is then believed for an hour, and"
-              + " locks are this machine's.");
+          "Assume that no other mount uses these files: cache for an hour, and keep locks"
+              + " local.");
 
   /** Deadline of an operation. */
   public static final ConfigKey<Duration> OPERATION_DEADLINE =
@@ -110,7 +111,8 @@ public final class MountKeys {
           "operation-deadline",
           ConfigType.duration(Duration.ofSeconds(10), Duration.ofMinutes(10)),
           "30s",
-          "When a system call fails if the servers do not answer; always longer than a failover.");
+          "How long a request waits for the servers before it fails; must outlast a"
+              + " failover.");
 
   /** Servers that are still starting. */
   public static final ConfigKey<Duration> WAIT =
@@ -118,7 +120,7 @@ public final class MountKeys {
           "wait",
           ConfigType.duration(Duration.ZERO, Duration.ofHours(1)),
           "30s",
-          "How long a mount that starts waits for servers while none of them answers.");
+          "How long mounting waits for a server to respond.");
 
   /** Block cache. */
   public static final ConfigKey<Long> BLOCK_CACHE =
@@ -126,7 +128,7 @@ public final class MountKeys {
           "block-cache",
           ConfigType.bytes(16 * MIB, 1024 * 1024 * MIB),
           ByteSize.text(ClientSettings.BLOCK_CACHE_BYTES_DEFAULT),
-          "Memory for data read from the servers, outside the Java heap.");
+          "Off-heap memory for the read cache.");
 
   /** Write buffers. */
   public static final ConfigKey<Long> WRITE_BUFFER =
@@ -134,8 +136,7 @@ public final class MountKeys {
           "write-buffer",
           ConfigType.bytes(16 * MIB, 64 * 1024 * MIB),
           ByteSize.text(ClientSettings.WRITE_BUFFER_BYTES_DEFAULT),
-          "Memory for data written and not yet flushed, outside the Java heap; writers wait at"
-              + " it.");
+          "Off-heap memory for dirty data; writers block when it is full.");
 
   /** Readahead of the client. */
   public static final ConfigKey<Long> READAHEAD =
@@ -143,7 +144,7 @@ public final class MountKeys {
           "readahead",
           ConfigType.bytes(0, 64 * MIB),
           ByteSize.text(ClientSettings.READAHEAD_BYTES_MAX_DEFAULT),
-          "How far ahead of a sequential reader data is fetched from the servers, at most.");
+          "Maximum prefetch for a sequential reader.");
 
   /** Servers on this machine. */
   public static final ConfigKey<Boolean> LOCAL_READS =
@@ -151,7 +152,7 @@ public final class MountKeys {
           "local-reads",
           ConfigType.FLAG,
           "true",
-          "Whether data of a server on this machine is read out of its block files, not over TCP.");
+          "Read a local server's block files directly instead of over TCP.");
 
   /** Age of buffered data. */
   public static final ConfigKey<Duration> WRITEBACK_AGE =
@@ -159,7 +160,7 @@ public final class MountKeys {
           "writeback-age",
           ConfigType.duration(Duration.ofMillis(100), Duration.ofMinutes(1)),
           "1s",
-          "When written data is flushed at the latest, without fsync or close; more counts as 1s.");
+          "Age at which dirty data is flushed; values above 1s count as 1s.");
 
   /** What is waited for. */
   public static final ConfigKey<Boolean> WRITE_BEHIND =
@@ -167,8 +168,8 @@ public final class MountKeys {
           "write-behind",
           ConfigType.FLAG,
           "true",
-          "Whether close, mkdir and other small changes return before the servers have them;"
-              + " fsync waits for all of them.");
+          "Let close, mkdir and other small changes return before they are committed; fsync"
+              + " waits for them.");
 
   /** Times of access. */
   public static final ConfigKey<AccessTimePolicy.Mode> ACCESS_TIME =
@@ -176,7 +177,7 @@ public final class MountKeys {
           MountOptions.ACCESS_TIME_KEY,
           ConfigType.choice(AccessTimePolicy.Mode.class),
           "relatime",
-          "When reading moves a time of access: relatime, noatime, strictatime, as in mount(8).");
+          "When reads update atime: relatime, noatime or strictatime, as in mount(8).");
 
   /** Log file. */
   public static final ConfigKey<Optional<Path>> LOG_FILE =
@@ -184,8 +185,8 @@ public final class MountKeys {
           "log-file",
           ConfigType.pathOr("auto"),
           "auto",
-          "Where a mount in the background logs, rotated by size; auto is"
-              + " /var/log/distfs/mount-NAME.log for root, else below ~/.local/state/distfs.");
+          "Log of a background mount, rotated by size; auto is"
+              + " /var/log/distfs/mount-NAME.log for root, otherwise under ~/.local/state/distfs.");
 
   /** How much is logged. */
   public static final ConfigKey<Verbosity> LOG_LEVEL =
@@ -193,7 +194,7 @@ public final class MountKeys {
           "log-level",
           ConfigType.choice(Verbosity.class),
           "info",
-          "How much is logged: error, warn, info or debug; read again at SIGHUP.");
+          "Log level: error, warn, info or debug. Reloaded on SIGHUP.");
 
   /** All of them. */
   public static final ConfigSchema SCHEMA =

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Workers {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
-  /** How many read at once: measured, docs/decisions/direct-adapter.md. */
+  /** How many read at once: measured, docs/internals/decisions/direct-adapter.md. */
   private static final int LEADERS = 1;
 
   /**

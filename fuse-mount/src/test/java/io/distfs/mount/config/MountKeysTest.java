@@ -17,7 +17,7 @@ class MountKeysTest {
   private static final String HEADING =
       """
       Configuration of distfs-mount: distfs-mount MOUNTPOINT --config FILE.
-      Every key is here with its default. The command line and -o KEY=VALUE go before it.
+      Every key is shown with its default. The command line and -o KEY=VALUE override this file.
       """;
 
   @TempDir Path folder;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** The cluster map in {@link Table#META}; bytes in docs/METADATA.md. Stateless. */
+/** The cluster map in {@link Table#META}; bytes in docs/internals/metadata.md. Stateless. */
 final class ClusterMapCodec {
   private static final int VERSION = 1;
 

@@ -6,7 +6,8 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 
 /**
- * Values of {@link Table#DENTRY} and {@link Table#COOKIE}; bytes in docs/METADATA.md. Stateless.
+ * Values of {@link Table#DENTRY} and {@link Table#COOKIE}; bytes in docs/internals/metadata.md.
+ * Stateless.
  */
 final class DentryCodec {
   private static final int VERSION = 1;

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** The clusters that a state was of before, oldest first; bytes in docs/METADATA.md. Stateless. */
+/**
+ * The clusters that a state was of before, oldest first; bytes in docs/internals/metadata.md.
+ * Stateless.
+ */
 final class FormerClustersCodec {
   private static final int VERSION = 1;
   private static final int COUNT_MAX = 65_536;

@@ -5,7 +5,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 
-/** Value of {@link Table#INODE}; bytes in docs/METADATA.md. Stateless. */
+/** Value of {@link Table#INODE}; bytes in docs/internals/metadata.md. Stateless. */
 final class InodeCodec {
   private static final int VERSION = 1;
   private static final int COMMON_BYTES = 160;

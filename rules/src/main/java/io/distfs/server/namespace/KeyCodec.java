@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of machines in {@link Table#META}; bytes in docs/METADATA.md. Stateless. */
+/** The keys of machines in {@link Table#META}; bytes in docs/internals/metadata.md. Stateless. */
 final class KeyCodec {
   private static final int VERSION = 1;
   private static final int BYTES = 64;

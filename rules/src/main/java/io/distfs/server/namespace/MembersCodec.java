@@ -8,7 +8,7 @@ import io.distfs.shared.id.ServerId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link Members} in {@link Table#META}; bytes in docs/METADATA.md. Stateless. */
+/** {@link Members} in {@link Table#META}; bytes in docs/internals/metadata.md. Stateless. */
 final class MembersCodec {
   private static final int VERSION = 1;
 

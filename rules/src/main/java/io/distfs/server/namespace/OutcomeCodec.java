@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Value of {@link Table#OUTCOME}; bytes in docs/METADATA.md. A format of the disk, apart from that
- * of the wire: the two change for different reasons. Stateless.
+ * Value of {@link Table#OUTCOME}; bytes in docs/internals/metadata.md. A format of the disk, apart
+ * from that of the wire: the two change for different reasons. Stateless.
  */
 final class OutcomeCodec {
   private static final int VERSION = 1;

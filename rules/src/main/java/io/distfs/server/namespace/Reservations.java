@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Space that is reserved for ranges of files without data: disjoint from each other and from the
  * segments. Whoever puts data there, or cuts the range out, gives the reservation up; see
- * docs/decisions/reservations.md. Stateless.
+ * docs/internals/decisions/reservations.md. Stateless.
  */
 final class Reservations {
   private static final int VERSION = 1;

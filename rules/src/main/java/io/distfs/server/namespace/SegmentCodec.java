@@ -6,7 +6,8 @@ import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.BlockId;
 
 /**
- * Values of {@link Table#EXTENT} and {@link Table#INLINE}; bytes in docs/METADATA.md. Stateless.
+ * Values of {@link Table#EXTENT} and {@link Table#INLINE}; bytes in docs/internals/metadata.md.
+ * Stateless.
  */
 final class SegmentCodec {
   private static final int VERSION = 1;

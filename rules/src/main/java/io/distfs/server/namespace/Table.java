@@ -1,8 +1,8 @@
 package io.distfs.server.namespace;
 
 /**
- * The tables of the replicated state. Key and value layouts stand in docs/METADATA.md and in the
- * codec of each; the number is part of the format and never given to another table.
+ * The tables of the replicated state. Key and value layouts stand in docs/internals/metadata.md and
+ * in the codec of each; the number is part of the format and never given to another table.
  */
 public enum Table {
   /** Counters, cluster map, applied index, format version. */

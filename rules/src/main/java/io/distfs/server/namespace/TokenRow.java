@@ -8,7 +8,7 @@ import io.distfs.shared.key.Token;
 import io.distfs.shared.message.IssuedToken;
 
 /**
- * A token in {@link Table#META}; bytes in docs/METADATA.md. Immutable.
+ * A token in {@link Table#META}; bytes in docs/internals/metadata.md. Immutable.
  *
  * @param secretSha256 of its secret, which the cluster does not know
  */

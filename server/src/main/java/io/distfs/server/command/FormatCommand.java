@@ -24,9 +24,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "format",
     description = {
-      "Makes a data folder a server of a cluster, once. Alone it makes a cluster of one server.",
-      "With --servers it makes a cluster of several, and this folder server --id of it; the others"
-          + " are then formatted with --cluster and the cluster.json this one wrote."
+      "Format a data directory for a cluster on one machine.",
+      "The default is a single server. For several, format the first with --servers and"
+          + " the others with --cluster. Across machines, use init and join instead."
     },
     mixinStandardHelpOptions = true)
 final class FormatCommand implements Callable<Integer> {
@@ -36,34 +36,34 @@ final class FormatCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       required = true,
-      description = "The server's configuration, see conf/server.yaml.")
+      description = "Configuration file; see distfs-server.yaml(5).")
   private @Nullable Path config;
 
   @Option(
       names = "--servers",
       paramLabel = "HOST:PORT,...",
       arity = "1..*", // a shell makes several of a list with blanks
-      description = "Addresses of all servers of a new cluster, in the order of their ids.")
+      description = "Addresses of all servers of a new cluster, ordered by server ID.")
   private @Nullable List<String> servers;
 
   @Option(
       names = "--cluster",
       paramLabel = "FILE",
-      description = "The cluster.json of a server of the cluster this one belongs to.")
+      description = "The cluster.json of an already formatted server.")
   private @Nullable Path cluster;
 
   @Option(
       names = "--id",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Which server of the cluster this is, from 1.")
+      description = "This server's ID (default: 1).")
   private int id;
 
   @Option(
       names = "--replicas",
       paramLabel = "R",
       defaultValue = "0",
-      description = "Copies of each block in a new cluster; the lesser of 3 and the servers.")
+      description = "Replication factor (default: 3, or the number of servers if lower).")
   private int replicas;
 
   @Override

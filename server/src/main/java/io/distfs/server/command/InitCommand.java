@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "init",
     description = {
-      "Makes this machine a server that other machines reach: completes server.yaml, makes the data"
-          + " folder and the server's key, and starts the service.",
-      "What is done already is left alone, so that it may be run again and again."
+      "Set up the first server of a cluster.",
+      "Completes server.yaml, creates the data directory and key, and starts the"
+          + " service. Keeps an existing filesystem; safe to repeat."
     },
     mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {

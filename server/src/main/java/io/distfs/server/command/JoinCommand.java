@@ -24,9 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "join",
     description = {
-      "Makes this machine a server of a cluster that runs on others: by a token, which 'distfs"
-          + " token server' makes there.",
-      "What is done already is left alone, so that it may be run again and again."
+      "Add this machine to a cluster as a server.",
+      "Needs a token from 'distfs token server'. Safe to repeat."
     },
     mixinStandardHelpOptions = true)
 final class JoinCommand implements Callable<Integer> {
@@ -41,25 +40,25 @@ final class JoinCommand implements Callable<Integer> {
       names = "--token-file",
       paramLabel = "FILE",
       description =
-          "Where the token is; - is standard input. Default: it is asked for, unless a server at"
-              + " 127.0.0.1:7400 lets this one in.")
+          "File with the token; - is standard input. Default: prompt, unless a server of"
+              + " the cluster runs at 127.0.0.1:7400.")
   private @Nullable String tokenFile;
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      description = "How long to wait for the token's file and the servers, such as 10m.")
+      description = "How long to wait for the token file and the servers, such as 10m.")
   private @Nullable String wait;
 
   @Option(
       names = "--replace",
       paramLabel = "N",
-      description = "Takes the place of server N, which is lost for good.")
+      description = "Replace the permanently lost server N.")
   private @Nullable Integer replace;
 
   @Option(
       names = "--lost",
-      description = "Gives up the files of which only that server had a copy.")
+      description = "Give up data whose only replica was on the replaced server.")
   private boolean lost;
 
   @Override

@@ -26,18 +26,18 @@ final class MachineOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The server's configuration (default: ${DEFAULT-VALUE}).")
+      description = "Configuration file (default: ${DEFAULT-VALUE}).")
   private Path config = Path.of("/etc/distfs/server.yaml");
 
   @Option(
       names = "--address",
       paramLabel = "HOST[:PORT]",
-      description = "Where other machines reach this one (default: its address).")
+      description = "Address to advertise to other machines (default: detected).")
   private @Nullable String address;
 
   @Option(
       names = "--no-start",
-      description = "Leave the service alone; 'distfs-server --config FILE' runs the server.")
+      description = "Do not start or stop the service; run 'distfs-server --config FILE' yourself.")
   private boolean noStart;
 
   /** What came of them. */

@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Makes a new cluster of what is left when most servers are lost for good.",
-      "Without an option it changes nothing, and says how far this server's log goes. Run it on"
-          + " each server that is left, and then with --as-new-cluster where the log is newest."
+      "Recover from a permanent loss of quorum.",
+      "By default, only prints the end of this server's log. Run it on each surviving"
+          + " server, then add --as-new-cluster on the one with the newest log."
     },
     mixinStandardHelpOptions = true)
 final class RecoverCommand implements Callable<Integer> {
@@ -45,25 +45,22 @@ final class RecoverCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       required = true,
-      description = "The server's configuration, see conf/server.yaml.")
+      description = "Configuration file; see distfs-server.yaml(5).")
   private @Nullable Path config;
 
   @Option(
       names = "--as-new-cluster",
-      description =
-          "Makes a new cluster of this server alone, with all files it knows. It goes on at the"
-              + " next start; the lost servers must not come back, and stop if they do.")
+      description = "Create a new cluster from this server alone. Keep the lost servers off.")
   private boolean asNewCluster;
 
   @Option(
       names = "--join",
       paramLabel = "HOST:PORT",
       description =
-          "Makes this server one of the new cluster, of which a server answers there. It keeps its"
-              + " number and its blocks, and gets the metadata when it starts.")
+          "Join the recovered cluster at this address, keeping this server's ID and blocks.")
   private @Nullable String join;
 
-  @Option(names = "--yes", description = "Does not ask first.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Override

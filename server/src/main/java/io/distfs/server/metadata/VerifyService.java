@@ -127,7 +127,7 @@ public final class VerifyService {
           Errno.ESTALE,
           "this server's metadata differs from that of the others as of log entry "
               + majority.index()
-              + ": replace this server (docs/SERVER.md)");
+              + ": replace this server (docs/operations/recovery.md)");
     }
   }
 

@@ -156,7 +156,7 @@ class LogStore implements LogStorage {
             Errno.EIO,
             String.format(
                 "entry %d of the Raft log %s cannot be read, so this server stops: %s. The other"
-                    + " servers of the cluster have it: replace this one (docs/SERVER.md)",
+                    + " servers of the cluster have it: replace this one (docs/operations/recovery.md)",
                 index, folder.toAbsolutePath(), reason),
             cause);
     LOG.error("{}", damage.detail(), cause);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What stands at the beginning of a file of the log, from its first entry on. Byte table in {@code
- * docs/DISK.md}. Immutable.
+ * docs/internals/disk.md}. Immutable.
  *
  * @param log which log it belongs to, a random number
  * @param first index of its first entry

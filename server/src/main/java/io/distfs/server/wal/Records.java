@@ -5,7 +5,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The bytes of an entry in a file: a head, the content, zeros up to a multiple of 8. Byte table in
- * {@code docs/DISK.md}. Stateless; buffers are little-endian.
+ * {@code docs/internals/disk.md}. Stateless; buffers are little-endian.
  *
  * <p>Each record names the last entry that was durable when it was written. So an end that a crash
  * tore can be told from damage: behind damage there are records that rely on what is missing.

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerPageTest {
   private static final String HEADING =
       """
-      The configuration of a DistFS server: distfs-server --config server.yaml
-      Every key stands here with its default; a key the server does not know is an error.\
+      Configuration of a DistFS server: distfs-server --config server.yaml
+      Every key is shown with its default. An unknown key is an error.\
       """;
 
   private static final Path PAGE =

@@ -1,4 +1,4 @@
-/** Bytes of every message and back; the byte tables stand in docs/WIRE.md. */
+/** Bytes of every message and back; the byte tables stand in docs/internals/wire.md. */
 @NullMarked
 package io.distfs.shared.wire;
 

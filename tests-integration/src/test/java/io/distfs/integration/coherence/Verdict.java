@@ -65,7 +65,10 @@ record Verdict(
         .toList();
   }
 
-  /** While it truncates a file, a kernel goes on telling the size from before: docs/POSIX.md. */
+  /**
+   * While it truncates a file, a kernel goes on telling the size from before:
+   * docs/reference/posix.md.
+   */
   private static Event asOfKernel(Event look, List<Event> changes) {
     String truncate = look.call().replaceFirst("^f?stat ", "truncate ");
     long begun =

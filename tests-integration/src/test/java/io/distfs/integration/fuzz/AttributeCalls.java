@@ -12,7 +12,8 @@ import java.util.List;
 final class AttributeCalls {
   private static final List<Integer> MASKS = List.of(0, 0, 022, 077, 0777);
 
-  // Not both -1: such a chown reaches no FUSE daemon as what it is (docs/KNOWN_FAILURES.md).
+  // Not both -1: such a chown reaches no FUSE daemon as what it is
+  // (docs/reference/known-issues.md).
   private static final List<List<Integer>> OWNERS =
       List.of(
           List.of(0, 0),

@@ -37,7 +37,8 @@ class MountFuzzIT {
       throws InterruptedException {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         TestMount mount = TestMount.embedded(folder, "--adapter", adapter, "-o", "noatime")) {
-      // What the page cache answers moves no time of access on DistFS (docs/KNOWN_FAILURES.md).
+      // What the page cache answers moves no time of access on DistFS
+      // (docs/reference/known-issues.md).
       ext4.remountWith("noatime");
       return OwnThread.run(
           () ->

@@ -42,7 +42,8 @@ final class Turns implements Play {
     return null;
   }
 
-  // The kernel tells a FUSE daemon of the last close some time after it (docs/KNOWN_FAILURES.md).
+  // The kernel tells a FUSE daemon of the last close some time after it
+  // (docs/reference/known-issues.md).
   private static String afterRelease(World subject, Step step, String want) {
     long end = System.nanoTime() + RELEASE_MAX.toNanos();
     String have;

@@ -86,7 +86,8 @@ final class Watcher implements AutoCloseable {
     return looks;
   }
 
-  // Written data gets its time of change when it is flushed (docs/KNOWN_FAILURES.md): flushed now,
+  // Written data gets its time of change when it is flushed (docs/reference/known-issues.md):
+  // flushed now,
   // and asked for past the kernel's cache, it does not move by itself any more.
   private static void settle(String place, boolean follow) {
     if (Attributes.statx(AT_FDCWD, place, follow ? 0 : AT_SYMLINK_NOFOLLOW).type() == S_IFREG) {

@@ -61,7 +61,8 @@ final class XattrCalls {
     return ACLS.get(step.a() % ACLS.size());
   }
 
-  // In the order of tags and ids: others are each filesystem's own (docs/KNOWN_FAILURES.md). The
+  // In the order of tags and ids: others are each filesystem's own
+  // (docs/reference/known-issues.md). The
   // bits of the number say which entries there are, so that some lists lack what they need.
   private static byte[] list(int number) {
     ByteBuffer list = ByteBuffer.allocate(4 + 6 * 8).order(ByteOrder.LITTLE_ENDIAN);

@@ -42,7 +42,10 @@ final class CommandReference {
   private static List<String> commonOptions(CommandSpec program) {
     // A command without arguments only groups its subcommands.
     List<List<String>> all =
-        subcommands(program).map(CommandReference::arguments).filter(rows -> !rows.isEmpty()).toList();
+        subcommands(program)
+            .map(CommandReference::arguments)
+            .filter(rows -> !rows.isEmpty())
+            .toList();
     return all.stream()
         .flatMap(List::stream)
         .distinct()
@@ -62,7 +65,8 @@ final class CommandReference {
   private static List<String> arguments(CommandSpec command) {
     return Stream.<ArgSpec>concat(
             command.positionalParameters().stream(),
-            command.options().stream().filter(option -> !option.usageHelp() && !option.versionHelp()))
+            command.options().stream()
+                .filter(option -> !option.usageHelp() && !option.versionHelp()))
         .filter(argument -> !argument.hidden())
         .map(CommandReference::row)
         .toList();

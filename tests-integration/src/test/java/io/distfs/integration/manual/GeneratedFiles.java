@@ -40,7 +40,8 @@ final class GeneratedFiles {
   static Map<Path, String> contents(Path root) throws IOException, ReflectiveOperationException {
     StringBuilder commands = new StringBuilder();
     for (String program : PROGRAMS) {
-      commands.append(CommandReference.render(new CommandLine(Class.forName(program)).getCommandSpec()));
+      commands.append(
+          CommandReference.render(new CommandLine(Class.forName(program)).getCommandSpec()));
     }
     ConfigSchema server = serverSchema();
     return Map.ofEntries(
@@ -85,7 +86,7 @@ final class GeneratedFiles {
   private static String row(ConfigKey<?> key) {
     return Markdown.row(
         "`" + key.name() + "`",
-        key.type().want().replaceAll(" such as [^,]*,|\\ba |one of ", ""),
+        key.type().want().replaceAll(" such as .*? or \\w+,|\\ba |one of ", ""),
         key.defaultText() == null ? "required" : "`" + key.defaultText() + "`",
         key.sentence().endsWith(RELOADABLE) ? "yes" : "no",
         Markdown.prose(key.sentence().replace(RELOADABLE, "")));

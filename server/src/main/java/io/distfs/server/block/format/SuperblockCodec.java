@@ -9,8 +9,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
 /**
- * Bytes of the superblock page to {@link Superblock} and back; byte table in {@code docs/DISK.md}.
- * Two copies are kept, on the first two pages.
+ * Bytes of the superblock page to {@link Superblock} and back; byte table in {@code
+ * docs/internals/disk.md}. Two copies are kept, on the first two pages.
  */
 public final class SuperblockCodec {
   /** The version this code writes, and the only one there is. */
