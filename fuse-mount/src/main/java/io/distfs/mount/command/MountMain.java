@@ -16,8 +16,6 @@ public final class MountMain {
 
   /** Mounts as the arguments say; ends the JVM with one of the {@link ExitCodes}. */
   public static void main(String[] arguments) {
-    // First, before the loggers' code is compiled. The launcher has set the 0, and says why.
-    boolean _ = JvmFlags.replace("Tier3DelayOn", 0, -1);
     ProcessName.set("distfs-mount");
     System.exit(run(arguments));
   }
