@@ -98,7 +98,7 @@ mounted_on() {
   { findmnt -n -r -o FSTYPE,SOURCE --mountpoint "$1" 2>/dev/null || true; } | tail -n 1
 }
 
-is_distfs_mount() { [[ $(mounted_on "$1") == fuse.distfs\ * ]]; }
+is_distfs_mount() { [[ $(mounted_on "$1") =~ ^fuse(blk)?\.distfs\  ]]; }
 
 # Succeeds where df answers; a mount whose process is gone or stuck does not, so that is bounded.
 df_works() { timeout 10 df -P "$1" >/dev/null 2>&1; }

@@ -8,6 +8,8 @@ make_manual() { # FOLDER
   command_page "$folder" 8 distfs-mount
   command_page "$folder" 8 distfs-server
   command_page "$folder" 8 mount.fuse.distfs
+  command_page "$folder" 8 umount.fuse.distfs
+  ln -s umount.fuse.distfs.8 "$folder/man8/umount.fuseblk.distfs.8"
   configuration_page distfs-mount mount.yaml >"$folder/man5/distfs-mount.yaml.5"
   configuration_page distfs-server server.yaml >"$folder/man5/distfs-server.yaml.5"
 }
@@ -41,6 +43,7 @@ see_also() {
 .BR distfs-mount (8),
 .BR distfs-server (8),
 .BR mount.fuse.distfs (8),
+.BR umount.fuse.distfs (8),
 .BR distfs-mount.yaml (5),
 .BR distfs-server.yaml (5)
 EOF

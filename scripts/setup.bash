@@ -127,12 +127,18 @@ ensure_maven() {
   install_packages maven
 }
 
-# What `mount -t fuse.distfs` and /etc/fstab call. A file put there by a package is left alone.
+# What mount(8) and umount(8) look for in /sbin. Type fuseblk.distfs is that of -o blkdev.
+readonly MOUNT_HELPERS=(mount.fuse.distfs umount.fuse.distfs umount.fuseblk.distfs)
+
+# Links the helpers to this checkout. A file put there by a package is left alone.
 ensure_mount_helper() { # any|ours
-  local helper=/sbin/mount.fuse.distfs target=$root/bin/mount.fuse.distfs
+  local name helper target
   ((EUID == 0)) || return 0
-  [[ $(readlink "$helper" 2>/dev/null) != "$target" ]] || return 0
-  [[ ! -e $helper || (-L $helper && $1 == ours) ]] || return 0
-  ln -sfn "$target" "$helper"
-  say "mount -t fuse.distfs, as fstab uses it, is $target from now on"
+  for name in "${MOUNT_HELPERS[@]}"; do
+    helper=/sbin/$name target=$root/bin/${name/fuseblk/fuse}
+    [[ $(readlink "$helper" 2>/dev/null) != "$target" ]] || continue
+    [[ ! -e $helper || ($(readlink "$helper") == /* && $1 == ours) ]] || continue
+    ln -sfn "$target" "$helper"
+    [[ $name != mount.* ]] || say "mount -t fuse.distfs, as fstab uses it, is $target from now on"
+  done
 }

@@ -10,7 +10,9 @@ stop_mount() {
       ! is_dead_mount "$mount_point" || unmount -l "$mount_point" ||
         die "the stale mount on $mount_point cannot be removed"
     elif ! unmount "$mount_point"; then
-      die "$mount_point is in use and stays mounted (see what uses it: fuser -vm $mount_point)"
+      ! is_distfs_mount "$mount_point" ||
+        die "$mount_point is in use and stays mounted (see what uses it: fuser -vm $mount_point)"
+      say "What was not saved is listed in $data/log/mount.log" >&2
     fi
   elif [[ -n $pid ]]; then
     kill -TERM "$pid"

@@ -20,6 +20,7 @@ assemble_tree() { # TREE ARCHITECTURE
   sed 's|^#data:$|data: /var/lib/distfs/server|' "$root/conf/server.yaml" >"$tree/etc/distfs/server.yaml"
   cp "$root/conf/mount.yaml" "$tree/etc/distfs/"
   cp "$root"/systemd/* "$tree/systemd/"
+  install -Dm 644 "$root/packaging/needrestart.conf" "$tree/etc/needrestart/conf.d/distfs.conf"
   install -Dm 644 "$root/bin/completion/distfs.bash" "$tree/share/bash-completion/completions/distfs"
   install -Dm 644 "$root/bin/completion/_distfs" "$tree/share/zsh/site-functions/_distfs"
   cp "$root"/{packaging/copyright,packaging/EPL-2.0,docs/INSTALL.md} \

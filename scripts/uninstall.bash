@@ -2,7 +2,7 @@
 # Taking back what ./quickstart did to a machine, but for the data. Sourced by ./quickstart.
 
 uninstall() {
-  local helper=/sbin/mount.fuse.distfs packages=$state_home/quickstart.packages
+  local helper packages=$state_home/quickstart.packages
   local -a all=() kept=() absent=()
   [[ ! -e $(instances_file) ]] || mapfile -t all <"$(instances_file)"
   for data in ${all[@]+"${all[@]}"}; do
@@ -19,7 +19,9 @@ uninstall() {
       kept+=("$data")
     fi
   done
-  if ((EUID == 0)) && [[ $(readlink "$helper") == "$root/bin/mount.fuse.distfs" ]]; then rm "$helper"; fi
+  for helper in "${MOUNT_HELPERS[@]/#//sbin/}"; do
+    if ((EUID == 0)) && [[ $(readlink "$helper") == "$root"/bin/* ]]; then rm "$helper"; fi
+  done
   if [[ -e $root/target && ! -w $root/target ]]; then
     say "DistFS is stopped; what was built in $root is another's and stays."
   else

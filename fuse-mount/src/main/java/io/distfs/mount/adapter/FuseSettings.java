@@ -41,6 +41,11 @@ public record FuseSettings(
     }
   }
 
+  /** Whether it is a fuseblk mount, to which the kernel forwards sync(2) and umount(2). */
+  public boolean usesBlockDevice() {
+    return options.contains("blkdev");
+  }
+
   /** The options as libfuse and fusermount may be given them. */
   public List<String> optionsForLibfuse() {
     return options.stream().filter(option -> !UNKNOWN_TO_LIBFUSE.contains(option)).toList();

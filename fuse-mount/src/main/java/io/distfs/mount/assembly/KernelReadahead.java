@@ -32,7 +32,8 @@ final class KernelReadahead {
     try {
       String device =
           MountTable.deviceOn(point).orElseThrow(() -> new NoSuchFileException(point.toString()));
-      Path file = Path.of("/sys/class/bdi", device, "read_ahead_kb");
+      String name = device.startsWith("0:") ? device : device + "-fuseblk";
+      Path file = Path.of("/sys/class/bdi", name, "read_ahead_kb");
       Files.writeString(file, Integer.toString(kibibytes));
     } catch (IOException e) {
       // As in every container, whose /sys is read-only.

@@ -3,11 +3,10 @@ package io.distfs.mount.assembly;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
+import io.distfs.mount.point.ExitReport;
 import io.distfs.mount.point.KillWatch;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
-import io.distfs.shared.mount.MountTable;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +31,7 @@ public final class RunningMount {
   private final @Nullable String device;
   private final Parts parts;
   private final KillWatch watch;
+  private final @Nullable ExitReport report;
   private final ReentrantLock ending = new ReentrantLock();
 
   @GuardedBy("ending")
@@ -47,9 +47,10 @@ public final class RunningMount {
 
   RunningMount(Path point, Parts parts) {
     this.point = point;
-    this.device = deviceOn(point);
+    this.device = Unmounter.of(point).device();
     this.parts = parts;
     this.watch = KillWatch.of(device);
+    this.report = device == null ? null : ExitReport.create(device);
   }
 
   /**
@@ -84,16 +85,7 @@ public final class RunningMount {
 
   /** Not where it was detached: another mount may have the path since. */
   private boolean isThere() {
-    return device != null && device.equals(deviceOn(point));
-  }
-
-  private static @Nullable String deviceOn(Path point) {
-    try {
-      return MountTable.deviceOn(point).orElse(null);
-    } catch (IOException e) {
-      LOG.warn("the table of mounts cannot be read", e);
-      return null;
-    }
+    return device != null && device.equals(Unmounter.of(point).device());
   }
 
   /** After the end: whether it came without an unmount, by a failure that the log names. */
@@ -130,6 +122,9 @@ public final class RunningMount {
     } else {
       MountPoint.removeDead(point); // by umount -f the process ends, and a mount in use stays
       LOG.info("{} is unmounted", point);
+    }
+    if (report != null) {
+      report.finish(lost);
     }
     return lost;
   }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Going on in the background. A JVM cannot fork, so the process that was called starts another one
- * like itself, in a session of its own, and waits for its word.
+ * like itself and waits for its word.
  *
  * <p>The other's standard output and error are one pipe: every line is passed on to standard error
  * until the ready line, after which nobody reads it any more and its log file is the place.
@@ -74,8 +74,7 @@ final class Background {
   private static List<String> command() throws IOException {
     Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding"));
     String line = Files.readString(Path.of("/proc/self/cmdline"), charset);
-    List<String> command = new ArrayList<>(List.of("setsid"));
-    command.addAll(List.of(line.split("\0")));
+    List<String> command = new ArrayList<>(List.of(line.split("\0")));
     command.add(OPTION + "=" + Path.of("").toAbsolutePath());
     return command;
   }

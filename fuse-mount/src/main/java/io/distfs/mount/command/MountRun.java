@@ -8,6 +8,7 @@ import io.distfs.mount.assembly.RunningMount;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.logging.MountLogging;
+import io.distfs.mount.point.ProcessSession;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
@@ -57,7 +58,7 @@ final class MountRun {
 
   /** Mounts and stays until unmounted; the exit code. */
   int inForeground() throws InterruptedException {
-    return untilUnmounted(() -> true);
+    return untilUnmounted(() -> {}, () -> true);
   }
 
   /**
@@ -66,10 +67,11 @@ final class MountRun {
    * @param next what to tell its user then; may be empty
    */
   int inBackground(String next) throws InterruptedException {
-    return untilUnmounted(() -> Background.tellReady(next));
+    return untilUnmounted(ProcessSession::detach, () -> Background.tellReady(next));
   }
 
-  private int untilUnmounted(BooleanSupplier isWanted) throws InterruptedException {
+  private int untilUnmounted(Runnable onMounted, BooleanSupplier isWanted)
+      throws InterruptedException {
     log.open();
     level(settings.config());
     Hangup.answer(
@@ -88,6 +90,7 @@ final class MountRun {
     } finally {
       boolean _ = starting.cancel(false); // unless it is complete
     }
+    onMounted.run();
     RequestPriority.takeForSession(); // only now: a start has no claim to it
     RequestPriority.takeFromCompiler();
     manager.ready("mounted on " + settings.mountPoint());

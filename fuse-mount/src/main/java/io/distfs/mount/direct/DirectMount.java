@@ -75,8 +75,8 @@ public final class DirectMount implements FuseAdapter {
       return mount;
     } finally {
       if (!agreed) {
+        device.close(); // first: unmounting fuseblk would wait for a response
         Unmounter.of(Path.of(settings.mountPoint())).detach();
-        device.close();
       }
     }
   }

@@ -126,7 +126,7 @@ final class Dispatcher implements Workers.Dispatch {
       case Opcodes.FLUSH -> files.flush(exchange);
       case Opcodes.RELEASE -> files.release(exchange);
       case Opcodes.FSYNC -> files.sync(exchange);
-      case Opcodes.SYNCFS -> files.syncAll(exchange);
+      case Opcodes.SYNCFS, Opcodes.DESTROY -> files.syncAll(exchange);
       case Opcodes.FALLOCATE -> files.allocate(exchange);
       case Opcodes.LSEEK -> files.seek(exchange);
       case Opcodes.COPY_FILE_RANGE, Opcodes.COPY_FILE_RANGE_64 -> files.copyRange(exchange);
@@ -144,7 +144,6 @@ final class Dispatcher implements Workers.Dispatch {
       case Opcodes.SETLK -> locks.set(exchange, false);
       case Opcodes.SETLKW -> locks.set(exchange, true);
       case Opcodes.INTERRUPT -> interrupt(exchange);
-      case Opcodes.DESTROY -> exchange.error(Errno.OK);
       default -> exchange.error(Errno.ENOSYS); // access, bmap, poll: the kernel does without
     }
   }

@@ -1,6 +1,7 @@
 package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.point.ChildProcess;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.nio.file.Files;

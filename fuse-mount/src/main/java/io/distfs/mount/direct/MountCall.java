@@ -2,9 +2,11 @@ package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.SecurityLabels;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.libc.RawFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
@@ -47,7 +49,15 @@ final class MountCall implements Mounter {
     Device device = Device.open();
     boolean mounted = false;
     try {
-      call(settings, flags(settings.options()), data(settings.options(), device));
+      String data = data(settings.options(), device);
+      if (settings.usesBlockDevice()) {
+        String blockData = data + ",blksize=" + RawFile.pageBytes();
+        try (LoopDevice loop = LoopDevice.attach()) {
+          loop.mountAs(settings.source(), () -> call(settings, "fuseblk", blockData));
+        }
+      } else {
+        call(settings, "fuse", data);
+      }
       mounted = true;
       return device;
     } finally {
@@ -57,7 +67,7 @@ final class MountCall implements Mounter {
     }
   }
 
-  private static void call(FuseSettings settings, long flags, String data) {
+  private static void call(FuseSettings settings, String type, String data) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = LibC.state(arena);
       int result =
@@ -66,8 +76,8 @@ final class MountCall implements Mounter {
                   state,
                   LibC.path(arena, settings.source()),
                   LibC.path(arena, settings.mountPoint()),
-                  LibC.path(arena, "fuse." + FuseSettings.SUBTYPE),
-                  flags,
+                  LibC.path(arena, type + "." + FuseSettings.SUBTYPE),
+                  flags(settings.options()),
                   LibC.path(arena, data));
       if (result != 0) {
         Errno errno = Errno.of(LibC.errno(state));

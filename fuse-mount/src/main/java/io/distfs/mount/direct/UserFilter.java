@@ -30,6 +30,7 @@ record UserFilter(boolean ownerOnly, int owner) {
           case Opcodes.READ,
               Opcodes.WRITE,
               Opcodes.FSYNC,
+              Opcodes.SYNCFS,
               Opcodes.FALLOCATE,
               Opcodes.LSEEK,
               Opcodes.COPY_FILE_RANGE,

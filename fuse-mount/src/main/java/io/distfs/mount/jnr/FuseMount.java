@@ -72,6 +72,10 @@ public final class FuseMount implements FuseAdapter {
    * @throws FsException with what went wrong; libfuse's own words are on standard error
    */
   public static FuseMount open(FuseSettings settings, Vfs vfs) {
+    if (settings.usesBlockDevice()) {
+      throw new FsException(
+          Errno.EINVAL, "-o blkdev needs the direct adapter; leave out --adapter jnr");
+    }
     FuseMount mount = new FuseMount(settings, vfs);
     mount.loop.start();
     return mount;

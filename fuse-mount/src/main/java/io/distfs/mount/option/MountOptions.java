@@ -58,7 +58,7 @@ public record MountOptions(
   private static final Pattern OPTION_END = Pattern.compile(",(?=(?:[^\"]*\"[^\"]*\")*[^\"]*$)");
 
   private static final Set<String> FOR_FUSE =
-      Set.of("allow_other", "allow_root", "default_permissions", "auto_unmount");
+      Set.of("allow_other", "allow_root", "default_permissions", "auto_unmount", "blkdev");
 
   /** For mount(8), fstab and systemd, or what is so anyway or makes no difference here. */
   private static final Set<String> FOR_OTHERS =
@@ -160,7 +160,7 @@ public record MountOptions(
                 + option
                 + "'; known are those of mount(8), allow_other, no_allow_other, allow_root,"
                 + " default_permissions, no_default_permissions, auto_unmount, direct_io, nonempty,"
-                + " and the keys of mount.yaml as key=value");
+                + " blkdev, and the keys of mount.yaml as key=value");
       }
     }
 
@@ -182,6 +182,9 @@ public record MountOptions(
     }
 
     MountOptions options(boolean root) {
+      if (!root && forFuse.contains("blkdev")) {
+        throw new FsException(Errno.EINVAL, "-o blkdev needs root; mount as root, or leave it out");
+      }
       List<String> fuse = new ArrayList<>(forFuse);
       if (!forFuse.contains(DEFAULT_PERMISSIONS)
           && !switches.contains("no_" + DEFAULT_PERMISSIONS)) {

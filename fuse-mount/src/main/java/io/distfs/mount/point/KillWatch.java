@@ -53,7 +53,7 @@ public final class KillWatch implements AutoCloseable {
   public static KillWatch of(@Nullable String device) {
     if (device != null) {
       try {
-        Path abort = FuseConnections.abort(device.substring(device.indexOf(':') + 1));
+        Path abort = FuseConnections.abort(connection(device));
         return watch(ProcessHandle.current().pid(), abort);
       } catch (IOException e) {
         LOG.info("nobody will free the users of this mount if it is killed: {}", e.toString());
@@ -62,10 +62,17 @@ public final class KillWatch implements AutoCloseable {
     return new KillWatch(null);
   }
 
+  /** A connection is named by the kernel's internal device number, which has 20 minor bits. */
+  static String connection(String device) {
+    String[] numbers = device.split(":", 2);
+    return Long.toString((Long.parseLong(numbers[0]) << 20) | Long.parseLong(numbers[1]));
+  }
+
   /** Watches over a process, and writes to the file when it was killed and cannot end. */
   static KillWatch watch(long pid, Path abort) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
+            "setsid", // signals to the process group that started the mount must not reach it
             "bash",
             "-c",
             "exec -a " + NAME + " \"$BASH\" -s \"$@\"",

@@ -98,8 +98,14 @@ public final class MountPoint {
     }
   }
 
+  /**
+   * A mount stacks on bind mounts, placeholders and other filesystems. It does not cover another
+   * DistFS mount, so that repeating a command piles up no daemons, nor procfs, which it needs
+   * itself.
+   */
   private static void refuseMounted(Path point) throws IOException {
-    Optional<Mounted> mounted = MountTable.read().on(point);
+    Optional<Mounted> mounted =
+        MountTable.read().on(point).filter(top -> top.isOurs() || top.type().equals("proc"));
     if (mounted.isPresent()) {
       throw new FsException(
           Errno.EBUSY,

@@ -1,12 +1,16 @@
 package io.distfs.mount.point;
 
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class Unmounter {
   private static final Logger LOG = LoggerFactory.getLogger(Unmounter.class);
 
-  /** Longer than writing back mapped pages may take, which is bounded by the client's deadline. */
+  /** Longer than the default operation deadline. */
   private static final long TOOL_SECONDS_MAX = 40;
 
   private static final long SYNC_SECONDS_MAX = 20;
@@ -49,7 +53,9 @@ public final class Unmounter {
    * @return whether it is really unmounted
    */
   public boolean unmount() {
-    if (run(TOOL_SECONDS_MAX, command("-u"))) {
+    String device = device();
+    // A tool that timed out may have unmounted; a second one would remove the mount underneath.
+    if (run(TOOL_SECONDS_MAX, command("-u")) || !Objects.equals(device, device())) {
       return true;
     }
     LOG.warn("{} is in use; detaching it: what is open on it stays until it is closed", point);
@@ -63,11 +69,22 @@ public final class Unmounter {
     run(TOOL_SECONDS_MAX, command("-uz"));
   }
 
+  /** The device mounted on top, as {@code major:minor}; null if there is none or it is unknown. */
+  public @Nullable String device() {
+    try {
+      return MountTable.deviceOn(point).orElse(null);
+    } catch (IOException e) {
+      LOG.warn("the table of mounts cannot be read", e);
+      return null;
+    }
+  }
+
+  /** With -i, because umount.fuse.distfs would wait for this very process to exit. */
   private List<String> command(String fusermountFlags) {
     if (root) {
       return fusermountFlags.contains("z")
-          ? List.of("umount", "-l", point.toString())
-          : List.of("umount", point.toString());
+          ? List.of("umount", "-i", "-l", point.toString())
+          : List.of("umount", "-i", point.toString());
     }
     Path tool = FUSERMOUNT.stream().filter(Files::exists).findFirst().orElse(FUSERMOUNT.getLast());
     return List.of(tool.toString(), fusermountFlags, point.toString());
@@ -75,23 +92,17 @@ public final class Unmounter {
 
   private static boolean run(long secondsMax, List<String> command) {
     try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      if (!process.waitFor(secondsMax, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
+      OptionalInt status = ChildProcess.start(command).await(Duration.ofSeconds(secondsMax));
+      if (status.isEmpty()) {
         LOG.warn("{} did not end within {} s", command, secondsMax);
         return false;
       }
-      byte[] output = process.getInputStream().readAllBytes();
-      if (process.exitValue() != 0) {
-        LOG.info("{}: {}", command, new String(output, StandardCharsets.UTF_8).strip());
+      if (status.getAsInt() != 0) {
+        LOG.info("{} exited with status {}", command, status.getAsInt());
       }
-      return process.exitValue() == 0;
-    } catch (IOException e) {
+      return status.getAsInt() == 0;
+    } catch (FsException e) {
       LOG.warn("{} cannot be run", command, e);
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
       return false;
     }
   }

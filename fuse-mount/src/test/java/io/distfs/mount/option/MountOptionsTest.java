@@ -16,6 +16,14 @@ class MountOptionsTest {
   }
 
   @Test
+  void onlyRootMayMountOnABlockDevice() {
+    List<String> options = List.of("blkdev");
+    assertThat(MountOptions.parse(options, Set.of(), true).forFuse()).contains("blkdev");
+    assertThatThrownBy(() -> MountOptions.parse(options, Set.of(), false))
+        .hasMessageContaining("needs root");
+  }
+
+  @Test
   void rootMountsAreForEverybodyUnlessToldOtherwise() {
     assertThat(parse(true).forFuse())
         .containsExactly("default_permissions", "allow_other", "suid", "dev");

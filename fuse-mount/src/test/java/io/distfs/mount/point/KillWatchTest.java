@@ -30,6 +30,12 @@ class KillWatchTest {
   }
 
   @Test
+  void connectionsAreNamedByTheKernelsDeviceNumber() {
+    assertThat(KillWatch.connection("0:52")).isEqualTo("52");
+    assertThat(KillWatch.connection("7:3")).isEqualTo("7340035");
+  }
+
+  @Test
   void theConnectionOfAProcessThatWasKilledAndCannotEndIsEnded() throws Exception {
     Path abort = Files.createFile(folder.resolve("abort"));
     Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();

@@ -41,7 +41,7 @@ class MountPointTest {
   }
 
   @Test
-  void aMountPointIsRefused() {
+  void procIsRefused() {
     assertThatThrownBy(() -> MountPoint.prepare(Path.of("/proc"), true))
         .hasMessageContaining("/proc is a mount point already, of proc");
   }

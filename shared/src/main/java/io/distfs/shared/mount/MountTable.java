@@ -32,7 +32,7 @@ public final class MountTable {
   public record Mounted(String source, String point, String type, String options) {
     /** Whether it is of DistFS. */
     public boolean isOurs() {
-      return type.equals("fuse.distfs");
+      return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
     }
   }
 

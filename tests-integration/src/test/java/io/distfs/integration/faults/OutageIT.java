@@ -126,7 +126,8 @@ final class OutageIT {
       Shell.bash("echo content > '%s'".formatted(mount.path("f")));
       cluster.killAll();
       long pid = mount.pid();
-      assertThat(Shell.run(BOUND, List.of("umount", mount.point().toString())).status()).isZero();
+      assertThat(Shell.run(BOUND, List.of("umount", "-i", mount.point().toString())).status())
+          .isZero();
       Shell.bash(
           "for i in $(seq 200); do kill -0 %1$d 2>/dev/null || exit 0; sleep 0.1; done; exit 1"
               .formatted(pid));

@@ -153,7 +153,7 @@ public final class TestMount implements AutoCloseable {
   public void unmount() {
     ProcessHandle process = handle();
     Shell.Output output =
-        Shell.run(Duration.ofSeconds(END_SECONDS), List.of("umount", point.toString()));
+        Shell.run(Duration.ofSeconds(END_SECONDS), List.of("umount", "-i", point.toString()));
     if (output.status() != 0) {
       throw new AssertionError("umount failed: " + output.text() + "\n" + logTail());
     }
@@ -184,7 +184,7 @@ public final class TestMount implements AutoCloseable {
         Shell.run(Duration.ofSeconds(20), List.of("findmnt", "-n", point.toString()));
     if (mounted.status() == 0) {
       Shell.Output output =
-          Shell.run(Duration.ofSeconds(END_SECONDS), List.of("umount", point.toString()));
+          Shell.run(Duration.ofSeconds(END_SECONDS), List.of("umount", "-i", point.toString()));
       if (output.status() != 0) {
         kill();
       }

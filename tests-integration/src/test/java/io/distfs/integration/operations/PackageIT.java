@@ -50,10 +50,22 @@ class PackageIT {
   @Test
   void configurationIsKeptByUpgrades() throws IOException {
     assertThat(root.resolve("DEBIAN/conffiles"))
-        .hasContent("/etc/distfs/mount.yaml\n/etc/distfs/server.yaml\n");
+        .hasContent(
+            "/etc/distfs/mount.yaml\n/etc/distfs/server.yaml\n/etc/needrestart/conf.d/distfs.conf\n");
     assertThat(root.resolve("etc/distfs/server.yaml"))
         .content()
         .contains("\ndata: /var/lib/distfs/server\n");
+  }
+
+  @Test
+  void mountsAreFlushedBeforeSleepAndSparedByNeedrestart() {
+    assertThat(root.resolve("lib/systemd/system/sleep.target.wants/distfs-sleep.service"))
+        .isRegularFile();
+    String matchRule =
+        "do $ARGV[0]; while (($unit, $restart) = each %{$nrconf{override_rc}})"
+            + " { print $restart if 'distfs-mount@mnt.service' =~ $unit }";
+    Path rules = root.resolve("etc/needrestart/conf.d/distfs.conf");
+    assertThat(Shell.ok(List.of("perl", "-e", matchRule, rules.toString()))).isEqualTo("0");
   }
 
   @Test
@@ -63,7 +75,13 @@ class PackageIT {
             .lines()
             .toList();
     assertThat(commands)
-        .containsExactlyInAnyOrder("distfs", "distfs-mount", "distfs-server", "mount.fuse.distfs")
+        .containsExactlyInAnyOrder(
+            "distfs",
+            "distfs-mount",
+            "distfs-server",
+            "mount.fuse.distfs",
+            "umount.fuse.distfs",
+            "umount.fuseblk.distfs")
         .allSatisfy(name -> assertThat(manPage(name)).contains(".SH NAME", name));
     assertThat(manPage("distfs-server.yaml")).contains("other\\-users");
     assertThat(manPage("distfs-mount.yaml")).contains("write\\-buffer");

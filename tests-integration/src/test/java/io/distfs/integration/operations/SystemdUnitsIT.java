@@ -27,6 +27,15 @@ class SystemdUnitsIT {
     assertAccepted(unit(source, instance));
   }
 
+  @Test
+  void sleepWaitsForTheFlush() throws IOException {
+    String name = "distfs-sleep.service";
+    String unit = Files.readString(Checkout.file("systemd").resolve(name));
+    String bin = Checkout.file("bin").toString().replace(" ", "\\x20");
+    assertAccepted(Files.writeString(folder.resolve(name), unit.replace("=/sbin", "=" + bin)));
+    assertThat(setting(name, "Before=")).isEqualTo("sleep.target");
+  }
+
   /** systemd makes a unit of the mount itself, and counts it as local; a shutdown stops both. */
   @Test
   void mountAndItsServiceAreOrderedInNoCircle() throws IOException {

@@ -1,5 +1,8 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.point;
 
+import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
@@ -8,17 +11,20 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
- * A child that inherits descriptors, which one of {@link ProcessBuilder} does not. Confined to one
- * thread.
+ * A child started by posix_spawn(3). Unlike one of {@link ProcessBuilder} it inherits descriptors,
+ * and needs no jspawnhelper, which refuses a running JVM once a newer JDK is installed. Confined to
+ * one thread.
  */
-final class ChildProcess {
+public final class ChildProcess {
   private static final MethodHandle SPAWN =
       LibC.function(
-          "posix_spawn",
+          "posix_spawnp",
           FunctionDescriptor.of(
               ValueLayout.JAVA_INT,
               ValueLayout.ADDRESS,
@@ -36,6 +42,9 @@ final class ChildProcess {
               ValueLayout.ADDRESS,
               ValueLayout.JAVA_INT));
 
+  private static final int WNOHANG = 1;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
   private final int pid;
 
   private ChildProcess(int pid) {
@@ -45,11 +54,11 @@ final class ChildProcess {
   /**
    * Starts a program with this process's environment.
    *
-   * @param command the program's path, and its arguments
-   * @param variable one more of its environment, NAME=VALUE
+   * @param command the program's path or name, and its arguments
+   * @param variables additions to its environment, NAME=VALUE
    */
-  static ChildProcess start(List<String> command, String variable) {
-    List<String> environment = new ArrayList<>(List.of(variable));
+  public static ChildProcess start(List<String> command, String... variables) {
+    List<String> environment = new ArrayList<>(List.of(variables));
     System.getenv().forEach((name, value) -> environment.add(name + "=" + value));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pid = arena.allocate(ValueLayout.JAVA_INT);
@@ -69,25 +78,47 @@ final class ChildProcess {
       }
       return new ChildProcess(pid.get(ValueLayout.JAVA_INT, 0));
     } catch (Throwable e) {
-      throw Device.thrown(e);
+      throw LibC.unexpected(e);
     }
   }
 
   /** Waits for its end; its exit code, or 128 and the number of the signal that killed it. */
-  int await() {
+  public int await() {
+    return waitpid(0).orElseThrow();
+  }
+
+  /** As {@link #await()}, but kills the child at the limit and then returns empty. */
+  OptionalInt await(Duration limit) {
+    Deadline deadline = Deadline.in(ClientClock.system(), limit);
+    while (!deadline.passed()) {
+      OptionalInt status = waitpid(WNOHANG);
+      if (status.isPresent()) {
+        return status;
+      }
+      Waiting.pause(POLL_INTERVAL);
+    }
+    ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+    return OptionalInt.empty();
+  }
+
+  private OptionalInt waitpid(int options) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = LibC.state(arena);
       MemorySegment status = arena.allocate(ValueLayout.JAVA_INT);
-      while ((int) WAITPID.invokeExact(state, pid, status, 0) < 0) {
+      int ended;
+      while ((ended = (int) WAITPID.invokeExact(state, pid, status, options)) < 0) {
         if (LibC.errno(state) != Errno.EINTR.number()) {
           throw new FsException(
               Errno.of(LibC.errno(state)), "waiting for process " + pid + " failed");
         }
       }
+      if (ended == 0) {
+        return OptionalInt.empty();
+      }
       int word = status.get(ValueLayout.JAVA_INT, 0);
-      return (word & 0x7f) == 0 ? (word >>> 8) & 0xff : 128 + (word & 0x7f);
+      return OptionalInt.of((word & 0x7f) == 0 ? (word >>> 8) & 0xff : 128 + (word & 0x7f));
     } catch (Throwable e) {
-      throw Device.thrown(e);
+      throw LibC.unexpected(e);
     }
   }
 

@@ -1,0 +1,154 @@
+package io.distfs.mount.point;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty loop device for a fuseblk mount, which needs a block device but never reads it. The
+ * kernel detaches it when both this object is closed and the filesystem is unmounted. See loop(4).
+ */
+public final class LoopDevice implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LoopDevice.class);
+  private static final Path CONTROL = Path.of("/dev/loop-control");
+
+  private static final int LOOP_CTL_GET_FREE = 0x4C82;
+  private static final int LOOP_CONFIGURE = 0x4C0A;
+  private static final int LO_FLAGS_AUTOCLEAR = 4;
+  private static final int MFD_CLOEXEC = 1;
+  private static final int CLONE_FS = 0x200;
+
+  /** Size of struct loop_config, which begins with the backing descriptor. */
+  private static final long CONFIG_BYTES = 304;
+
+  private static final long CONFIG_FLAGS_OFFSET = 60;
+
+  /** Another process may take a free device first. */
+  private static final int ATTEMPTS_MAX = 16;
+
+  private final Path path;
+  private final int descriptor;
+
+  private LoopDevice(Path path) {
+    this.path = path;
+    this.descriptor = SystemCalls.open(path);
+  }
+
+  /**
+   * Attaches a free device.
+   *
+   * @throws FsException ENXIO with cause and remedy
+   */
+  public static LoopDevice attach() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return attach(freeDevice());
+      } catch (FsException e) {
+        if (e.errno() != Errno.EBUSY || attempt == ATTEMPTS_MAX) {
+          throw new FsException(
+              Errno.ENXIO,
+              "no loop device for -o blkdev (%s); it needs Linux 5.8 and access to %s and /dev/loopN"
+                  .formatted(e.errno().words(), CONTROL),
+              e);
+        }
+      }
+    }
+  }
+
+  private static LoopDevice attach(Path path) {
+    LoopDevice device = new LoopDevice(path);
+    try {
+      device.configure();
+      return device;
+    } catch (FsException e) {
+      device.close();
+      throw e;
+    }
+  }
+
+  private static Path freeDevice() {
+    int control = SystemCalls.open(CONTROL);
+    try {
+      return Path.of("/dev/loop" + SystemCalls.call("ioctl", control, LOOP_CTL_GET_FREE));
+    } finally {
+      SystemCalls.close(control);
+    }
+  }
+
+  /** The backing file is anonymous, so that it keeps no filesystem busy at shutdown. */
+  private void configure() {
+    int backing = SystemCalls.call("memfd_create", "distfs", MFD_CLOEXEC);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment config = arena.allocate(CONFIG_BYTES, Long.BYTES);
+      config.set(JAVA_INT, 0, backing);
+      config.set(JAVA_INT, CONFIG_FLAGS_OFFSET, LO_FLAGS_AUTOCLEAR);
+      int _ = SystemCalls.call("ioctl", descriptor, LOOP_CONFIGURE, config);
+    } finally {
+      SystemCalls.close(backing);
+    }
+  }
+
+  /**
+   * Runs mount(2) on a thread for which the relative path {@code source} leads to this device. The
+   * mount table then lists the servers rather than /dev/loopN, which {@code mount -a} and {@code
+   * distfs status} rely on.
+   */
+  public void mountAs(String source, Runnable mount) {
+    if (source.contains("/")) {
+      throw new FsException(
+          Errno.EINVAL, "with -o blkdev, --source must not contain '/': " + source);
+    }
+    try {
+      Path directory = Files.createTempDirectory("distfs-blkdev-");
+      Path link = directory.resolve(source);
+      try {
+        Files.createSymbolicLink(link, path);
+        runIn(directory, mount);
+      } finally {
+        remove(link);
+        remove(directory);
+      }
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "-o blkdev cannot create its temporary symlink: " + e, e);
+    }
+  }
+
+  private static void runIn(Path directory, Runnable action) {
+    try {
+      CompletableFuture.runAsync(
+              () -> {
+                int _ = SystemCalls.call("unshare", CLONE_FS); // other threads keep their directory
+                int _ = SystemCalls.call("chdir", directory);
+                action.run();
+              },
+              Thread.ofPlatform().name("distfs-blkdev")::start)
+          .join();
+    } catch (CompletionException e) {
+      throw Waiting.failure(e);
+    }
+  }
+
+  private static void remove(Path temporary) {
+    try {
+      Files.deleteIfExists(temporary);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be removed: {}", temporary, e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    SystemCalls.close(descriptor);
+  }
+}
