@@ -6,12 +6,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ext4 judges the claims: what does not hold there is a wrong claim. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class Ext4ContractIT {
   private static final int MEBIBYTES = 512;
 

@@ -1,12 +1,17 @@
 package io.distfs.integration.harness;
 
 import io.distfs.client.admin.AdminClient;
+import io.distfs.server.cluster.Formatter;
+import io.distfs.server.namespace.Level;
+import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +50,7 @@ public final class TestCluster implements AutoCloseable {
         Ports.free(folders.size()).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
     TestCluster cluster = of(folders, addresses, capacity, prefix);
     cluster.servers.forEach(server -> server.configure(List.of(settings)));
-    cluster.format();
+    cluster.format(addresses);
     cluster.servers.forEach(ServerProcess::start);
     cluster.awaitLeader();
     return cluster;
@@ -122,23 +127,11 @@ public final class TestCluster implements AutoCloseable {
     servers.stream().filter(ServerProcess::isStarted).forEach(ServerProcess::kill);
   }
 
-  private void format() {
-    Path clusterFile = servers.getFirst().data().resolve("cluster.json");
+  /** As {@code distfs-server format} does, without the start of a JVM for each server. */
+  private void format(List<HostPort> addresses) {
+    ClusterMap map = Formatter.newCluster(addresses, 0, Instant.now());
     for (int i = 0; i < servers.size(); i++) {
-      List<String> command =
-          new ArrayList<>(
-              List.of(
-                  Checkout.bin("distfs-server"),
-                  "format",
-                  "--config",
-                  servers.get(i).config().toString()));
-      if (servers.size() > 1 && i == 0) {
-        command.addAll(List.of("--servers", addresses(), "--id", "1"));
-      } else if (i > 0) {
-        command.addAll(
-            List.of("--cluster", clusterFile.toString(), "--id", Integer.toString(i + 1)));
-      }
-      Shell.ok(command);
+      Formatter.format(servers.get(i).data(), map, Level.HIGHEST, new ServerId(i + 1));
     }
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client as a library of a project outside the checkout, as docs/CLIENT.md describes it. */
 @Tag("any-user")
+@Tag("full")
 class ClientLibraryIT {
   private static final String CONSUMER =
       """
