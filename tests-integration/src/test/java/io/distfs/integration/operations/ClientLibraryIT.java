@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client as a library of a project outside the checkout, as docs/CLIENT.md describes it. */
+/**
+ * The client as a library of a project outside the checkout, as docs/guide/java-client.md describes
+ * it.
+ */
 @Tag("any-user")
 @Tag("full")
 class ClientLibraryIT {
@@ -39,7 +42,7 @@ class ClientLibraryIT {
    */
   @Test
   void theExampleOfTheManualRunsOutsideTheCheckout() throws IOException {
-    String manual = Files.readString(Checkout.file("docs/CLIENT.md"));
+    String manual = Files.readString(Checkout.file("docs/guide/java-client.md"));
     Path consumer = Files.createDirectory(folder.resolve("consumer"));
     Files.writeString(
         consumer.resolve("pom.xml"), CONSUMER.replace("DEPENDENCY", block(manual, "xml")));
