@@ -10,24 +10,52 @@ import java.util.List;
  * A row of the block table. Immutable.
  *
  * @param references how many extents name the block
+ * @param version see {@link BlockRow}
+ * @param bad see {@link BlockRow}
  */
-record BlockRecord(BlockInfo info, long references) {
+record BlockRecord(BlockInfo info, long references, long version, List<ServerId> bad) {
   private static final int VERSION = 1;
   private static final int FIXED_BYTES = 18;
 
+  // Tags of optional fields at the end of the row, in this order.
+  private static final int VERSION_TAG = 1;
+  private static final int BAD_TAG = 2;
+
+  BlockRecord(BlockInfo info, long references) {
+    this(info, references, 0, List.of());
+  }
+
+  BlockRow row() {
+    return new BlockRow(info, version, bad);
+  }
+
+  BlockRecord withRow(BlockRow row) {
+    return new BlockRecord(row.info(), references, row.version(), row.bad());
+  }
+
   BlockRecord withReferences(long count) {
-    return new BlockRecord(info, count);
+    return new BlockRecord(info, count, version, bad);
   }
 
   byte[] encode() {
     List<ServerId> servers = info.servers();
     ValueWriter out = new ValueWriter(VERSION, FIXED_BYTES + Short.BYTES * servers.size());
     out.i32(info.length()).i32(info.checksum()).u8(info.replicasWanted()).i64(references);
+    writeServers(out, servers);
+    if (version != 0) {
+      out.u8(VERSION_TAG).i64(version);
+    }
+    if (!bad.isEmpty()) {
+      writeServers(out.u8(BAD_TAG), bad);
+    }
+    return out.toBytes();
+  }
+
+  private static void writeServers(ValueWriter out, List<ServerId> servers) {
     out.u8(servers.size());
     for (ServerId server : servers) {
       out.u16(server.value());
     }
-    return out.toBytes();
   }
 
   static BlockRecord decode(BlockId block, byte[] value) {
@@ -36,16 +64,36 @@ record BlockRecord(BlockInfo info, long references) {
     int checksum = in.i32();
     int wanted = in.u8();
     long references = in.i64();
-    int count = in.u8();
-    List<ServerId> servers = new ArrayList<>(Math.min(count, BlockInfo.REPLICAS_MAX));
     try {
-      for (int i = 0; i < count; i++) {
-        servers.add(new ServerId(in.u16()));
-      }
-      in.end();
-      return new BlockRecord(new BlockInfo(block, length, checksum, servers, wanted), references);
+      BlockInfo info = new BlockInfo(block, length, checksum, readServers(in), wanted);
+      BlockRow row = readFields(in, info);
+      return new BlockRecord(info, references, row.version(), row.bad());
     } catch (IllegalArgumentException e) {
       throw new CorruptStateException("stored block " + block + ": " + e.getMessage());
     }
+  }
+
+  /** An unknown tag is refused: it might say where the data is. */
+  private static BlockRow readFields(ValueReader in, BlockInfo info) {
+    long version = 0;
+    List<ServerId> bad = List.of();
+    while (in.hasMore()) {
+      int tag = in.u8();
+      switch (tag) {
+        case VERSION_TAG -> version = in.i64();
+        case BAD_TAG -> bad = readServers(in);
+        default -> throw new IllegalArgumentException("unknown field " + tag);
+      }
+    }
+    return new BlockRow(info, version, bad);
+  }
+
+  private static List<ServerId> readServers(ValueReader in) {
+    int count = in.u8();
+    List<ServerId> servers = new ArrayList<>(Math.min(count, BlockInfo.REPLICAS_MAX));
+    for (int i = 0; i < count; i++) {
+      servers.add(new ServerId(in.u16()));
+    }
+    return servers;
   }
 }

@@ -125,7 +125,8 @@ final class ContentCheck {
               + ", which has "
               + block.info().length());
     } else if (!inode.id.equals(lastLost)
-        && block.info().servers().stream().allMatch(this::isGone)) {
+        && block.info().servers().stream()
+            .allMatch(server -> isGone(server) || block.bad().contains(server))) {
       lastLost = inode.id;
       if (inspection.hasRoom()) {
         inspection.problem(
@@ -255,7 +256,9 @@ final class ContentCheck {
     } else if (sequence < 1 || sequence > Blocks.reclaimSequence(records.reader(), server)) {
       inspection.problem(what + " is beyond the server's counter");
     }
-    if (records.block(block) != null) {
+    // A move or trim queues the deletion of a live block's replica, and raises the row's version.
+    BlockRecord row = records.block(block);
+    if (row != null && row.version() == 0) {
       inspection.problem(what + " would delete block " + block + ", which is in the table");
     }
   }

@@ -143,9 +143,11 @@ final class MemberRule {
 
   private static Result setCopies(Transition transition, int copies) {
     ClusterMap map = transition.cluster();
-    Refusal.when(copies > map.servers().size(), Errno.EINVAL);
+    int wanted = copies == 0 ? usual(map.servers()) : copies;
+    Refusal.when(
+        wanted > ServerStates.read(transition.transaction()).staying(map).size(), Errno.EINVAL);
     store(transition, transition.records().members().withCopies(copies));
-    change(transition, copies == 0 ? usual(map.servers()) : copies, map.servers());
+    change(transition, wanted, map.servers());
     return new Result.None();
   }
 
@@ -207,6 +209,7 @@ final class MemberRule {
     store(transition, members.without(newcomer));
     if (replaces != null && !replaces.equals(newcomer.server().id())) {
       AccessRule.forget(transition, replaces);
+      HealingRule.forget(transition, replaces);
     }
     return new Result.None();
   }
@@ -221,7 +224,7 @@ final class MemberRule {
     return grows ? usual(servers) : before.replicas();
   }
 
-  private static void store(Transition transition, Members members) {
+  static void store(Transition transition, Members members) {
     transition.transaction().put(Table.META, Keys.META_MEMBERS, MembersCodec.encode(members));
   }
 }

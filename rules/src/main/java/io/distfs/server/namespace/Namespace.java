@@ -27,6 +27,7 @@ public final class Namespace {
   private final MetaStore store;
   private final HotRecords hot;
   private volatile ClusterMap cluster;
+  private volatile ServerStates serverStates;
   private BitSet repetitions = new BitSet();
   private volatile int level;
 
@@ -41,6 +42,7 @@ public final class Namespace {
     this.store = store;
     this.hot = new HotRecords(store);
     this.cluster = records.clusterMap();
+    this.serverStates = ServerStates.read(store);
   }
 
   /** Index of the last entry in the state, 0 after {@link Genesis}. */
@@ -61,6 +63,11 @@ public final class Namespace {
   /** The cluster map in the state. */
   public ClusterMap clusterMap() {
     return cluster;
+  }
+
+  /** Which servers are out, draining or leaving; at least as recent as a map read before. */
+  public ServerStates serverStates() {
+    return serverStates;
   }
 
   /** Number of the first inode without a name that nobody holds open, or 0 if there is none. */
@@ -101,6 +108,9 @@ public final class Namespace {
     store.write(changes);
     hot.written(changes);
     level = new Records(hot).level();
+    if (transition.cluster().epoch() != cluster.epoch()) {
+      serverStates = ServerStates.read(store);
+    }
     cluster = transition.cluster();
     repetitions = repeated;
     return outcomes;

@@ -54,6 +54,7 @@ public final class Renewal {
             meta(Keys.META_CLUSTER, ClusterMapCodec.encode(map, Level.HIGHEST)),
             meta(Keys.META_MEMBERS, MembersCodec.encode(members(records.members(), old, left))),
             meta(Keys.META_FORMER, FormerClustersCodec.encode(former)),
+            new MetaStore.Change(Table.META, Keys.META_SERVER_STATES, null),
             new MetaStore.Change(Table.META, Keys.META_LOG_ENDS, null))); // logs begin anew
   }
 

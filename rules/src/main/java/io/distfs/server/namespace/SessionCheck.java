@@ -230,6 +230,10 @@ final class SessionCheck {
         Inspection.checkLength(key, 1);
         FormerClustersCodec.decode(value);
       }
+      case Keys.META_SERVER_STATES_TAG -> {
+        Inspection.checkLength(key, 1);
+        ServerStates _ = ServerStates.decode(value);
+      }
       case Keys.META_LOG_ENDS_TAG -> {
         Inspection.checkLength(key, 1);
         LogEnds _ = LogEnds.decode(value);

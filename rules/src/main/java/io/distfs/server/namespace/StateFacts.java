@@ -48,6 +48,11 @@ public final class StateFacts {
     return records.members();
   }
 
+  /** Which servers are out, draining or leaving. */
+  public ServerStates serverStates() {
+    return ServerStates.read(records.reader());
+  }
+
   /** How long silent sessions are kept, or null if the servers have not agreed on it yet. */
   public @Nullable SessionTerm sessionTerm() {
     return SessionTerm.read(records.reader());
@@ -187,6 +192,12 @@ public final class StateFacts {
     return sessions;
   }
 
+  /** The replicas of a block, or null if it is not in the table. */
+  public @Nullable BlockRow row(BlockId block) {
+    BlockRecord record = records.block(block);
+    return record == null ? null : record.row();
+  }
+
   /** What the block table says of a block, or null. */
   public @Nullable BlockInfo block(BlockId block) {
     BlockRecord record = records.block(block);
@@ -217,6 +228,14 @@ public final class StateFacts {
     return false;
   }
 
+  /** The live session whose open grant contains the block, or null. */
+  public @Nullable SessionIdentity grantee(BlockId block) {
+    return sessions().stream()
+        .filter(each -> records.grants(each.session()).blockRange(block.value()) != null)
+        .findFirst()
+        .orElse(null);
+  }
+
   /** Blocks a server is to delete, oldest first, with sequences above {@code after}. */
   public List<Reclaim> reclaims(ServerId server, long after, int countMax) {
     List<Reclaim> reclaims = new ArrayList<>();
@@ -239,12 +258,17 @@ public final class StateFacts {
 
   /** Rows of the block table with greater numbers, in order. */
   public List<BlockInfo> blocksAfter(BlockId after, int countMax) {
-    List<BlockInfo> blocks = new ArrayList<>();
+    return rowsAfter(after, countMax).stream().map(BlockRow::info).toList();
+  }
+
+  /** As {@link #blocksAfter}, with the fields that mounts do not see. */
+  public List<BlockRow> rowsAfter(BlockId after, int countMax) {
+    List<BlockRow> blocks = new ArrayList<>();
     try (MetaReader.Cursor cursor =
         records.reader().scan(Table.BLOCK, Keys.of(after.value() + 1), Keys.END)) {
       while (blocks.size() < countMax && cursor.next()) {
         BlockId block = new BlockId(Keys.numberAt(cursor.key(), 0));
-        blocks.add(BlockRecord.decode(block, cursor.value()).info());
+        blocks.add(BlockRecord.decode(block, cursor.value()).row());
       }
     }
     return blocks;

@@ -205,6 +205,7 @@ public final class ReferenceModel {
       case Mutation.NoRoom _ -> throw new ModelFailure(Errno.ENOSPC);
       case Mutation.NotYet _ -> throw new ModelFailure(Errno.EAGAIN);
       case Mutation.PlaceBlocks _,
+          Mutation.Heal _,
           Mutation.AdmitServer _,
           Mutation.SeatServer _,
           Mutation.Access _,

@@ -7,6 +7,7 @@ import io.distfs.server.namespace.LogEnds;
 import io.distfs.server.namespace.Members;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Namespace;
+import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.Written;
@@ -185,6 +186,11 @@ public final class MetadataState implements ReplicatedState {
   /** Servers beside those in the map. */
   public Members members() {
     return new StateFacts(store).members();
+  }
+
+  /** Which servers are out, draining or leaving. */
+  public ServerStates serverStates() {
+    return position.namespace().serverStates();
   }
 
   /** How long silent sessions are kept, or null if the servers have not agreed on it yet. */

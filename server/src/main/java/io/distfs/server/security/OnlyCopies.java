@@ -1,12 +1,12 @@
 package io.distfs.server.security;
 
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
@@ -67,18 +67,19 @@ final class OnlyCopies {
       StateFacts facts = new StateFacts(snapshot);
       ClusterMap map = facts.clusterMap();
       long only = 0;
-      List<BlockInfo> page = facts.blocksAfter(new BlockId(0), PAGE);
+      List<BlockRow> page = facts.rowsAfter(new BlockId(0), PAGE);
       while (!page.isEmpty()) {
         only += page.stream().filter(block -> isOnlyThere(block, server, map)).count();
-        page = facts.blocksAfter(page.getLast().block(), PAGE);
+        page = facts.rowsAfter(page.getLast().block(), PAGE);
       }
       return only;
     }
   }
 
-  private static boolean isOnlyThere(BlockInfo block, ServerId server, ClusterMap map) {
-    return block.servers().contains(server)
-        && block.servers().stream()
+  private static boolean isOnlyThere(BlockRow block, ServerId server, ClusterMap map) {
+    return block.isIntactOn(server)
+        && block.info().servers().stream()
+            .filter(block::isIntactOn)
             .noneMatch(other -> !other.equals(server) && map.server(other) != null);
   }
 }

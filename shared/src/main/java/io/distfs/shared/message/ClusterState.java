@@ -56,6 +56,7 @@ public record ClusterState(
    * @param keyed the servers that other machines can reach
    * @param waiting those that are to come into the map
    * @param awaited mounts that others may have to wait for; empty unless the leader answers
+   * @param servers the state of each server; empty unless a leader with self-healing answers
    */
   public record Local(
       int level,
@@ -64,11 +65,25 @@ public record ClusterState(
       @Nullable RepairStatus repair,
       List<KeyedServer> keyed,
       List<WaitingServer> waiting,
-      List<AwaitedMount> awaited) {
+      List<AwaitedMount> awaited,
+      List<ServerStatus> servers) {
     public Local {
       keyed = List.copyOf(keyed);
       waiting = List.copyOf(waiting);
       awaited = List.copyOf(awaited);
+      servers = List.copyOf(servers);
+    }
+
+    /** Without the states of the servers. */
+    public Local(
+        int level,
+        @Nullable LevelPlan plan,
+        String adminSocket,
+        @Nullable RepairStatus repair,
+        List<KeyedServer> keyed,
+        List<WaitingServer> waiting,
+        List<AwaitedMount> awaited) {
+      this(level, plan, adminSocket, repair, keyed, waiting, awaited, List.of());
     }
 
     /** Where nobody waits. */

@@ -29,8 +29,11 @@ public abstract class FeatureLevel {
   /** Unresponsive sessions are marked stale instead of being ended. */
   public static final int STALE_SESSIONS = 7;
 
+  /** Replicas are restored, moved and trimmed; servers are marked out, drained and removed. */
+  public static final int SELF_HEALING = 8;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = STALE_SESSIONS;
+  public static final int HIGHEST = SELF_HEALING;
 
   protected FeatureLevel() {}
 }

@@ -162,6 +162,7 @@ public record Footprint(
           Mutation.ReclaimDone _,
           Mutation.RaiseLevel _ ->
           noInodes(MutationKind.MAINTENANCE);
+      case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
       case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
       case Mutation.Access access -> noInodes(kindOf(access.change()));

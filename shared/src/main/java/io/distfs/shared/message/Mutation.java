@@ -433,6 +433,9 @@ public sealed interface Mutation {
   /** By the leader: a change of the cluster's servers, with its own outcome. */
   record Members(MemberChange change) implements Mutation {}
 
+  /** By the leader: a change to replicas, or to the state of a server. None. */
+  record Heal(HealingChange change) implements Mutation {}
+
   /** close(2): all record locks of an owner of the session on an inode are given up. None. */
   record UnlockOwner(InodeId inode, long owner) implements Mutation {}
 

@@ -40,6 +40,7 @@ public enum MutationKind {
   FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "batch"),
   MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, "maintenance"),
   PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, "replica placement"),
+  HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "healing"),
   ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
   ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
   MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, "membership"),

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param key by which other machines are to know it; null if only its own reaches it
  * @param here where its own machine reaches it; null if it does not say
  * @param sessionMillis how long it is to keep a silent session; 0 if it does not say
+ * @param store what repair needs to know of its blocks; null from older servers
  */
 public record ServerReport(
     ServerId server,
@@ -33,7 +34,40 @@ public record ServerReport(
     boolean opening,
     AccessChange.@Nullable AddServer key,
     @Nullable HostPort here,
-    long sessionMillis) {
+    long sessionMillis,
+    @Nullable StoreReport store) {
+  /** As servers without self-healing report. */
+  public ServerReport(
+      ServerId server,
+      long totalBytes,
+      long usedBytes,
+      long blocks,
+      long appliedIndex,
+      long reclaimedUpTo,
+      boolean diskFull,
+      Program program,
+      @Nullable StateSum sum,
+      boolean opening,
+      AccessChange.@Nullable AddServer key,
+      @Nullable HostPort here,
+      long sessionMillis) {
+    this(
+        server,
+        totalBytes,
+        usedBytes,
+        blocks,
+        appliedIndex,
+        reclaimedUpTo,
+        diskFull,
+        program,
+        sum,
+        opening,
+        key,
+        here,
+        sessionMillis,
+        null);
+  }
+
   /** As servers of the first version report. */
   public ServerReport(
       ServerId server,
@@ -84,6 +118,25 @@ public record ServerReport(
     return with(program, sum, opening, key, here, millis);
   }
 
+  /** The same with what repair needs to know. */
+  public ServerReport withStore(@Nullable StoreReport own) {
+    return new ServerReport(
+        server,
+        totalBytes,
+        usedBytes,
+        blocks,
+        appliedIndex,
+        reclaimedUpTo,
+        diskFull,
+        program,
+        sum,
+        opening,
+        key,
+        here,
+        sessionMillis,
+        own);
+  }
+
   private ServerReport with(
       Program running,
       @Nullable StateSum lastSum,
@@ -104,6 +157,7 @@ public record ServerReport(
         stillOpening,
         ownKey,
         ownPlace,
-        millis);
+        millis,
+        store);
   }
 }

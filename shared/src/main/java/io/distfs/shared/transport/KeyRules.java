@@ -31,6 +31,8 @@ final class KeyRules {
           MessageKind.BLOCK_ABANDON,
           MessageKind.BLOCK_COPY,
           MessageKind.COPIES_LOST,
+          MessageKind.STRAY_REPLICAS,
+          MessageKind.SERVER_ADMIN,
           MessageKind.SERVER_REPORT,
           MessageKind.RAFT);
 

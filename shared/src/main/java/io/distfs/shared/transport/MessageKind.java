@@ -46,6 +46,10 @@ public enum MessageKind {
   ADMIN(25),
   /** From a server, unrequested: a slow request is advancing. */
   PROGRESS(31),
+  /** A server tells the leader of replicas that it holds and their rows do not list. */
+  STRAY_REPLICAS(26),
+  /** A {@code ServerRequest}: on the admin socket, and from there to the leader. */
+  SERVER_ADMIN(27),
   /** As {@link #KEEP_ALIVE}, of a session that has leases. */
   LEASED_KEEP_ALIVE(32),
   /** As {@link #QUERY}, with leases of what the answer tells. */

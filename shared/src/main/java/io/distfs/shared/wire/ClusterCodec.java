@@ -12,7 +12,9 @@ import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ReportReply;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.message.StoreReport;
 import io.distfs.shared.message.WaitingServer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ public final class ClusterCodec {
   private static final int KEY = 4;
   private static final int HERE = 5;
   private static final int SESSION = 6;
+  private static final int STORE = 8;
   private static final int PLAN = 1;
   private static final int AGREED = 2;
   private static final int LEVEL = 1;
@@ -39,6 +42,7 @@ public final class ClusterCodec {
   private static final int KEYED = 5;
   private static final int WAITING = 6;
   private static final int AWAITED = 7;
+  private static final int SERVER_STATES = 8;
 
   private ClusterCodec() {}
 
@@ -181,6 +185,9 @@ public final class ClusterCodec {
     if (!local.awaited().isEmpty()) {
       fields.put(AWAITED, field -> LeaseCodec.writeAwaited(field, local.awaited()));
     }
+    if (!local.servers().isEmpty()) {
+      fields.put(SERVER_STATES, field -> HealingCodec.writeStatuses(field, local.servers()));
+    }
     fields.write(writer);
     for (ClusterState.Member member : state.reports()) {
       fields(member.report()).write(writer);
@@ -194,6 +201,8 @@ public final class ClusterCodec {
     List<WaitingServer> waiting =
         fields.get("servers that wait", WAITING, MemberCodec::readWaiting);
     List<AwaitedMount> awaited = fields.get("awaited mounts", AWAITED, LeaseCodec::readAwaited);
+    List<ServerStatus> servers =
+        fields.get("server states", SERVER_STATES, HealingCodec::readStatuses);
     return new ClusterState.Local(
         level == null ? 0 : level,
         fields.get("next level", NEXT_LEVEL, ClusterCodec::readPlan),
@@ -201,7 +210,8 @@ public final class ClusterCodec {
         fields.get("repair", REPAIR, CopyCodec::readStatus),
         keyed == null ? List.of() : keyed,
         waiting == null ? List.of() : waiting,
-        awaited == null ? List.of() : awaited);
+        awaited == null ? List.of() : awaited,
+        servers == null ? List.of() : servers);
   }
 
   private static ClusterState readState(WireReader reader) {
@@ -276,6 +286,10 @@ public final class ClusterCodec {
     if (report.sessionMillis() > 0) {
       fields.put(SESSION, field -> field.u63("milliseconds", report.sessionMillis()));
     }
+    StoreReport store = report.store();
+    if (store != null) {
+      fields.put(STORE, field -> HealingCodec.writeStore(field, store));
+    }
     return fields;
   }
 
@@ -288,6 +302,7 @@ public final class ClusterCodec {
         .withProgram(
             program == null ? Program.FIRST : program,
             fields.get("sum", SUM, ClusterCodec::readSum))
+        .withStore(fields.get("store", STORE, HealingCodec::readStore))
         .withOpening(opening != null && opening)
         .withKey(fields.get("key", KEY, AccessCodec::readAddServer))
         .withPlace(fields.get("own place", HERE, MemberCodec::readAddress))

@@ -43,13 +43,13 @@ public final class CopyCodec {
 
   /** Lost copies as a message. */
   public static ByteBuffer encode(LostCopies lost) {
-    return Decoding.encode(
-        lost,
-        (writer, value) -> {
-          IdCodec.write(writer, value.server());
-          writer.count16("blocks", value.blocks().size(), LostCopies.BLOCKS_MAX);
-          value.blocks().forEach(block -> IdCodec.write(writer, block));
-        });
+    return Decoding.encode(lost, CopyCodec::writeLost);
+  }
+
+  static void writeLost(WireWriter writer, LostCopies lost) {
+    IdCodec.write(writer, lost.server());
+    writer.count16("blocks", lost.blocks().size(), LostCopies.BLOCKS_MAX);
+    lost.blocks().forEach(block -> IdCodec.write(writer, block));
   }
 
   /**
@@ -61,7 +61,7 @@ public final class CopyCodec {
     return Decoding.decode("lost copies", bytes, CopyCodec::readLost);
   }
 
-  private static LostCopies readLost(WireReader reader) {
+  static LostCopies readLost(WireReader reader) {
     ServerId server = IdCodec.readServer(reader);
     int count = reader.count16("blocks", LostCopies.BLOCKS_MAX, Long.BYTES);
     List<BlockId> blocks = Decoding.readAll(reader, count, IdCodec::readBlock);

@@ -149,6 +149,7 @@ final class MutationSamples {
     all.put("collect-orphans", new Mutation.CollectOrphans(4096));
     all.put("no-room", new Mutation.NoRoom());
     all.put("not-yet", new Mutation.NotYet());
+    HealingSamples.changes().forEach((name, change) -> all.put(name, new Mutation.Heal(change)));
     all.put("raise-level", new Mutation.RaiseLevel(3));
     all.put(
         "place-blocks",

@@ -74,6 +74,7 @@ final class Samples {
     all.addAll(cluster());
     all.addAll(locks());
     all.addAll(AccessSamples.all());
+    all.addAll(HealingSamples.all());
     all.addAll(LeaseSamples.all());
     return all;
   }

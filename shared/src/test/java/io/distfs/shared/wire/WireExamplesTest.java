@@ -15,7 +15,7 @@ class WireExamplesTest {
   private static final List<String> GROUPS =
       List.of(
           "command", "outcome", "query", "answer", "session", "block", "cluster", "verify", "lock",
-          "access", "lease");
+          "access", "healing", "lease");
 
   @Test
   void everyExampleIsWhatTheCodecWrites() {

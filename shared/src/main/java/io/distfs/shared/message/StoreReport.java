@@ -1,0 +1,14 @@
+package io.distfs.shared.message;
+
+/**
+ * The part of a server's report that repair needs. Internal.
+ *
+ * @param epoch of the map that the server had applied before it counted uploads and blocks
+ * @param domain its configured failure domain; empty for none
+ * @param inventoried whether it has compared its blocks with the block table since it started
+ * @param uploads blocks that it is receiving
+ * @param uncommittedBlock the ID of a stored block that its writer has yet to commit; 0 if it knows
+ *     none
+ */
+public record StoreReport(
+    long epoch, String domain, boolean inventoried, int uploads, long uncommittedBlock) {}
