@@ -17,6 +17,8 @@ public record Foreseen(Mutation mutation, List<Attributes> after, long sinceNano
   /** What a change takes of the heap until it is committed, about; its command is shorter. */
   private static final int OWN_BYTES = 1024;
 
+  private static final int OWN_WIRE_BYTES = 100;
+
   /** The inode that it is about, after it. */
   public Attributes subject() {
     return after.getFirst();
@@ -30,5 +32,10 @@ public record Foreseen(Mutation mutation, List<Attributes> after, long sinceNano
 
   int bytes() {
     return OWN_BYTES + Footprint.of(mutation).cost().payloadBytes();
+  }
+
+  /** About how much of {@link #bytes} is sent. */
+  static int wireBytes(int bytes) {
+    return bytes - OWN_BYTES + OWN_WIRE_BYTES;
   }
 }

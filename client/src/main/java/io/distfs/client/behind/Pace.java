@@ -16,6 +16,9 @@ public final class Pace {
   /** The two seconds that a crash may cost, less the time between two looks at the buffers. */
   private static final long AGE_NANOS_MAX = 1_900_000_000L;
 
+  /** A pause this long ends a burst. The gaps between the commands of a script are shorter. */
+  private static final long IDLE_NANOS = 50_000_000L;
+
   private static final long HURRY_NANOS = 10_000_000_000L;
 
   /** What a program has changed between two of its own syncs, as a rule. */
@@ -35,9 +38,11 @@ public final class Pace {
 
   private final ClientClock clock;
   private volatile long hurriedUntilNanos;
+  private volatile long changedNanos;
 
   Pace(ClientClock clock) {
     this.clock = clock;
+    this.changedNanos = clock.nanos();
     this.hurriedUntilNanos = clock.nanos();
   }
 
@@ -69,6 +74,16 @@ public final class Pace {
       hurriedUntilNanos = now;
     }
     wait.run();
+  }
+
+  /** Something was changed or written. */
+  void changed() {
+    changedNanos = clock.nanos();
+  }
+
+  /** Whether changes have paused, so that holding them back would not make a larger batch. */
+  boolean isIdle() {
+    return clock.nanos() - changedNanos >= IDLE_NANOS;
   }
 
   /** At this age changes are sent, and written bytes leave their buffer. */

@@ -18,6 +18,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ public final class WriteBehind {
   private final boolean wanted;
   private final Owner owner;
   private final Pace pace;
+  private final AtomicLong queuedBytes = new AtomicLong();
   private final Lock lock;
 
   @GuardedBy("lock")
@@ -138,7 +140,15 @@ public final class WriteBehind {
     }
     owner.awaitBuffers();
     if (!queue.hasRoom(pace.ageNanosMax())) {
-      queue.awaitRoom(pace.ageNanosMax(), Deadline.in(clock, metadata.patience()));
+      boolean _ =
+          metadata
+              .uplink()
+              .awaitWhileMoving(
+                  metadata.patience(),
+                  limit -> {
+                    queue.awaitRoom(pace.ageNanosMax(), Deadline.in(clock, limit));
+                    return true;
+                  });
     }
   }
 
@@ -192,8 +202,7 @@ public final class WriteBehind {
     if (queue == null || !queue.add(dirty)) {
       return false;
     }
-    lastUsed = queue;
-    leases.dirtied(dirty.inodes, dirty.names);
+    queued(queue, dirty);
     return true;
   }
 
@@ -201,13 +210,24 @@ public final class WriteBehind {
   public @Nullable Foreseen make(Function<InodeId, Foreseen> make) {
     DirtyQueue queue = queue();
     Dirty dirty = queue == null ? null : queue.make(inode -> new Dirty(make.apply(inode)));
-    if (dirty == null) {
+    if (queue == null || dirty == null) {
       return null;
     }
     leases.born(dirty.change.subject().inode());
+    queued(queue, dirty);
+    return dirty.change;
+  }
+
+  private void queued(DirtyQueue queue, Dirty dirty) {
     lastUsed = queue;
     leases.dirtied(dirty.inodes, dirty.names);
-    return dirty.change;
+    queuedBytes.addAndGet(Foreseen.wireBytes(dirty.bytes()));
+    pace.changed();
+  }
+
+  /** About how many bytes the uncommitted changes take on the wire. */
+  public long queuedBytes() {
+    return queuedBytes.get();
   }
 
   /** Changes inodes by a command that is waited for, and has the caches know of its outcome. */
@@ -251,6 +271,7 @@ public final class WriteBehind {
    *     they are on the servers
    */
   public void written(Gathering file, boolean isSmall) {
+    pace.changed();
     lock.lock();
     try {
       if (!file.equals(gathering)) {
@@ -309,7 +330,8 @@ public final class WriteBehind {
   public void tick() {
     DirtyQueue queue = queue();
     // A burst has filled its pieces long before; sent late they would all be in the next job's way.
-    if (queue != null && queue.isDue(pace.leavingNanos() / (isInBurst() ? 2 : 1))) {
+    long ageNanos = pace.isIdle() ? 0 : pace.leavingNanos() / (isInBurst() ? 2 : 1);
+    if (queue != null && queue.isDue(ageNanos)) {
       endGathering(); // a new file leaves with its content
       var _ = queue.push();
     }
@@ -351,6 +373,7 @@ public final class WriteBehind {
     public void ended(Outcome outcome) {
       lock.lock();
       try {
+        queuedBytes.addAndGet(-Foreseen.wireBytes(bytes()));
         leases.settled(inodes, names);
         owner.ended(change, outcome);
       } finally {

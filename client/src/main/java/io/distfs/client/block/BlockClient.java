@@ -5,6 +5,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.meta.MetaSession;
+import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -42,6 +43,7 @@ public final class BlockClient implements AutoCloseable {
   private final @Nullable LocalBlocks local;
   private final BlockReader reader;
   private final Semaphore writes = new Semaphore(WRITES_MAX, true);
+  private final Uplink uplink;
   private final AtomicLong writesEnded = new AtomicLong();
 
   /**
@@ -57,32 +59,34 @@ public final class BlockClient implements AutoCloseable {
       Duration deadline,
       boolean localReads) {
     this.calls = calls;
+    this.uplink = calls.uplink();
     this.maps = maps;
     this.clock = clock;
     this.deadline = deadline;
     this.health = new ServerHealth(clock);
     this.writer = new BlockWriter(calls, health, placement, maps);
     this.local = localReads ? new LocalBlocks(calls, maps::get, clock) : null;
-    this.reader = new BlockReader(calls, health, maps::get, local);
+    this.reader = new BlockReader(calls, health, maps, local);
   }
 
   /**
    * Writes a block, its id taken from the session; the payload stays the caller's.
    *
-   * <p>The deadline is for the block itself. Its turn may take longer where much is written to slow
-   * servers, as long as blocks before it end.
+   * <p>The deadline counts only time in which no upload makes progress.
    *
    * @return what a command may name now: every server listed has forced the block
    * @throws FsException ENOSPC; ETIMEDOUT if no majority took it in time; EIO if the session ended
    */
   public BlockInfo write(MetaSession session, Payload data, BlockPiece.Hint hint) {
-    awaitTurn();
+    Semaphore slot = uplink.awaitWhileMoving(deadline, this::awaitTurn);
     try {
-      BlockInfo block = writer.write(session, data, hint, Deadline.in(clock, deadline));
+      BlockInfo block =
+          uplink.awaitWhileMoving(
+              deadline, limit -> writer.write(session, data, hint, Deadline.in(clock, limit)));
       long _ = writesEnded.incrementAndGet();
       return block;
     } finally {
-      writes.release();
+      slot.release();
     }
   }
 
@@ -145,19 +149,20 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  private void awaitTurn() {
+  /** The caller releases what is returned. */
+  private Semaphore awaitTurn(Duration limit) {
     boolean interrupted = false;
-    Deadline end = Deadline.in(clock, deadline);
+    Deadline end = Deadline.in(clock, limit);
     long ended = writesEnded.get();
     try {
       while (true) {
         try {
           if (writes.tryAcquire(0, TimeUnit.NANOSECONDS)) {
-            return;
+            return writes;
           }
           BeforeWait.waiting();
           if (writes.tryAcquire(Math.max(1, end.leftNanos()), TimeUnit.NANOSECONDS)) {
-            return;
+            return writes;
           }
           if (ended == writesEnded.get()) {
             throw new FsException(Errno.ETIMEDOUT, WRITES_MAX + " blocks on their way, none ended");

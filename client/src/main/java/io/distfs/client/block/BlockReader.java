@@ -18,9 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,16 +36,13 @@ final class BlockReader {
 
   private final ServerCalls calls;
   private final ServerHealth health;
-  private final Supplier<ClusterMap> maps;
+  private final ClusterMaps maps;
   private final @Nullable LocalBlocks local;
   private final AtomicInteger turn = new AtomicInteger();
 
   /** Local: where to look first; null for the servers only. */
   BlockReader(
-      ServerCalls calls,
-      ServerHealth health,
-      Supplier<ClusterMap> maps,
-      @Nullable LocalBlocks local) {
+      ServerCalls calls, ServerHealth health, ClusterMaps maps, @Nullable LocalBlocks local) {
     this.calls = calls;
     this.health = health;
     this.maps = maps;
@@ -65,25 +60,37 @@ final class BlockReader {
     int damaged;
     int away;
     int without;
+    int unknown;
     String last = "";
   }
 
   /**
    * A verified range, widened to whole units. ENOENT if no replica has the block any more; EAGAIN
    * if one has not and others are away: then the block is probably gone, and who names it is late.
+   * An EIO that a retry can cure has EHOSTDOWN as its cause.
    */
   BlockRange read(BlockInfo block, int offset, int length, Deadline deadline) {
     BlockRange found = local == null ? null : local.read(block, offset, length, deadline);
     if (found != null) {
       return found;
     }
+    Deadline end = deadline;
+    boolean mapIsFresh = false;
     while (true) {
       Round round = new Round();
       for (ServerId server : replicas(block)) {
-        BlockRange range = ask(server, new Wanted(block, offset, length), deadline, round);
+        long leftBefore = end.leftNanos();
+        BlockRange range = ask(server, new Wanted(block, offset, length), end, round);
         if (range != null) {
           return range;
         }
+        // Time beyond the limit was progress on a slow link: the next replica must not pay for it.
+        end = end.extendedBy(Math.max(0, leftBefore - end.leftNanos() - ATTEMPT_LIMIT.toNanos()));
+      }
+      if (round.unknown > 0 && !mapIsFresh) {
+        ClusterMap _ = maps.asked(); // such a server has either just joined or been replaced
+        mapIsFresh = true;
+        continue;
       }
       if (round.away == 0) {
         throw new FsException(
@@ -95,12 +102,13 @@ final class BlockReader {
             Errno.EAGAIN,
             "block " + block.block() + " on servers " + block.servers() + ": " + round.last);
       }
-      if (deadline.passed()) {
+      if (end.passed()) {
         throw new FsException(
             Errno.EIO,
-            "no server of " + block.servers() + " gave block " + block.block() + ": " + round.last);
+            "no server of " + block.servers() + " gave block " + block.block() + ": " + round.last,
+            new FsException(Errno.EHOSTDOWN, round.away + " replicas are unreachable"));
       }
-      Waiting.pause(deadline.leftAtMost(ROUND_PAUSE));
+      Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     }
   }
 
@@ -118,22 +126,16 @@ final class BlockReader {
     BlockInfo block = wanted.block;
     ServerInfo info = maps.get().server(server);
     if (info == null) {
-      round.away++;
+      round.unknown++;
       round.last = "server " + server + " is not in the cluster map";
       return null;
     }
     health.begin(server);
-    Duration limit = deadline.leftAtMost(ATTEMPT_LIMIT);
-    CompletableFuture<ServerCalls.BlockBytes> reply =
-        calls.readBlock(info.address(), wanted.request(), limit);
-    ServerCalls.BlockBytes bytes = null;
     try {
-      bytes = Waiting.on(reply, limit.plusMillis(500), "read of block " + block.block());
-      return verified(server, wanted, bytes);
+      var reply =
+          calls.readBlock(info.address(), wanted.request(), deadline.leftAtMost(ATTEMPT_LIMIT));
+      return verified(server, wanted, Waiting.onTransfer(reply));
     } catch (FsException e) {
-      if (bytes == null) {
-        closeLate(reply);
-      }
       round.last = String.valueOf(e.getMessage());
       switch (e.errno()) {
         case ENOENT -> round.without++;
@@ -150,17 +152,6 @@ final class BlockReader {
     } finally {
       health.end(server);
     }
-  }
-
-  /** An answer may still come, where this process stood still for longer than it waited. */
-  private static void closeLate(CompletableFuture<ServerCalls.BlockBytes> reply) {
-    CompletableFuture<ServerCalls.BlockBytes> _ =
-        reply.whenComplete(
-            (late, _) -> {
-              if (late != null) {
-                late.payload().close();
-              }
-            });
   }
 
   private static BlockRange verified(ServerId server, Wanted wanted, ServerCalls.BlockBytes bytes) {

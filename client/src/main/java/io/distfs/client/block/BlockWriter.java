@@ -235,11 +235,9 @@ final class BlockWriter {
         offset += BlockPiece.BYTES_MAX;
       }
       int last = job.bytes() - offset;
-      return Waiting.on(
+      return Waiting.onTransfer(
           calls.sendLastPiece(
-              first, piece(job, block, offset, last, rest), payload(job, offset, last), limit),
-          limit.plusSeconds(1),
-          "block " + block);
+              first, piece(job, block, offset, last, rest), payload(job, offset, last), limit));
     } finally {
       health.end(chain.getFirst());
     }

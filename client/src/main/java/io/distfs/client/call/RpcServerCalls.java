@@ -1,5 +1,6 @@
 package io.distfs.client.call;
 
+import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Answer;
@@ -48,6 +49,7 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   private static final ByteBuffer NO_FIELDS = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
   private final RpcClient rpc;
+  private final Uplink uplink;
   private final UnaryOperator<ClusterState> heard;
 
   /** Takes over the client; for servers on this machine. */
@@ -62,13 +64,13 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
    */
   public RpcServerCalls(RpcClient rpc, UnaryOperator<ClusterState> heard) {
     this.rpc = rpc;
+    this.uplink = new Uplink(rpc.link());
     this.heard = heard;
   }
 
   @Override
   public CompletableFuture<Outcome> mutate(HostPort to, Command command, Duration deadline) {
-    return control(
-        to, MessageKind.MUTATE, CommandCodec.encode(command), deadline, OutcomeCodec::decode);
+    return command(to, MessageKind.MUTATE, command, deadline, OutcomeCodec::decode);
   }
 
   @Override
@@ -101,12 +103,7 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   @Override
   public CompletableFuture<LeasedOutcome> mutateLeased(
       HostPort to, Command command, Duration deadline) {
-    return control(
-        to,
-        MessageKind.LEASED_MUTATE,
-        CommandCodec.encode(command),
-        deadline,
-        LeaseCodec::decodeOutcome);
+    return command(to, MessageKind.LEASED_MUTATE, command, deadline, LeaseCodec::decodeOutcome);
   }
 
   @Override
@@ -183,9 +180,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   @Override
   public CompletableFuture<BlockPiece.Reply> sendLastPiece(
       HostPort to, BlockPiece piece, Payload data, Duration deadline) {
-    return decoded(
-        rpc.call(to, Lane.BULK, MessageKind.BLOCK_PIECE, outgoing(piece, data), deadline),
-        BlockCodec::decodePieceReply);
+    var call = rpc.call(to, Lane.BULK, MessageKind.BLOCK_PIECE, outgoing(piece, data), deadline);
+    return uplink.measure(
+        piece.length(),
+        decoded(call, BlockCodec::decodePieceReply),
+        reply -> reply.failed().isEmpty());
   }
 
   @Override
@@ -221,6 +220,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   @Override
+  public Uplink uplink() {
+    return uplink;
+  }
+
+  @Override
   public void close() {
     rpc.close();
   }
@@ -236,14 +240,29 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
         .thenAccept(reply -> reply.payload().close());
   }
 
+  private <T> CompletableFuture<T> command(
+      HostPort to,
+      MessageKind kind,
+      Command command,
+      Duration deadline,
+      Function<ByteBuffer, T> decode) {
+    ByteBuffer header = CommandCodec.encode(command);
+    return uplink.measure(
+        header.remaining(), control(to, kind, header, deadline, decode), _ -> true);
+  }
+
   private <T> CompletableFuture<T> control(
       HostPort to,
       MessageKind kind,
       ByteBuffer header,
       Duration deadline,
       Function<ByteBuffer, T> decode) {
-    return decoded(
-        rpc.call(to, Lane.CONTROL, kind, RpcClient.Outgoing.of(header), deadline), decode);
+    Lane lane =
+        switch (kind) {
+          case KEEP_ALIVE, LEASED_KEEP_ALIVE, CLUSTER -> Lane.CONTROL_EXPRESS;
+          default -> Lane.CONTROL;
+        };
+    return decoded(rpc.call(to, lane, kind, RpcClient.Outgoing.of(header), deadline), decode);
   }
 
   private static <T> CompletableFuture<T> decoded(

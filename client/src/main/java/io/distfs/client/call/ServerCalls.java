@@ -1,5 +1,6 @@
 package io.distfs.client.call;
 
+import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.BlockAbandon;
@@ -10,15 +11,17 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Every call a client makes to a server, with typed messages. Thread-safe; no call blocks, each
- * future ends by its deadline. Failures are {@link io.distfs.shared.error.FsException} or {@link
- * io.distfs.shared.transport.NotLeaderException}, as {@link io.distfs.shared.transport.RpcClient}
- * says. Calls of the same kind of lane to one server arrive in order while its connection lives.
+ * future ends once its call has made no progress for its deadline. Failures are {@link
+ * io.distfs.shared.error.FsException} or {@link io.distfs.shared.transport.NotLeaderException}, as
+ * {@link io.distfs.shared.transport.RpcClient} says. Calls of the same kind of lane to one server
+ * arrive in order while its connection lives.
  */
 public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** A sign of life of a session. */
@@ -52,6 +55,11 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
 
   /** Gives up a block no command will name. */
   CompletableFuture<Void> abandonBlock(HostPort to, BlockAbandon message, Duration deadline);
+
+  /** Internal: the measurements of the uploads among these calls. */
+  default Uplink uplink() {
+    return new Uplink(new LinkMonitor());
+  }
 
   @Override
   void close();

@@ -64,6 +64,12 @@ public final class Waiting {
     }
   }
 
+  /** As {@link #on} for a call that times out by itself, on lack of progress. */
+  public static <T> T onTransfer(CompletableFuture<T> call) {
+    until(call.handle((_, _) -> null));
+    return on(call, Duration.ZERO, "transfer");
+  }
+
   /** Until the future is over; for work that is bounded itself. */
   public static void until(CompletableFuture<Void> over) {
     if (!over.isDone()) {

@@ -17,6 +17,11 @@ public final class Deadline {
     return new Deadline(clock, clock.nanos() + duration.toNanos());
   }
 
+  /** This deadline, so many nanoseconds later. */
+  public Deadline extendedBy(long nanos) {
+    return new Deadline(clock, endNanos + nanos);
+  }
+
   /** Whether the time is over. */
   public boolean passed() {
     return leftNanos() <= 0;

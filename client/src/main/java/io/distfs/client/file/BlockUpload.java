@@ -38,15 +38,14 @@ final class BlockUpload {
    * other.
    */
   void upload(FileContent file, FlushBatch batch) {
-    int despiteLeader = 0;
+
     while (true) {
       try {
         uploadInTime(file, batch);
         return;
       } catch (FsException e) {
-        // An outage loses nothing. But what only blocks cannot pass would hold up all for ever.
-        despiteLeader = parts.behind().leases().areSuspended() ? 0 : despiteLeader + 1;
-        if (!batch.isPatient() || e.errno() != Errno.ETIMEDOUT || despiteLeader > 1) {
+        // Acknowledged bytes are never given up for lack of time: new writers block instead.
+        if (!batch.isPatient() || e.errno() != Errno.ETIMEDOUT) {
           throw e;
         }
         LOG.debug("bytes of inode {} go on waiting: {}", file.inode(), e.getMessage());

@@ -4,9 +4,11 @@ import io.distfs.client.behind.Pace;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.shared.error.FsException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +67,19 @@ final class BufferedFiles {
     overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
   }
 
-  /** Returns when all has its place that a close has not waited for. ETIMEDOUT. */
-  void awaitClosed() {
-    files.stream().filter(OpenInode::wasClosedAhead).toList().forEach(OpenInode::awaitBatches);
+  /** Bytes that are written and not queued for commit yet. */
+  long bytes() {
+    return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+  }
+
+  /** The oldest batch in flight that holds bytes from before that time, or null. */
+  @Nullable FlushBatch oldestBatch(long beforeNanos) {
+    return files.stream()
+        .map(file -> file.content().firstBatch())
+        .filter(Objects::nonNull)
+        .filter(batch -> batch.written().sinceNanos() - beforeNanos <= 0)
+        .min(Comparator.comparingLong(batch -> batch.written().sinceNanos() - beforeNanos))
+        .orElse(null);
   }
 
   /** Begins to flush all of them. */

@@ -32,6 +32,8 @@ public final class CachedBlocks implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(CachedBlocks.class);
 
+  private static final Duration PATIENCE_MIN = Duration.ofMillis(500);
+
   private final BlockClient client;
   private final BlockCache cache;
   private final Executor background;
@@ -54,11 +56,12 @@ public final class CachedBlocks implements AutoCloseable {
     int at = offset;
     while (destination.hasRemaining()) {
       int got = cache.copy(block.block(), at, destination);
+      long began = System.nanoTime();
       if (got == 0) {
         got = copyAhead(block, at, destination);
       }
       if (got == 0) {
-        got = readMissing(block, at, destination, sequential);
+        got = readMissing(block, at, destination, sequential, patienceSince(began));
       }
       at += got;
     }
@@ -121,10 +124,12 @@ public final class CachedBlocks implements AutoCloseable {
     boolean here = false;
     BlockInfo block = span.block();
     try {
+      long began = System.nanoTime();
       int from = span.index() * SPAN_BYTES;
       span.arrived(
           client.read(block, from, Math.min(SPAN_BYTES, block.length() - from), patience.get()));
       here = true;
+      ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
     } catch (FsException e) {
       // Whoever really needs these bytes fetches them and gets the error.
       LOG.debug("readahead of block {} failed: {}", block.block(), e.getMessage());
@@ -141,7 +146,7 @@ public final class CachedBlocks implements AutoCloseable {
     if (span == null) {
       return 0;
     }
-    Waiting.on(span.settled(), patience.get(), "readahead of block " + block.block());
+    Waiting.onTransfer(span.settled());
     SpanAhead.Copied copied = span.copy(at, destination);
     if (copied.readToEnd()) {
       ahead.remove(span);
@@ -149,10 +154,17 @@ public final class CachedBlocks implements AutoCloseable {
     return copied.bytes();
   }
 
-  private int readMissing(BlockInfo block, int at, ByteBuffer destination, boolean sequential) {
+  /** A reader that has waited for a failed prefetch does not wait for a whole deadline again. */
+  private Duration patienceSince(long beganNanos) {
+    Duration left = patience.get().minusNanos(System.nanoTime() - beganNanos);
+    return left.compareTo(PATIENCE_MIN) > 0 ? left : PATIENCE_MIN;
+  }
+
+  private int readMissing(
+      BlockInfo block, int at, ByteBuffer destination, boolean sequential, Duration limit) {
     int spanEnd = Math.min(block.length(), (at / SPAN_BYTES + 1) * SPAN_BYTES);
     int want = sequential ? spanEnd - at : Math.min(spanEnd - at, destination.remaining());
-    try (BlockRange range = client.read(block, at, want, patience.get())) {
+    try (BlockRange range = client.read(block, at, want, limit)) {
       boolean more = range.payload().bytes() > destination.remaining();
       int copied = range.copy(at, destination);
       if (more || !sequential) {

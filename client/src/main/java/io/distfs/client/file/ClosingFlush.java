@@ -45,9 +45,13 @@ final class ClosingFlush {
     return Deadline.in(parts.clock(), moves ? within : Duration.ZERO);
   }
 
-  private static boolean ends(CompletableFuture<Void> flushes, Duration limit) {
+  private boolean ends(CompletableFuture<Void> flushes, Duration limit) {
     try {
-      Void _ = Waiting.on(flushes, limit, "flush of all files");
+      Void _ =
+          parts
+              .metadata()
+              .uplink()
+              .awaitWhileMoving(limit, left -> Waiting.on(flushes, left, "flush of all files"));
     } catch (FsException e) {
       LOG.debug("flushing all files: {}", e.getMessage()); // each file knows its own errors
     }

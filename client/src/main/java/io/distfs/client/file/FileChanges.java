@@ -63,8 +63,8 @@ final class FileChanges {
       OpenInode file, AttributeChange change, Credentials credentials, Runnable check) {
     Lock alone = acquire(file.order().writeLock());
     try {
-      // What is cut need not be written, if it is certain to be cut.
-      Long size = change.ifNamed() ? null : change.size();
+      // What is cut need not be written, if it is certain to be cut. In an outage it is not.
+      Long size = change.ifNamed() || file.outlastsOutages() ? null : change.size();
       long discarded = size == null ? 0 : file.content().discardFrom(size);
       file.emptyBuffer();
       try {

@@ -55,6 +55,8 @@ public final class Files {
   private final SpaceWait space;
   private final RoomGate room;
   private final BufferedFiles buffered;
+  private final WriteThrottle throttle;
+  private final CloseBarrier closed;
   private final WriteBehind behind;
 
   public Files(FileParts parts) {
@@ -63,6 +65,8 @@ public final class Files {
     this.space = new SpaceWait(parts.clock());
     this.behind = parts.behind();
     this.buffered = new BufferedFiles(parts);
+    this.throttle = new WriteThrottle(parts, pool, buffered);
+    this.closed = new CloseBarrier(parts.metadata());
     this.room = new RoomGate(parts);
     var shared =
         new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room), buffered);
@@ -121,9 +125,10 @@ public final class Files {
       throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
     }
     OpenInode file = descriptor.file();
-    Deadline deadline = Deadline.in(parts.clock(), parts.metadata().patience());
+
     if (behind.leases().areRequired()) {
       parts.metadata().requireServers();
+      closed.admitChange(file.inode());
       behind.awaitRoom();
       file.awaitLessThan(behind.pace().fileBytesMax());
     }
@@ -134,17 +139,18 @@ public final class Files {
       while (source.hasRemaining()) {
         int take = Math.min(WRITE_BYTES_MAX, source.remaining());
         ByteBuffer part = source.slice(source.position(), take);
-        file.write(at, part, descriptor::tellLoss, deadline);
+        file.write(at, part, descriptor::tellLoss);
         source.position(source.position() + take);
         at = at < 0 ? at : at + take;
       }
       taken.run();
       file.publish(errorsBefore);
-      return length;
     } finally {
       shared.unlock();
       opens.flushForgotten(file);
     }
+    throttle.afterWrite();
+    return length;
   }
 
   /** lseek(2) with SEEK_DATA, or with SEEK_HOLE. */
@@ -209,7 +215,7 @@ public final class Files {
 
   /** As {@link #syncNames}, without cutting up what is still being written. */
   public void syncClosed() {
-    buffered.awaitClosed();
+    closed.await();
     behind.commit();
   }
 
@@ -245,11 +251,27 @@ public final class Files {
     OpenInode file = descriptor.file();
     // It is on only while each sign of life is answered with room for more than a write buffer.
     if (behind.isOn() && !file.isSmall() && !room.wasTight() && opens.mayCloseAhead()) {
-      file.closeAhead();
+      closed.close(file);
     } else {
       file.emptyBuffer();
     }
     descriptor.tellErrors();
+  }
+
+  /**
+   * Called before a change, without locks: returns when the content of the files closed so far is
+   * ordered before it. ETIMEDOUT, or the error with which such a file failed.
+   */
+  public void awaitClosed() {
+    closed.admitChange(null);
+  }
+
+  /**
+   * As {@link #awaitClosed()}. A file's own timestamps need not wait: they travel with its data.
+   */
+  public void awaitClosed(InodeId inode, AttributeChange change) {
+    boolean timesOnly = change.equals(AttributeChange.ofTimes(change.atime(), change.mtime()));
+    closed.admitChange(timesOnly ? inode : null);
   }
 
   /** Asks for the file anew: what others committed before this call is seen after it. */

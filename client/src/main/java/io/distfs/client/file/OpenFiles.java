@@ -168,7 +168,7 @@ public final class OpenFiles {
   /** The last use of a descriptor: flushes; what fails is named in the log. */
   public void release(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    if (!parts.behind().isUsed()) {
+    if (!file.outlastsOutages()) {
       file.emptyBuffer();
       end(descriptor);
       return;

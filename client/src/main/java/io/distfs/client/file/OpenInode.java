@@ -151,12 +151,12 @@ final class OpenInode implements WriteBehind.Gathering {
    * @param offset where, or negative for the end of the file
    * @param tellLoss as for {@link FileContent#write}
    */
-  void write(long offset, ByteBuffer source, LongConsumer tellLoss, Deadline deadline) {
+  void write(long offset, ByteBuffer source, LongConsumer tellLoss) {
     if (offset < 0) {
       content.reservations().finish(); // which may move the end
     }
     int chunks = source.remaining() / ChunkPool.CHUNK_BYTES + 2;
-    Deque<ByteBuffer> spare = new ArrayDeque<>(pool.acquire(chunks, deadline, buffered::flushSoon));
+    Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(chunks));
     try {
       // Not before there is memory: that wait may outlast a session.
       var writing =
@@ -171,6 +171,15 @@ final class OpenInode implements WriteBehind.Gathering {
     } finally {
       pool.release(List.copyOf(spare));
     }
+  }
+
+  private List<ByteBuffer> acquire(int chunks) {
+    return parts
+        .metadata()
+        .uplink()
+        .awaitWhileMoving(
+            parts.metadata().patience(),
+            limit -> pool.acquire(chunks, Deadline.in(parts.clock(), limit), buffered::flushSoon));
   }
 
   /** Something was written or reserved. */
@@ -214,9 +223,12 @@ final class OpenInode implements WriteBehind.Gathering {
     flushSoon();
   }
 
-  /** Whether a close has not waited for its blocks. */
-  boolean wasClosedAhead() {
-    return closedAhead;
+  /**
+   * Whether written bytes wait for the servers without a deadline. That takes leases: without them
+   * other clients do not wait for these bytes, which could overwrite much newer ones.
+   */
+  boolean outlastsOutages() {
+    return parts.behind().leases().areRequired();
   }
 
   /**
@@ -224,7 +236,7 @@ final class OpenInode implements WriteBehind.Gathering {
    * ETIMEDOUT where it goes on waiting for servers.
    */
   void emptyBuffer() {
-    if (parts.behind().isUsed()) {
+    if (outlastsOutages()) {
       flushSoon();
     } else {
       List<FlushBatch> batches = content.takeAll();
@@ -243,7 +255,7 @@ final class OpenInode implements WriteBehind.Gathering {
     for (FlushBatch next = content.firstBatch();
         next != null && !all.isDone();
         next = content.firstBatch()) {
-      if (parts.behind().isUsed()) {
+      if (outlastsOutages() || next.isPatient()) {
         parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
       } else {
         Waiting.until(next.over());
@@ -287,8 +299,10 @@ final class OpenInode implements WriteBehind.Gathering {
   }
 
   private void start(FlushBatch batch) {
-    if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
+    if (outlastsOutages()) {
       batch.bePatient();
+    }
+    if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
       try {
         if (committer.commitAtOnce(content, batch)) {
           end(batch, null);

@@ -123,7 +123,7 @@ final class RangeCopy {
     var advice = new OpenDescriptor.Advice(OpenDescriptor.NOTHING, true);
     int length = reader.read(rest.file, rest.offset, data, advice);
     long errorsBefore = target.errors().now();
-    target.write(to, data.flip(), _ -> {}, deadline);
+    target.write(to, data.flip(), _ -> {});
     target.emptyBuffer();
     target.publish(errorsBefore);
     return length;

@@ -3,6 +3,7 @@ package io.distfs.client.file;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The spans fetched ahead of sequential readers: a bounded number. Thread-safe; no I/O. */
 final class SpansAhead {
+  /** A read of anything else queues behind the spans in flight, and should not wait longer. */
+  private static final Duration FETCH_TIME_MAX = Duration.ofSeconds(2);
+
   private final int spansMax;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** In the order they were begun. */
   @GuardedBy("lock")
   private final Map<Key, SpanAhead> spans = new LinkedHashMap<>();
+
+  @GuardedBy("lock")
+  private int inFlightMax;
 
   private record Key(BlockId block, int index) {}
 
@@ -25,6 +32,7 @@ final class SpansAhead {
 
   SpansAhead(int spansMax) {
     this.spansMax = spansMax;
+    this.inFlightMax = spansMax;
   }
 
   @Nullable SpanAhead get(BlockId block, int index) {
@@ -37,14 +45,14 @@ final class SpansAhead {
   }
 
   /**
-   * A new span, whose fetch is now the caller's; null if it is known, or if there is no room: each
-   * of the others is still on its way. The oldest that has arrived makes room.
+   * A new span, whose fetch is now the caller's; null if it is known, or if there is no room: too
+   * many others are in flight. The oldest that has arrived makes room.
    */
   @Nullable Begun begin(BlockInfo block, int index) {
     Key key = new Key(block.block(), index);
     lock.lock();
     try {
-      if (spans.containsKey(key)) {
+      if (spans.containsKey(key) || inFlight() >= inFlightMax) {
         return null;
       }
       SpanAhead displaced = null;
@@ -61,6 +69,23 @@ final class SpansAhead {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Adapts the number of spans in flight to how long one took. */
+  void fetchedIn(Duration time) {
+    lock.lock();
+    try {
+      inFlightMax =
+          Math.clamp(
+              time.compareTo(FETCH_TIME_MAX) > 0 ? inFlightMax / 2 : inFlightMax + 1, 1, spansMax);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private long inFlight() {
+    return spans.values().stream().filter(span -> !span.settled().isDone()).count();
   }
 
   /** Forgets one, if it is not displaced already. */

@@ -6,6 +6,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -61,6 +62,7 @@ public final class MetadataClient implements AutoCloseable {
   private final ClientClock clock;
   private final Duration deadline;
   private final Outage outage;
+  private final Uplink uplink;
   private final LeaderFinder leaders;
   private final Background background;
   private final ScheduledExecutorService timer;
@@ -100,6 +102,7 @@ public final class MetadataClient implements AutoCloseable {
       ServerCalls calls, MetaCalls asked, ClientClock clock, Settings settings, Owner owner) {
     this.clock = clock;
     this.deadline = settings.deadline();
+    this.uplink = calls.uplink();
     this.outage = new Outage(clock, deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
     this.questions = new Questions(asked, leaders, clock, deadline);
@@ -364,12 +367,17 @@ public final class MetadataClient implements AutoCloseable {
     return await(submitted, what);
   }
 
-  /** Waits for what goes on in the background, as long as a call may. ETIMEDOUT. */
+  /** Internal: the measurements of this client's uploads. */
+  public Uplink uplink() {
+    return uplink;
+  }
+
+  /** Waits for what goes on in the background. ETIMEDOUT once uploads make no progress. */
   public void awaitDirty(CompletableFuture<Void> over, String what) {
     long began = clock.nanos();
     try {
       if (!over.isDone()) {
-        Void _ = Waiting.on(over, patience(), what);
+        Void _ = uplink.awaitWhileMoving(patience(), limit -> Waiting.on(over, limit, what));
       }
     } catch (FsException e) {
       noteTimeout(e, began);

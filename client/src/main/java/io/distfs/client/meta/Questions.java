@@ -44,8 +44,12 @@ final class Questions {
       FsException failure;
       try {
         Duration limit = end.leftAtMost(ATTEMPT_LIMIT);
+        // A large response outlasts the attempt's limit as long as it keeps arriving.
         Answer answer =
-            Waiting.on(calls.query(leader, query, limit), limit.plusMillis(500), "query");
+            Waiting.on(
+                calls.query(leader, query, limit),
+                end.leftAtMost(deadline).plusMillis(500),
+                "query");
         if (answer instanceof Answer.Refused refused) {
           throw new FsException(refused.errno(), describe(query));
         }

@@ -142,6 +142,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes setAttributes(
       InodeId inode, @Nullable OpenFile through, AttributeChange change, Credentials credentials) {
+    files.awaitClosed(inode, change);
     OpenHandle handle = through == null ? null : opened.sound(through);
     if (handle != null && change.size() != null) {
       handle.requireChangeable();
@@ -182,6 +183,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
+    files.awaitClosed();
     inodeChanges.setFlags(inode, flags, credentials);
   }
 
@@ -203,22 +205,26 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes makeNode(
       InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
+    files.awaitClosed();
     return changes.makeNode(parent, name, mode, rdev, credentials);
   }
 
   @Override
   public Attributes makeSymlink(
       InodeId parent, FileName name, ByteString target, Credentials credentials) {
+    files.awaitClosed();
     return changes.makeSymlink(parent, name, target, credentials);
   }
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials) {
+    files.awaitClosed();
     changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials), credentials);
   }
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
+    files.awaitClosed();
     changes.remove(
         parent, name, new Mutation.RemoveDirectory(parent, name, credentials), credentials);
   }
@@ -231,18 +237,21 @@ final class DistfsVfs implements Vfs {
       FileName newName,
       int flags,
       Credentials credentials) {
+    files.awaitClosed();
     changes.rename(new Mutation.Rename(parent, name, newParent, newName, flags, credentials));
   }
 
   @Override
   public Attributes link(
       InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
+    files.awaitClosed();
     return merged(changes.link(inode, newParent, newName, credentials));
   }
 
   @Override
   public OpenFile create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
+    files.awaitClosed();
     return limit.open(() -> opener.create(parent, name, mode, openFlags, credentials));
   }
 
@@ -254,6 +263,9 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public OpenFile open(InodeId inode, int openFlags, Credentials credentials) {
+    if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
+      files.awaitClosed();
+    }
     return limit.open(() -> opener.open(inode, openFlags, credentials));
   }
 
@@ -304,6 +316,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void allocate(OpenFile file, int mode, long offset, long length) {
+    files.awaitClosed();
     opened.allocate(file, mode, offset, length);
   }
 
@@ -315,6 +328,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public long copyRange(
       OpenFile source, long sourceOffset, OpenFile target, long targetOffset, long length) {
+    files.awaitClosed();
     return opened.copyRange(source, sourceOffset, target, targetOffset, length);
   }
 
@@ -447,6 +461,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void setXattr(
       InodeId inode, ByteString name, ByteString value, int flags, Credentials credentials) {
+    files.awaitClosed();
     XattrNames.requireChangeable(name);
     XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
@@ -456,6 +471,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
+    files.awaitClosed();
     XattrNames.requireChangeable(name);
     Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
     inodeChanges.xattr(inode, remove);

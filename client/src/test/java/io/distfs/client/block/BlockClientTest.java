@@ -65,6 +65,30 @@ final class BlockClientTest {
   }
 
   @Test
+  void replicaOnAReplacedServerIsNotWaitedFor() {
+    BlockInfo written = write(10_000);
+    List<ServerId> servers = List.of(new ServerId(1), new ServerId(9));
+    BlockInfo block = new BlockInfo(written.block(), 10_000, written.checksum(), servers, 3);
+    cluster.blocks.corrupt(1);
+
+    assertThatThrownBy(() -> blocks.read(block, 0, 10_000, DEADLINE))
+        .hasMessageContaining("EIO")
+        .hasNoCause();
+  }
+
+  @Test
+  void unreachableReplicasAreToldApartFromDamage() {
+    BlockInfo block = write(10_000);
+    List.of(1, 2, 3).forEach(cluster::kill);
+
+    assertThatThrownBy(() -> blocks.read(block, 0, 10_000, Duration.ZERO))
+        .hasMessageContaining("EIO")
+        .cause()
+        .hasMessageContaining("EHOSTDOWN");
+    List.of(1, 2, 3).forEach(cluster::revive);
+  }
+
+  @Test
   void fullServerIsLeftOutWhereverItStandsInTheChain() {
     for (int server = 1; server <= 3; server++) {
       ServerId full = new ServerId(server);

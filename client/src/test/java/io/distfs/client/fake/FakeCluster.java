@@ -2,6 +2,7 @@ package io.distfs.client.fake;
 
 import io.distfs.client.block.Placement;
 import io.distfs.client.call.ServerCalls;
+import io.distfs.client.uplink.Uplink;
 import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -30,6 +31,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.wire.CommandCodec;
@@ -56,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  * carried out one after the other on a thread of its own. Thread-safe.
  */
 public class FakeCluster implements ServerCalls {
+  /** Set to remote for clients whose upload window stays at its initial size. */
+  public final LinkMonitor link = new LinkMonitor();
+
   /** How long a session lives without a sign of life, as clients are told. */
   public static final Duration SESSION = Duration.ofSeconds(60);
 
@@ -413,6 +418,11 @@ public class FakeCluster implements ServerCalls {
   }
 
   /** Several clients share the cluster, and each closes its calls: the daemon thread just stays. */
+  @Override
+  public Uplink uplink() {
+    return new Uplink(link);
+  }
+
   @Override
   public void close() {}
 

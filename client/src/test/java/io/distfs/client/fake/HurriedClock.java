@@ -3,6 +3,7 @@ package io.distfs.client.fake;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Timestamp;
+import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The machine's clock, made to run faster while somebody waits for a deadline. Thread-safe. */
@@ -27,6 +28,16 @@ public final class HurriedClock implements ClientClock {
       shownNanos = nanos();
       sinceNanos = machine.nanos();
       speed = faster;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Jumps ahead. */
+  public void advance(Duration time) {
+    lock.lock();
+    try {
+      shownNanos += time.toNanos();
     } finally {
       lock.unlock();
     }

@@ -8,6 +8,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +47,15 @@ class SpansAheadTest {
     assertThat(span.copy(0, ByteBuffer.allocate(1))).isEqualTo(new SpanAhead.Copied(0, false));
     assertThat(span.take()).isNull();
     assertThat(givenBack).hasValue(1);
+  }
+
+  @Test
+  void slowFetchesReduceTheSpansInFlight() {
+    SpanAhead _ = begin(0);
+    spans.fetchedIn(Duration.ofSeconds(5));
+    assertThat(spans.begin(block, 1)).isNull();
+    spans.fetchedIn(Duration.ofMillis(5));
+    assertThat(spans.begin(block, 1)).isNotNull();
   }
 
   @Test

@@ -1,0 +1,233 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockPiece;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client with leases keeps acknowledged bytes, bounds them, and commits them in order. */
+class AcknowledgedDataTest {
+  private static final byte[] LARGE = TestClient.random(2, 200_000);
+  private static final Credentials WHO = Credentials.ROOT;
+  private static final FileName OLD = FileName.of("old");
+  private static final FileName NEW = FileName.of("new");
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final HurriedClock clock = new HurriedClock();
+  private final TestClient client = new TestClient(cluster, clock, 32 << 20, DEADLINE);
+  private final Vfs vfs = client.vfs;
+
+  @BeforeEach
+  void lease() {
+    cluster.letsWrite = true;
+    cluster.spareBytes(1L << 40);
+    client.takeLeases(_ -> {});
+    put("old");
+    commit();
+  }
+
+  @AfterEach
+  void close() {
+    clock.run(1);
+    holdBlocks(false);
+    client.close();
+  }
+
+  private void put(String name) {
+    Vfs.OpenFile file = client.create(name);
+    client.write(file, 0, LARGE);
+    vfs.flush(file);
+    vfs.release(file);
+  }
+
+  private void holdBlocks(boolean held) {
+    cluster.faults =
+        message ->
+            held && message instanceof BlockPiece
+                ? FakeCluster.Fault.LOSE_REQUEST
+                : FakeCluster.Fault.NONE;
+  }
+
+  private void commit() {
+    holdBlocks(false);
+    await().atMost(LONG).ignoreException(FsException.class).untilAsserted(vfs::syncAll);
+  }
+
+  private void passSeveralDeadlines() {
+    long end = clock.nanos() + 5 * DEADLINE.toNanos();
+    clock.run(10);
+    await().until(() -> clock.nanos() - end > 0);
+    clock.run(1);
+  }
+
+  /** Returns once the call is blocked or over. */
+  private static Future<?> start(Runnable call) {
+    FutureTask<Boolean> task = new FutureTask<>(call, true);
+    Thread thread = Thread.startVirtualThread(task);
+    await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    return task;
+  }
+
+  private static void assertFails(Future<?> call, Errno errno) {
+    assertThat(call).failsWithin(LONG).withThrowableThat().withMessageContaining(errno.name());
+  }
+
+  @Test
+  void closedFileOutlastsBlockStoresThatAreDownWhileTheLeaderResponds() {
+    holdBlocks(true);
+    put("copy");
+    passSeveralDeadlines();
+
+    commit();
+    TestClient.assertReadElsewhere(cluster, "copy", LARGE);
+    assertThat(vfs.unsavedFiles()).isEmpty();
+  }
+
+  @Test
+  void bytesBufferedWithoutAWriteLeaseOutlastAnOutage() {
+    cluster.letsWrite = false;
+    cluster.plant("planted");
+    Vfs.OpenFile file = vfs.open(client.lookup("planted").inode(), 2, WHO);
+    holdBlocks(true);
+    TestClient.assertErrno(Errno.ETIMEDOUT, () -> client.write(file, 0, LARGE));
+    passSeveralDeadlines();
+
+    commit();
+    TestClient.assertReadElsewhere(cluster, "planted", LARGE);
+  }
+
+  @Test
+  void truncationThatTimesOutDiscardsNothing() {
+    Vfs.OpenFile file = client.create("f");
+    holdBlocks(true);
+    client.write(file, 0, LARGE);
+    TestClient.assertErrno(
+        Errno.ETIMEDOUT,
+        () -> vfs.setAttributes(file.inode(), file, AttributeChange.ofSize(100_000), WHO));
+
+    commit();
+    TestClient.assertReadElsewhere(cluster, "f", LARGE);
+  }
+
+  @Test
+  void noKindOfChangeOvertakesAClosedFile() {
+    InodeId old = client.lookup("old").inode();
+    Vfs.OpenFile log = client.create("log");
+    ByteString xattr = ByteString.of("user.a");
+    holdBlocks(true);
+    put("copy");
+
+    Stream.<Runnable>of(
+            () -> vfs.unlink(InodeId.ROOT, OLD, WHO),
+            () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO),
+            () -> vfs.link(old, InodeId.ROOT, NEW, WHO),
+            () -> vfs.makeSymlink(InodeId.ROOT, NEW, xattr, WHO),
+            () -> vfs.makeNode(InodeId.ROOT, NEW, NewMode.of(0040755), 0, WHO),
+            () -> vfs.open(old, OpenFlags.WRITE_ONLY | OpenFlags.TRUNCATE, WHO),
+            () -> vfs.setAttributes(old, AttributeChange.ofMode(0), WHO),
+            () -> vfs.setXattr(old, xattr, xattr, 0, WHO),
+            () -> vfs.allocate(log, 0, 0, 1),
+            () -> client.create("done"),
+            () -> client.write(log, 0, new byte[1]))
+        .map(AcknowledgedDataTest::start)
+        .toList()
+        .forEach(change -> assertFails(change, Errno.ETIMEDOUT));
+
+    commit();
+    assertThat(client.names(InodeId.ROOT)).containsExactlyInAnyOrder("old", "log", "copy");
+    TestClient.assertReadElsewhere(cluster, "old", LARGE);
+  }
+
+  @Test
+  void originalStaysIfItsCopyIsLostWithTheSession() {
+    holdBlocks(true);
+    put("copy");
+    Future<?> removal = start(() -> vfs.unlink(InodeId.ROOT, OLD, WHO));
+    cluster.forgetSessions();
+    passSeveralDeadlines();
+
+    assertThat(removal)
+        .failsWithin(LONG)
+        .withThrowableThat()
+        .withCauseInstanceOf(FsException.class);
+    TestClient.assertReadElsewhere(cluster, "old", LARGE);
+  }
+
+  @Test
+  void originalStaysIfItsCopyFindsNoSpaceAfterClose() {
+    holdBlocks(true);
+    put("copy");
+    cluster.blocks.full.add(new ServerId(1));
+    clock.run(10);
+    commit();
+    clock.run(1);
+
+    TestClient.assertErrno(Errno.ENOSPC, () -> vfs.unlink(InodeId.ROOT, OLD, WHO));
+    vfs.unlink(InodeId.ROOT, FileName.of("copy"), WHO);
+    TestClient.assertReadElsewhere(cluster, "old", LARGE);
+  }
+
+  @Test
+  void acknowledgedBytesNeverExceedTheUploadWindow() {
+    cluster.link.connectedRemotely();
+    long window = cluster.uplink().windowBytes();
+    Vfs.OpenFile file = client.create("stream");
+    commit();
+
+    AtomicLong uploaded = new AtomicLong();
+    cluster.faults =
+        message -> {
+          if (message instanceof BlockPiece piece) {
+            uploaded.accumulateAndGet(piece.hint().fileOffset() + piece.length(), Math::max);
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    Random random = new Random(7);
+    for (long size = 0; size < 12 * window; ) {
+      int length = random.nextInt(1, 2 * (int) window);
+      client.write(file, size, new byte[length]);
+      size += length;
+      assertThat(size - uploaded.get()).isLessThanOrEqualTo(window);
+    }
+  }
+
+  @Test
+  void idleClientCommitsBeforeItsChangesAreOld() {
+    Vfs.OpenFile file = client.create("f");
+    commit();
+    clock.run(0);
+    client.write(file, 0, new byte[10]);
+    vfs.flush(file);
+    await()
+        .during(Duration.ofMillis(200))
+        .until(() -> cluster.attributes(file.inode()).size() == 0);
+
+    clock.advance(Duration.ofMillis(50));
+    await().until(() -> cluster.attributes(file.inode()).size() == 10);
+  }
+}
