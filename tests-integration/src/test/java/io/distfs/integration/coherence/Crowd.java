@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * at changing, ahead of the servers, and the others look now and then.
  */
 final class Crowd {
-  private static final int ON_EACH_MOUNT = 4;
+  static final int ON_EACH_MOUNT = 4;
 
   /** Of looks one is a change. */
   private static final int LOOKS = 8;
@@ -43,7 +42,8 @@ final class Crowd {
    * When somebody changes things: in one of so many turns, until the end; who is told of the
    * beginning.
    */
-  private record Shift(int turn, int turns, long endNanos, Runnable opened) {
+  private record Shift(
+      int turn, int turns, long endNanos, Runnable opened, Roster roster, boolean isOnLastMount) {
     boolean isTurn() {
       return Math.floorMod(System.nanoTime() / TURN_NANOS, turns) == turn;
     }
@@ -58,21 +58,17 @@ final class Crowd {
    */
   static List<Notes> run(List<Path> mounts, long seed, Duration time)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return run(mounts, seed, time, new CompletableFuture<>());
+    return run(mounts, seed, time, new Roster());
   }
 
-  /**
-   * As {@link #run(List, long, Duration)}.
-   *
-   * @param begun completed when all have their files open
-   */
-  static List<Notes> run(List<Path> mounts, long seed, Duration time, CompletableFuture<Void> begun)
+  /** As {@link #run(List, long, Duration)}, under the control of a roster. */
+  static List<Notes> run(List<Path> mounts, long seed, Duration time, Roster roster)
       throws InterruptedException, ExecutionException, TimeoutException {
     AtomicInteger opening = new AtomicInteger(mounts.size() * ON_EACH_MOUNT);
     Runnable opened =
         () -> {
           if (opening.decrementAndGet() == 0) {
-            begun.complete(null);
+            roster.begun.complete(null);
           }
         };
     String name = "/crowd" + seed;
@@ -89,7 +85,8 @@ final class Crowd {
       for (int mount = 0; mount < mounts.size(); mount++) {
         String folder = mounts.get(mount) + name + "/";
         int turns = seed % 2 == 0 ? 1 : mounts.size();
-        Shift shift = new Shift(mount % turns, turns, end, opened);
+        Shift shift =
+            new Shift(mount % turns, turns, end, opened, roster, mount == mounts.size() - 1);
         for (int i = 0; i < ON_EACH_MOUNT; i++) {
           Notes notes = new Notes("on mount " + (mount + 1));
           all.add(notes);
@@ -115,12 +112,14 @@ final class Crowd {
         } else if (random.nextInt(PAUSES) == 0) {
           LockSupport.parkNanos(random.nextLong(PAUSE_NANOS_MAX));
         }
-        if (shift.isTurn() && random.nextInt(LOOKS) < shift.turns()) {
-          notes.with("another call", changes::any);
-        } else {
-          notes.with("another call", looks::any);
+        boolean isChange = shift.isTurn() && random.nextInt(LOOKS) < shift.turns();
+        Runnable calls = isChange ? changes::any : looks::any;
+        if (!shift.roster().step(shift.isOnLastMount(), () -> notes.with("another call", calls))) {
+          return;
         }
       }
+    } finally {
+      shift.roster().left(shift.isOnLastMount());
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.distfs.integration.coherence;
 
+import io.distfs.integration.harness.Interruption;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestMount;
 import java.time.Duration;
+import java.util.List;
 
 /** What happens to the leader, or to one mount, while a crowd works. */
 enum Trouble {
@@ -13,22 +15,15 @@ enum Trouble {
   PAUSED_SHORTLY(5, 5),
   /** Its leases lapse meanwhile. */
   PAUSED(15, 15),
-  /** Its session ends meanwhile. */
+  /** Its session ends meanwhile, if another mount needs one of its write leases. */
   PAUSED_FOR_LONG(40, 20),
   CUT_OFF(12, 15),
   CUT_OFF_FOR_LONG(25, 20),
+  /** Beyond the session timeout while the others rest: nothing may fail or be lost. */
+  PAUSED_WITHOUT_CONFLICT(23, 0),
+  CUT_OFF_WITHOUT_CONFLICT(23, 0),
+  UNMOUNTED(0, 0),
   LEADER_AND_MOUNT_KILLED(4, 23);
-
-  /** Of the process of the mount that it happens to. */
-  static final int GROUP = 4242;
-
-  private static final String CUT =
-      """
-      nft 'add table inet cut
-      add chain inet cut out { type filter hook output priority 0; }
-      add rule inet cut out meta skgid %d drop'\
-      """
-          .formatted(GROUP);
 
   private final int seconds;
   private final int waitSeconds;
@@ -38,9 +33,9 @@ enum Trouble {
     this.waitSeconds = waitSeconds;
   }
 
-  /** A round's, so that each has its turn. */
+  /** A round's, so that each has its turn with both kinds of {@link Crowd}. */
   static Trouble of(long round) {
-    return values()[(int) (round % values().length)];
+    return values()[(int) (round / 2 % values().length)];
   }
 
   /** How long other mounts may have to wait because of it. */
@@ -63,7 +58,7 @@ enum Trouble {
   }
 
   /** Begins, and ends what begins again by itself. Needs a network that nobody else uses. */
-  void happen(ServerProcess leader, TestMount mount) throws InterruptedException {
+  void happen(ServerProcess leader, TestMount mount, Roster roster) throws InterruptedException {
     if (killsMount()) {
       Shell.bash("kill -KILL " + mount.pid());
     }
@@ -74,14 +69,26 @@ enum Trouble {
         Thread.sleep(Duration.ofSeconds(seconds));
         leader.start();
       }
-      case PAUSED_SHORTLY, PAUSED, PAUSED_FOR_LONG ->
-          last("kill -STOP " + mount.pid(), "kill -CONT " + mount.pid());
-      case CUT_OFF, CUT_OFF_FOR_LONG -> last(CUT, "nft delete table inet cut");
+      case PAUSED_SHORTLY, PAUSED, PAUSED_FOR_LONG -> last(Interruption.PAUSE, mount);
+      case CUT_OFF, CUT_OFF_FOR_LONG -> last(Interruption.PARTITION, mount);
+      case PAUSED_WITHOUT_CONFLICT ->
+          roster.whileOthersRest(() -> outlast(Interruption.PAUSE, mount));
+      case CUT_OFF_WITHOUT_CONFLICT ->
+          roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
+      case UNMOUNTED -> {
+        roster.vacateLastMount();
+        mount.unmount();
+      }
     }
   }
 
-  /** By one process: a new one closes the crowd's files first, and would wait for the mount. */
-  private void last(String begin, String end) {
-    Shell.bash("%s; sleep %d; %s".formatted(begin, seconds, end));
+  private void last(Interruption how, TestMount mount) {
+    Shell.bash("%s; sleep %d; %s".formatted(how.begin(mount), seconds, how.end(mount)));
+  }
+
+  /** Returns when the mount has resumed its session: a lock is never granted from its cache. */
+  private void outlast(Interruption how, TestMount mount) {
+    last(how, mount);
+    Shell.ok(List.of("flock", mount.path("resumed").toString(), "true"));
   }
 }

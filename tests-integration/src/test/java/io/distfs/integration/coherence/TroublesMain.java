@@ -1,5 +1,6 @@
 package io.distfs.integration.coherence;
 
+import io.distfs.integration.harness.Interruption;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
@@ -7,7 +8,6 @@ import io.distfs.integration.harness.TestMount;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,7 +48,7 @@ final class TroublesMain {
         TestMount two = TestMount.remote(cluster, folder.resolve("two"))) {
       for (long round = first; round < first + Long.parseLong(arguments[2]); round++) {
         try (TestMount three =
-            TestMount.inGroup(Trouble.GROUP, cluster, folder.resolve("three" + round))) {
+            TestMount.inGroup(Interruption.GROUP, cluster, folder.resolve("three" + round))) {
           isRight &= play(round, cluster.leader(), List.of(one, two, three));
         }
       }
@@ -59,19 +59,19 @@ final class TroublesMain {
   private static boolean play(long round, ServerProcess leader, List<TestMount> mounts)
       throws InterruptedException, ExecutionException, TimeoutException {
     Trouble trouble = Trouble.of(round);
-    CompletableFuture<Void> begun = new CompletableFuture<>();
+    Roster roster = new Roster();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
       Future<Span> happening =
           thread.submit(
               () -> {
-                begun.get(1, TimeUnit.MINUTES);
+                roster.begun.get(1, TimeUnit.MINUTES);
                 Thread.sleep(BEFORE_TROUBLE);
                 long from = System.nanoTime();
-                trouble.happen(leader, mounts.getLast());
+                trouble.happen(leader, mounts.getLast(), roster);
                 return new Span(from, System.nanoTime());
               });
       List<Notes> notes =
-          Crowd.run(mounts.stream().map(TestMount::point).toList(), round, ROUND, begun);
+          Crowd.run(mounts.stream().map(TestMount::point).toList(), round, ROUND, roster);
       return judge(round, notes, happening.get(1, TimeUnit.MINUTES));
     }
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.LoopDevice;
+import io.distfs.integration.harness.OwnMachine;
 import io.distfs.integration.harness.ServerProcess;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.syscall.FailedCall;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CrashIT {
   private static final int DEVICE_MEBIBYTES = 4096;
   private static final int WORK_MILLIS_MAX = 4000;
+  private static final int AFTER_SYNC_MILLIS_MAX = 20;
 
   /** Rounds are judged together: who looks has to wait for the session of a killed mount to end. */
   private static final int JUDGED_TOGETHER = 10;
@@ -37,7 +40,13 @@ final class CrashIT {
     POWER,
     LEADER,
     MOUNT_AND_LEADER,
-    EVERYTHING;
+    EVERYTHING,
+    /** An orderly unmount, and at once a power cut of the servers. */
+    UNMOUNT;
+
+    boolean killsMount() {
+      return this != LEADER && this != UNMOUNT;
+    }
 
     static Crash of(int round) {
       return values()[round % values().length];
@@ -64,6 +73,27 @@ final class CrashIT {
     play(3, 100);
   }
 
+  @Test
+  void interruptionBeyondTheTimeoutLosesChangesOnlyInAConflict() {
+    interrupt(1);
+  }
+
+  @Test
+  @Tag("full")
+  void twentyInterruptionsLoseChangesOnlyInConflicts() {
+    interrupt(10);
+  }
+
+  private void interrupt(int rounds) {
+    Shell.Output output =
+        OwnMachine.run(
+            Duration.ofMinutes(4L * rounds),
+            InterruptionsMain.class,
+            List.of(folder.toString(), Integer.toString(rounds)));
+    System.out.println(output.text());
+    assertThat(output.status()).as(output.text()).isZero();
+  }
+
   private void play(int servers, int rounds) throws Exception {
     for (int i = 1; i <= servers; i++) {
       disks.add(LoopDevice.xfs(folder.resolve("disk" + i), DEVICE_MEBIBYTES));
@@ -85,7 +115,7 @@ final class CrashIT {
           Tree found = Tree.read(witness.path("round" + one.getKey()));
           System.out.printf(
               "round %d, %s: %s%n",
-              one.getKey(), crash, one.getValue().judge(found, crash != Crash.LEADER));
+              one.getKey(), crash, one.getValue().judge(found, crash.killsMount()));
         }
       }
       ClusterCheck.assertClean(cluster);
@@ -96,20 +126,21 @@ final class CrashIT {
     ServerProcess leader = cluster.leader();
     try (TestMount mount = TestMount.of(cluster, folder.resolve("mount" + round))) {
       Recorder recorder = new Recorder(mount.path("round" + round), round);
-      recorder.step(); // a new leader may still be waiting for the mount before
+      SplittableRandom random = new SplittableRandom(round);
+      recorder.workAndSync(Duration.ofMillis(random.nextInt(WORK_MILLIS_MAX / 4)));
       AtomicBoolean over = new AtomicBoolean();
-      CompletableFuture<Void> work =
-          CompletableFuture.runAsync(
-              () -> {
-                while (!over.get()) {
-                  recorder.step();
-                }
-              });
-      Thread.sleep(new SplittableRandom(round).nextInt(WORK_MILLIS_MAX / 8, WORK_MILLIS_MAX));
+      CompletableFuture<Void> work = recorder.workUntil(over);
+      // Only a crash right after the fsync shows that the fsync made the changes durable.
+      Thread.sleep(random.nextInt(random.nextBoolean() ? AFTER_SYNC_MILLIS_MAX : WORK_MILLIS_MAX));
       assertThat(work).isNotDone();
       Crash crash = Crash.of(round);
+      if (crash == Crash.UNMOUNT) {
+        over.set(true);
+        work.get(1, TimeUnit.MINUTES);
+        mount.unmount();
+      }
       crash(crash, cluster, leader, mount);
-      if (crash == Crash.LEADER) {
+      if (!crash.killsMount()) {
         over.set(true);
         work.get(1, TimeUnit.MINUTES);
       } else {
@@ -127,15 +158,15 @@ final class CrashIT {
       case MOUNT -> {}
       case LEADER, MOUNT_AND_LEADER -> leader.kill();
       case EVERYTHING -> cluster.killAll();
-      case POWER -> {
+      case POWER, UNMOUNT -> {
         disks.parallelStream().forEach(LoopDevice::cutPower);
         cluster.servers().forEach(ServerProcess::kill); // some have ended by themselves
       }
     }
-    if (crash != Crash.LEADER) {
+    if (crash.killsMount()) {
       mount.kill();
     }
-    if (crash == Crash.POWER) {
+    if (crash == Crash.POWER || crash == Crash.UNMOUNT) {
       disks.forEach(LoopDevice::remount);
     }
     cluster.startAll();

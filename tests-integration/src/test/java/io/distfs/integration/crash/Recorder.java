@@ -3,6 +3,7 @@ package io.distfs.integration.crash;
 import static io.distfs.integration.syscall.Flags.O_APPEND;
 import static io.distfs.integration.syscall.Flags.O_CREAT;
 import static io.distfs.integration.syscall.Flags.O_EXCL;
+import static io.distfs.integration.syscall.Flags.O_RDONLY;
 import static io.distfs.integration.syscall.Flags.O_TRUNC;
 import static io.distfs.integration.syscall.Flags.O_WRONLY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,9 +13,13 @@ import io.distfs.integration.syscall.Data;
 import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.Names;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -43,8 +48,8 @@ final class Recorder {
 
   private final List<Long> returnedNanos = new ArrayList<>();
 
-  /** How many calls came before the last fsync(2) that returned. */
-  private int synced;
+  /** For each fsync(2), by the time at which it returned: how many calls came before it. */
+  private final TreeMap<Long, Integer> syncs = new TreeMap<>();
 
   Recorder(Path folder, long seed) {
     this.folder = folder;
@@ -66,6 +71,56 @@ final class Recorder {
           node.content.isEmpty() ? () -> Names.rmdir(path(name)) : () -> Names.unlink(path(name));
       call(remove, tree -> tree.nodes.remove(name));
     }
+  }
+
+  /** Makes changes for a while, then calls fsync(2) on the directory. */
+  void workAndSync(Duration time) {
+    step(); // not timed: a new leader may still be waiting for an earlier mount
+    long end = System.nanoTime() + time.toNanos();
+    while (System.nanoTime() - end < 0) {
+      step();
+    }
+    int directory = Descriptors.open(folder.toString(), O_RDONLY, 0);
+    try {
+      Data.fsync(directory);
+      syncs.put(System.nanoTime(), calls.size());
+    } finally {
+      Descriptors.close(directory);
+    }
+  }
+
+  /** Makes changes on a new thread until told to stop, or until a call fails. */
+  CompletableFuture<Void> workUntil(AtomicBoolean over) {
+    return CompletableFuture.runAsync(
+        () -> {
+          while (!over.get()) {
+            step();
+          }
+        },
+        Thread.ofPlatform().daemon()::start);
+  }
+
+  /** Ends the record at that time, with the call that was in flight then. */
+  void cutAt(long nanos) {
+    returnedNanos.removeIf(returned -> returned - nanos > 0);
+    syncs.tailMap(nanos).clear();
+    calls.subList(Math.min(calls.size(), returnedNanos.size() + 1), calls.size()).clear();
+  }
+
+  /** Whether the tree lacks the effect of a call that has returned. */
+  boolean hasLost(Tree found) {
+    return kept(found, returnedNanos.size()) < returnedNanos.size();
+  }
+
+  /** The greatest number of calls that explains a tree, or -1. */
+  private int kept(Tree found, int durable) {
+    Tree tree = new Tree();
+    int kept = tree.explains(found, durable) ? 0 : -1;
+    for (int i = 0; i < calls.size(); i++) {
+      calls.get(i).accept(tree);
+      kept = tree.explains(found, durable) ? i + 1 : kept;
+    }
+    return kept;
   }
 
   private String name() {
@@ -141,7 +196,7 @@ final class Recorder {
       }
       if (random.nextInt(300) == 0) {
         Data.fsync(fd.get());
-        synced = calls.size();
+        syncs.put(System.nanoTime(), calls.size());
       }
     } finally {
       Descriptors.close(fd.get());
@@ -167,15 +222,12 @@ final class Recorder {
    * @return what was lost, for people
    */
   String judge(Tree found, boolean mayLose) {
+    assertThat(syncs).as("every round has an fsync").isNotEmpty();
+    int synced = syncs.lastEntry().getValue();
     long last = returnedNanos.getLast();
     int old = (int) returnedNanos.stream().filter(nanos -> last - nanos > LOST_NANOS_MAX).count();
     int durable = mayLose ? Math.max(synced, old) : calls.size();
-    Tree tree = new Tree();
-    int kept = tree.explains(found, durable) ? 0 : -1;
-    for (int i = 0; i < calls.size(); i++) {
-      calls.get(i).accept(tree);
-      kept = tree.explains(found, durable) ? i + 1 : kept;
-    }
+    int kept = kept(found, durable);
     assertThat(kept)
         .as(
             "calls that explain %s, of %d, %d before an fsync: %s",

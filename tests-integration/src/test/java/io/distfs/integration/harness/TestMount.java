@@ -38,12 +38,11 @@ public final class TestMount implements AutoCloseable {
   }
 
   /** As {@link #of}, by a process of that group, by which a firewall knows its packets. */
-  public static TestMount inGroup(int group, TestCluster cluster, Path folder) {
+  public static TestMount inGroup(int group, TestCluster cluster, Path folder, String... more) {
     cluster.awaitLeader();
-    return mount(
-        List.of("setpriv", "--clear-groups", "--regid=" + group),
-        folder,
-        List.of("--servers", cluster.addresses()));
+    List<String> arguments = new ArrayList<>(List.of("--servers", cluster.addresses()));
+    arguments.addAll(List.of(more));
+    return mount(List.of("setpriv", "--clear-groups", "--regid=" + group), folder, arguments);
   }
 
   /** As {@link #of}, with the JVM's options as users have them. */
