@@ -154,7 +154,7 @@ public final class DistfsFilesystem implements AutoCloseable {
       throw new FsException(Errno.EISDIR, path + " is a directory");
     }
     if (type != FileType.REGULAR) {
-      throw new FsException(Errno.EINVAL, path + " is no regular file: " + type);
+      throw new FsException(Errno.EINVAL, path + " is not a regular file: " + type);
     }
   }
 

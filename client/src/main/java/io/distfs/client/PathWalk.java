@@ -86,7 +86,7 @@ final class PathWalk {
   Place place(String path) {
     List<String> names = names(path);
     if (names.isEmpty()) {
-      throw new FsException(Errno.EINVAL, "the top of the filesystem has no name");
+      throw new FsException(Errno.EINVAL, "the root directory has no name");
     }
     Attributes parent = resolve(names.subList(0, names.size() - 1));
     return new Place(parent.inode(), FileName.of(names.getLast()));

@@ -126,22 +126,23 @@ final class BlockServices {
 
   /** Starts the background tasks; those that need the block store wait until it is open. */
   void schedule(Closing closing, Chores chores) {
-    chores.every(IDLE_PERIOD, "giving up idle blocks", transfers::giveUpIdle);
+    chores.every(IDLE_PERIOD, "abandoning idle blocks", transfers::giveUpIdle);
     Chores repairs = closing.add("repairs", new Chores("distfs-repair"));
     repairs.every(REPAIR_PERIOD, "repairing lacking copies", repair::run);
     CompletableFuture<Void> opened = blocks.opened();
     Chores deletions = closing.add("deletions", new Chores("distfs-deletions", opened));
     deletions.every(RECLAIM_PERIOD, "deleting blocks", this::drain);
-    deletions.every(RECLAIM_PERIOD_SCARCE, "deleting blocks in need", this::drainInNeed);
+    deletions.every(
+        RECLAIM_PERIOD_SCARCE, "deleting blocks under space pressure", this::drainInNeed);
     deletions.every(
         RECLAIM_PERIOD,
-        "giving empty block files back",
+        "releasing empty block files",
         () -> blocks.giveBackEmptyFiles(table.reservedBytes()));
     // Each looks at every block, which takes long.
     Chores sweeps = closing.add("sweeps", new Chores("distfs-sweeps", opened));
     sweeps.every(SWEEP_PERIOD, "sweeping blocks", new Sweeper(table, blocks)::sweep);
     Chores inventories = closing.add("inventories", new Chores("distfs-inventory", opened));
-    inventories.every(INVENTORY_PERIOD, "looking for lost copies", this::lookForLostCopies);
+    inventories.every(INVENTORY_PERIOD, "checking for missing replicas", this::lookForLostCopies);
   }
 
   private void lookForLostCopies() {

@@ -76,7 +76,7 @@ final class BlockSpace {
       FileStore device = Files.getFileStore(folder);
       return device.getTotalSpace();
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "asking for the size of the disk under " + folder, e);
+      throw new FsException(Errno.EIO, "reading the size of the disk under " + folder, e);
     }
   }
 }

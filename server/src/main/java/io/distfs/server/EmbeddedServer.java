@@ -64,7 +64,7 @@ public final class EmbeddedServer implements AutoCloseable {
       requireFolderAbove(settings.data());
       Formatter.requireReachable(settings.listen());
       requireFree(settings.listen()); // what is formatted goes on with its address
-      LOG.warn("{} holds no filesystem: making a new, empty one there", settings.data());
+      LOG.warn("{} holds no filesystem: creating a new, empty one there", settings.data());
       ClusterMap map = Formatter.newCluster(List.of(settings.listen()), 1, Instant.now());
       Formatter.format(settings.data(), map, new ServerId(1));
     }
@@ -99,7 +99,7 @@ public final class EmbeddedServer implements AutoCloseable {
     } catch (IOException e) {
       throw new FsException(
           Errno.ENXIO,
-          "cannot listen on " + address + ": " + Reasons.of(e) + "; take another port (--listen)",
+          "cannot listen on " + address + ": " + Reasons.of(e) + "; choose another port (--listen)",
           e);
     }
   }
@@ -111,7 +111,8 @@ public final class EmbeddedServer implements AutoCloseable {
       throw new FsException(
           Errno.EINVAL,
           String.format(
-              "%s is of one of %d servers: start them by distfs-server, and mount with --servers",
+              "%s belongs to a cluster of %d servers: start them with distfs-server, and"
+                  + " mount with --servers",
               data, servers));
     }
   }
@@ -122,8 +123,8 @@ public final class EmbeddedServer implements AutoCloseable {
       throw new FsException(
           Errno.ENOENT,
           String.format(
-              "%s does not exist, so there is no filesystem in %s; mount its disk, or make the"
-                  + " folder for a new one",
+              "%s does not exist, so there is no filesystem in %s; mount its disk, or"
+                  + " create the directory for a new one",
               above, data));
     }
   }
@@ -143,7 +144,7 @@ public final class EmbeddedServer implements AutoCloseable {
                 + address()
                 + " has not read its log after "
                 + READY_MAX.toSeconds()
-                + " s; its data is whole: try again when the disk is less busy");
+                + " s; its data is intact: try again when the disk is less busy");
       }
       try {
         Thread.sleep(POLL_MILLIS);

@@ -102,10 +102,10 @@ final class MemberServices {
   void schedule(Chores chores) {
     chores.every(DUTY_PERIOD, "servers that wait", admission::run);
     chores.every(DUTY_PERIOD, "the servers' keys", serverKeys::run);
-    chores.every(DUTY_PERIOD, "servers that have moved", moves::run);
-    chores.every(STANDING_PERIOD, "keys of servers that came meanwhile", inquiry::run);
-    chores.every(DUTY_PERIOD, "how far the logs go", logNotes::run);
-    chores.every(STANDING_PERIOD, "how long sessions are kept", sessions::run);
+    chores.every(DUTY_PERIOD, "checking for changed addresses", moves::run);
+    chores.every(STANDING_PERIOD, "fetching keys of new servers", inquiry::run);
+    chores.every(DUTY_PERIOD, "recording log positions", logNotes::run);
+    chores.every(STANDING_PERIOD, "agreeing on the session timeout", sessions::run);
     chores.every(
         STANDING_PERIOD, "this server's standing", () -> parts.standing().run(parts.raft()));
   }

@@ -49,7 +49,8 @@ final class ServerNetwork {
     if (listen.isAnyLocalAddress() && settings.address().equals(settings.listen())) {
       throw new FsException(
           Errno.EINVAL,
-          "nobody can connect to %s: say in 'address:' where the others reach this machine, or run 'distfs-server init'"
+          ("%s cannot be advertised: set 'address:' to this machine's address, or run"
+                  + " 'distfs-server init'")
               .formatted(settings.listen()));
     }
     this.key = listen.isLoopbackAddress() ? null : NodeKey.loadOrMake(layout.key());
@@ -69,9 +70,9 @@ final class ServerNetwork {
               + self.id()
               + " was formatted for "
               + self.address()
-              + " and is told to listen on "
+              + " but is configured to listen on "
               + listen
-              + ": the others and the clients would not find it; set 'listen: "
+              + ", where servers and clients would not find it; set 'listen: "
               + self.address()
               + "'");
     }

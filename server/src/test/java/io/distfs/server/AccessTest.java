@@ -149,7 +149,7 @@ class AccessTest {
     Token once = token(Token.Role.MOUNT, 3600, 1);
     HostPort any = addresses.getFirst();
     assertThat(enrol(any, once, 1).servers()).hasSize(1);
-    requireRefused(any, once, "as often as it may be: 'distfs token mount' makes a new one");
+    requireRefused(any, once, "has no uses left: 'distfs token mount' creates a new one");
     Token brief = token(Token.Role.MOUNT, 1, 1);
     Awaitility.await()
         .atMost(SOON)
@@ -158,10 +158,10 @@ class AccessTest {
               AdminAnswer.Tokens all = (AdminAnswer.Tokens) ask(new AdminRequest.ListTokens());
               return all.tokens().getLast().hasEnded(all.now());
             });
-    requireRefused(any, brief, "ended just now by the cluster's clock");
+    requireRefused(any, brief, "expired just now by the cluster's clock");
     requireRefused(any, token(Token.Role.SERVER, 60, 1), "this token is for servers");
     assertThat(ask(new AdminRequest.RevokeToken(once.number()))).isEqualTo(new AdminAnswer.Done());
-    requireRefused(any, once, "does not know this token");
+    requireRefused(any, once, "this token is unknown or revoked");
     assertThatThrownBy(() -> ask(new AdminRequest.RevokeToken(99)))
         .hasMessageContaining("there is no token 99");
     assertThatThrownBy(() -> ask(new AdminRequest.RemoveKey(99)))

@@ -61,6 +61,6 @@ final class CopiesCommand implements Callable<Integer> {
     if (text.matches("[1-9]")) {
       return Integer.parseInt(text);
     }
-    throw new ParameterException(command.commandLine(), "Want a number of copies, or auto");
+    throw new ParameterException(command.commandLine(), "Expected a number of replicas, or auto");
   }
 }

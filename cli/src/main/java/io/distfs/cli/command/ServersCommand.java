@@ -47,8 +47,7 @@ final class ServersCommand implements Callable<Integer> {
         client.change(new MemberChange.Pair());
         options.print(
             () -> Map.of("pair", true),
-            () ->
-                "Two servers may go on as two now. While one of them is off, everything waits.\n");
+            () -> "A two-server cluster is now allowed. Both servers are needed for quorum.\n");
         return ExitCodes.OK;
       }
     }
@@ -74,7 +73,7 @@ final class ServersCommand implements Callable<Integer> {
         client.change(new MemberChange.Remove(ServerId.typed(server)));
         options.print(
             () -> Map.of("removed", server),
-            () -> "Server " + server + " is waited for no more.\n");
+            () -> "The join of server " + server + " is cancelled.\n");
         return ExitCodes.OK;
       }
     }

@@ -65,7 +65,8 @@ final class TokenCommand implements Runnable {
       Duration span = TimeSpan.parse(valid);
       if (span == null || span.toSeconds() < 1 || uses < 1) {
         throw new ParameterException(
-            command.commandLine(), "Want --valid as 30m, 12h or 30d, and --uses of at least 1");
+            command.commandLine(),
+            "--valid must be a time such as 30m, 12h or 30d, and --uses at least 1");
       }
       return new AdminRequest.MakeToken(role, span.toSeconds(), uses);
     }
@@ -88,8 +89,8 @@ final class TokenCommand implements Runnable {
       return make(
           options,
           limits.request(Token.Role.MOUNT),
-          "Paste this where 'distfs-mount' asks for a token. Root on that machine is root on all"
-              + " files here.");
+          "Paste this token at the prompt of 'distfs-mount'. Root on that machine gets"
+              + " root access to all files.");
     }
   }
 
@@ -107,7 +108,7 @@ final class TokenCommand implements Runnable {
       return make(
           options,
           limits.request(Token.Role.SERVER),
-          "Who has this can make his machine a server, with a copy of every file.");
+          "Keep this token secret: it lets any machine become a server and read every" + " file.");
     }
   }
 

@@ -49,7 +49,10 @@ final class UpgradeCommand implements Callable<Integer> {
     while (state.local().level() < level) {
       if (System.nanoTime() - until > 0) {
         throw new FsException(
-            Errno.ETIMEDOUT, "asked for, but not begun after " + BEGIN_MAX.toSeconds() + " s");
+            Errno.ETIMEDOUT,
+            "the feature level was requested, but is not enabled after "
+                + BEGIN_MAX.toSeconds()
+                + " s");
       }
       Thread.sleep(PAUSE);
       state = client.clusterState();

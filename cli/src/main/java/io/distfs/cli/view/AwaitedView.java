@@ -16,9 +16,9 @@ final class AwaitedView {
         + name(mount).replaceAll("\\p{Cc}", "?")
         + " (session "
         + mount.session()
-        + ") has not answered for "
+        + ") unresponsive for "
         + Units.age(mount.lateMillis())
-        + "; who wants what it was using waits";
+        + "; conflicting operations block until its leases or session expire";
   }
 
   static Map<String, @Nullable Object> json(AwaitedMount mount) {

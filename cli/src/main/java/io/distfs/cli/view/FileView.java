@@ -40,7 +40,7 @@ public record FileView(
     text.append("type       ").append(typeName()).append('\n');
     text.append("size       ").append(Units.bytes(attributes.size())).append('\n');
     text.append("allocated  ").append(Units.bytes(content.allocatedBytes()));
-    text.append(", of it inline ").append(Units.bytes(content.inlineBytes())).append('\n');
+    text.append(", of which inline ").append(Units.bytes(content.inlineBytes())).append('\n');
     if (!segments.isEmpty()) {
       TextTable table = new TextTable("OFFSET", "LENGTH", "BLOCK", "SERVERS", "STATE");
       int shown = all || segments.size() <= ROWS_MAX ? segments.size() : ROWS_MAX / 4;
@@ -58,7 +58,8 @@ public record FileView(
         blocks.values().stream()
             .filter(block -> block.servers().size() < block.replicasWanted())
             .count();
-    return "... and %d more segments (--all lists them); of %d blocks, %d are short of replicas%n"
+    return ("... and %d more segments (--all lists them); of %d blocks, %d are"
+            + " under-replicated%n")
         .formatted(hidden, blocks.size(), incomplete);
   }
 

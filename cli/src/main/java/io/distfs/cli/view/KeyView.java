@@ -24,7 +24,7 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
   /** For people. */
   public String text() {
     if (keys.isEmpty()) {
-      return "The cluster knows no keys: only this machine reaches it.\n";
+      return "No keys are registered: the cluster is reachable only from this machine.\n";
     }
     TextTable table = new TextTable("KEY", "OF", "MACHINE", "SINCE", "SHA-256");
     for (KnownKey key : keys) {

@@ -18,7 +18,7 @@ public record TokenView(AdminAnswer.Tokens answer, ZoneId zone) {
   /** For people. */
   public String text() {
     if (answer.tokens().isEmpty()) {
-      return "There are no tokens: 'distfs token mount' makes one.\n";
+      return "There are no tokens; 'distfs token mount' creates one.\n";
     }
     TextTable table = new TextTable("TOKEN", "FOR", "ENDS", "USES LEFT");
     for (IssuedToken token : answer.tokens()) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VerifyView {
   private static final String NOT_COMPARED =
-      "NOT COMPARED: the servers answered for different log indexes, as they do while somebody"
-          + " writes or one of them catches up; stop the writers and run this again";
+      "NOT COMPARED: the servers reported different log indexes, because of writes"
+          + " or a lagging server; stop the writers and run this again";
 
   private final Map<HostPort, VerifyReport> reports = new LinkedHashMap<>();
   private final Map<HostPort, String> failures = new LinkedHashMap<>();

@@ -26,11 +26,11 @@ final class WaitingView {
 
   private static String remedy(WaitingServer waiting) {
     return switch (waiting.reason()) {
-      case THIRD_SERVER -> "; 'distfs servers pair' goes on with two";
+      case THIRD_SERVER -> "; 'distfs servers pair' forms a two-server cluster";
       case START ->
           waiting.server().equals(waiting.replaces())
               ? "" // it may have what no other has
-              : "; 'distfs servers remove " + waiting.server() + "' waits for it no more";
+              : "; 'distfs servers remove " + waiting.server() + "' cancels the join";
       case METADATA -> "";
     };
   }

@@ -71,7 +71,7 @@ class AccessViewTest {
   @Test
   void whereThereAreNoneItIsSaid() {
     assertThat(new TokenView(new AdminAnswer.Tokens(NOW, List.of()), ZoneOffset.UTC).text())
-        .contains("'distfs token mount' makes one");
-    assertThat(new KeyView(List.of(), ZoneOffset.UTC).text()).contains("knows no keys");
+        .contains("'distfs token mount' creates one");
+    assertThat(new KeyView(List.of(), ZoneOffset.UTC).text()).contains("No keys are registered");
   }
 }

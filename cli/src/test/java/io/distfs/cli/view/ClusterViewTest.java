@@ -147,7 +147,7 @@ final class ClusterViewTest {
     List<ClusterState.Member> reports = List.of(report(ONE, 10), report(TWO, 10));
     ClusterView view = new ClusterView(new ClusterState(MAP, ONE, ONE, reports, local));
     assertThat(view.statusText())
-        .contains("awaited   mount x:/mnt/a?b (session 7) has not answered for 6");
+        .contains("awaited   mount x:/mnt/a?b (session 7) unresponsive for 6");
     assertThat(view.statusJson())
         .containsEntry("healthy", true)
         .containsEntry(

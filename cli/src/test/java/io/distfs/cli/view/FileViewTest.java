@@ -60,7 +60,8 @@ class FileViewTest {
   void longFileIsSummedUpUnlessAllIsAskedFor() {
     assertThat(view.text(false).lines().count()).isLessThan(40);
     assertThat(view.text(false))
-        .contains("and 4990 more segments (--all lists them); of 5000 blocks, 3 are short");
+        .contains(
+            "and 4990 more segments (--all lists them); of 5000 blocks, 3 are under-replicated");
     assertThat(view.text(true).lines().count()).isGreaterThan(SEGMENTS);
   }
 

@@ -133,7 +133,7 @@ public final class AdminClient implements AutoCloseable {
       }
     }
     if (any == null) {
-      throw new FsException(Errno.EHOSTDOWN, "no server answers; " + String.join("; ", failures));
+      throw new FsException(Errno.EHOSTDOWN, "no server responds; " + String.join("; ", failures));
     }
     ClusterState fromLeader = askLeaderOf(any);
     return fromLeader == null ? any : fromLeader;

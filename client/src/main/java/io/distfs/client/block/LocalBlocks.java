@@ -113,7 +113,11 @@ final class LocalBlocks implements AutoCloseable {
       return finished(begin(block, offset, length, place), deadline.leftAtMost(LIMIT));
     } catch (MismatchException e) {
       // The block was deleted and its place used again, or its copy here is damaged.
-      LOG.info("block {} at {}: {}; asking the servers", block.block(), place(question), e.what);
+      LOG.info(
+          "block {} at {}: {}; falling back to the network",
+          block.block(),
+          place(question),
+          e.what);
       places.forget(question);
       setAside(server, SHORT_TIME);
     } catch (RejectedExecutionException e) {

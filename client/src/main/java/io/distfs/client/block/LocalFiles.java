@@ -132,7 +132,7 @@ final class LocalFiles implements AutoCloseable {
   private static Opened open(Path path) {
     // The path was told by a server; opening something else than a file may have effects.
     if (!path.isAbsolute() || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-      throw new FsException(Errno.EINVAL, "'" + path + "' is no file here");
+      throw new FsException(Errno.EINVAL, "'" + path + "' is not a local file");
     }
     RawFile cached = RawFile.openToRead(path, 0);
     try {

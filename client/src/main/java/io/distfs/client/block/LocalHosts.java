@@ -55,7 +55,7 @@ final class LocalHosts {
       boolean isHere =
           address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
       if (isHere) {
-        LOG.info("{} is this machine: blocks of its servers are read out of their files", host);
+        LOG.info("{} is local: reading its servers' block files directly", host);
       }
       return isHere;
     } catch (IOException e) {

@@ -96,7 +96,7 @@ final class LocalPlaces {
       failed(
           question,
           new FsException(
-              Errno.EIO, "block " + block.block() + " has other content than committed"));
+              Errno.EIO, "block " + block.block() + " does not match its committed checksum"));
     } else {
       question.place.complete(place);
     }

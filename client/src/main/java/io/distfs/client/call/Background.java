@@ -54,7 +54,7 @@ public final class Background implements Executor, AutoCloseable {
     try {
       threads.execute(task);
     } catch (OutOfMemoryError e) { // how the JVM says that the system gives it no thread
-      LOG.warn("background work begins later: {}", e.getMessage());
+      LOG.warn("background task postponed: {}", e.getMessage());
       ScheduledFuture<?> _ =
           retries.schedule(() -> begin(task), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -66,7 +66,7 @@ public final class FlushQueue {
   private static void requireNotLost(FlushBatch batch) {
     FsException lost = batch.lost;
     if (lost != null) {
-      throw new FsException(lost.errno(), "bytes before it are lost", lost);
+      throw new FsException(lost.errno(), "preceding data is lost", lost);
     }
   }
 

@@ -76,6 +76,6 @@ final class PiecewiseCut {
     if (metadata.query(new Query.GetAttributes(inode)) instanceof Answer.Node node) {
       return node.attributes().size();
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer about attributes");
+    throw new FsException(Errno.EPROTO, "unexpected response about attributes");
   }
 }

@@ -110,7 +110,7 @@ final class RoomGate {
       return null;
     }
     String message =
-        "inode " + inode + " needs " + room.newBytes() + " bytes, free are " + room.spareBytes();
+        "inode " + inode + " needs " + room.newBytes() + " bytes, available: " + room.spareBytes();
     return new Shortage(false, new FsException(Errno.ENOSPC, message));
   }
 
@@ -187,6 +187,6 @@ final class RoomGate {
     if (metadata.queryPatiently(query) instanceof Answer.Room room) {
       return room;
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer about room for inode " + inode);
+    throw new FsException(Errno.EPROTO, "unexpected response about room for inode " + inode);
   }
 }

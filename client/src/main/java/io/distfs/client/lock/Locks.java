@@ -263,7 +263,7 @@ public final class Locks {
     if (session.alive()) {
       Outcome outcome = set(session, wish);
       if (!isGivenUp(outcome)) {
-        throw new FsException(outcome.errno(), "giving up locks: " + wish);
+        throw new FsException(outcome.errno(), "releasing locks: " + wish);
       }
     }
   }
@@ -307,7 +307,7 @@ public final class Locks {
     try {
       unlockAll(inode, owner);
     } catch (RuntimeException | Error e) {
-      LOG.warn("locks on closed inode {} not given up yet: {}", inode, e.toString());
+      LOG.warn("locks on closed inode {} are not yet released: {}", inode, e.toString());
     }
   }
 
@@ -339,7 +339,7 @@ public final class Locks {
     if (metadata.query(query) instanceof Answer.Lock found) {
       return found.holder();
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer about locks on " + query.inode());
+    throw new FsException(Errno.EPROTO, "unexpected response about locks on " + query.inode());
   }
 
   /** A session is over, and its locks are free for others to take. */
@@ -369,7 +369,8 @@ public final class Locks {
               }
               if (file.isInUse()) {
                 long _ = lost.merge(inode, lastHandle.get(), Math::max);
-                LOG.error("locks on inode {} are lost: {}; its open files answer EIO", inode, file);
+                LOG.error(
+                    "locks on inode {} are lost: {}; its open descriptors return EIO", inode, file);
               }
               return null;
             });

@@ -38,7 +38,7 @@ public final class Enrolment {
   private static void show(Machine machine, Token token) {
     if (token.role() != Token.Role.MOUNT) {
       throw new FsException(
-          Errno.EINVAL, "this token is for a server: 'distfs token mount' makes one for mounts");
+          Errno.EINVAL, "this token is for a server; 'distfs token mount' creates one for mounts");
     }
     EnrolReply welcome =
         TokenCall.show(

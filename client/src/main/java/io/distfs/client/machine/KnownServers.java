@@ -95,7 +95,7 @@ public final class KnownServers {
     try {
       learn(cluster, servers);
     } catch (FsException e) {
-      LOG.warn("the cluster's servers have changed, and are not noted: {}", e.detail());
+      LOG.warn("cannot save the changed list of servers: {}", e.detail());
     }
   }
 }

@@ -46,7 +46,8 @@ public final class Machine {
   private static final int TRIES_MAX = 200;
 
   private static final String NO_KEY =
-      "'distfs token mount' on a server makes a token, and 'distfs-mount --token-file' takes it";
+      "run 'distfs token mount' on a server, and pass the token to 'distfs-mount"
+          + " --token-file'";
 
   private final Path file;
   private final KnownServers known;
@@ -133,8 +134,8 @@ public final class Machine {
     if (!comesInHere() && !Files.isReadable(file)) {
       throw new FsException(
           Errno.EACCES,
-          "it is on another machine, where a key is needed; 'distfs token mount' on a server makes"
-              + " a token, and 'distfs-mount --token-file' takes it");
+          "a key is needed for a remote server; run 'distfs token mount' on a server,"
+              + " and pass the token to 'distfs-mount --token-file'");
     }
     return new ClientTls(key(), known::isServer);
   }
@@ -191,7 +192,7 @@ public final class Machine {
       LockSupport.parkNanos(AGAIN_NANOS);
     }
     if (isNeeded && !comesInHere() && !Files.isReadable(file)) {
-      LOG.warn("this mount cannot go on by servers of other machines: {}", NO_KEY);
+      LOG.warn("this mount cannot fail over to remote servers: {}", NO_KEY);
     }
   }
 

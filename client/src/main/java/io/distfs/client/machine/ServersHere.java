@@ -71,7 +71,7 @@ public final class ServersHere {
     }
     String socket = state(servers.getFirst()).local().adminSocket();
     if (!Files.isWritable(Path.of(socket))) {
-      throw new FsException(Errno.EACCES, "only root and the servers' account may use " + socket);
+      throw new FsException(Errno.EACCES, "only root and the server's user may use " + socket);
     }
   }
 
@@ -123,7 +123,7 @@ public final class ServersHere {
     if (socket.isEmpty()) {
       throw new FsException(
           Errno.EOPNOTSUPP,
-          "server " + server.answering() + " is older, or has not begun: upgrade it first");
+          "server " + server.answering() + " is too old or still starting: upgrade it first");
     }
     return AdminCall.ask(Path.of(socket), kind, header.duplicate(), SOCKET_LIMIT);
   }

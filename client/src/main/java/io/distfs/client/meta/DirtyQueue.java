@@ -54,7 +54,7 @@ public final class DirtyQueue {
   public void awaitRoom(long ageNanosMax, Deadline deadline) {
     var _ = push();
     if (!pipeline.awaitRoomAhead(ageNanosMax, deadline)) {
-      throw new FsException(Errno.ETIMEDOUT, "the servers have not taken earlier changes in time");
+      throw new FsException(Errno.ETIMEDOUT, "timed out waiting for earlier changes to commit");
     }
   }
 

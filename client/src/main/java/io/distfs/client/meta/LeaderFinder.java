@@ -107,8 +107,7 @@ final class LeaderFinder {
     if (!isHopeful()) {
       requireSameCluster();
       throw new FsException(
-          Errno.ETIMEDOUT,
-          "no server has led for longer than an operation may take: " + lastFailure);
+          Errno.ETIMEDOUT, "no leader for longer than the operation deadline: " + lastFailure);
     }
   }
 
@@ -151,7 +150,7 @@ final class LeaderFinder {
       if (end.passed()) {
         throw new FsException(
             Errno.ETIMEDOUT,
-            (answered ? "servers answered, but no leader was found: " : "")
+            (answered ? "servers responded, but no leader was found: " : "")
                 + "none of "
                 + seeds
                 + " leads or knows the leader: "

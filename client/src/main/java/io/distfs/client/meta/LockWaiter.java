@@ -59,7 +59,7 @@ public final class LockWaiter {
       }
     }
     if (verdict == AwaitLock.Verdict.DEADLOCK) {
-      throw new FsException(Errno.EDEADLK, "lock on inode " + wish.inode() + " would never come");
+      throw new FsException(Errno.EDEADLK, "lock on inode " + wish.inode() + " would deadlock");
     }
   }
 

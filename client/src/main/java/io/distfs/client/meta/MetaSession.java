@@ -229,7 +229,7 @@ public final class MetaSession {
           .outcome
           .completeExceptionally(
               new FsException(
-                  Errno.ETIMEDOUT, "no answer within " + deadline.toMillis() + " ms, " + fate));
+                  Errno.ETIMEDOUT, "no response within " + deadline.toMillis() + " ms, " + fate));
       if (late.sent()) {
         doubts.about(late.entry().mutation, false);
       }
@@ -279,7 +279,7 @@ public final class MetaSession {
               try {
                 if (clock.nanos() - entry.deadlineNanos >= 0) {
                   throw new FsException(
-                      Errno.ETIMEDOUT, "other mounts keep their leases: not done");
+                      Errno.ETIMEDOUT, "not applied: other mounts have not released their leases");
                 }
                 CompletableFuture<Outcome> _ =
                     send(entry.make, entry.deadlineNanos)
@@ -384,7 +384,7 @@ public final class MetaSession {
                   failed(sending, to, Waiting.failure(thrown));
                 }
               } catch (RuntimeException | Error e) { // all behind it would wait for ever
-                LOG.error("an answer about session {} is asked for again", id, e);
+                LOG.error("retrying a request of session {}", id, e);
                 recover(sending.generation());
               }
             });
@@ -464,7 +464,7 @@ public final class MetaSession {
       } catch (FsException e) {
         LOG.debug("session {} has no leader: {}", id, e.getMessage());
       } catch (RuntimeException | Error e) { // nothing would be sent any more
-        LOG.error("session {} could not go on, will try again", id, e);
+        LOG.error("session {} could not resume, will try again", id, e);
         Waiting.pause(Duration.ofMillis(BACKOFF_MILLIS_MAX));
       }
     }

@@ -271,7 +271,9 @@ final class OrphanReporter {
       boolean _ = held.retainAll(held(held, false)); // what is open comes first
     }
     if (held.size() > Mutation.HELD_MAX) {
-      LOG.warn("{} unlinked files held open, more than a report takes", held.size());
+      LOG.warn(
+          "{} unlinked files are open, more than a report holds; freeing of space is" + " delayed",
+          held.size());
       return true;
     }
     if (!setHeld(reporting, held)) {

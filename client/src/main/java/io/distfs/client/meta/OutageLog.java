@@ -24,11 +24,11 @@ final class OutageLog {
       if (!told) {
         told = true;
         LOG.warn(
-            "no server has answered for {} s; calls wait for one", silentNanos / 1_000_000_000);
+            "no server has responded for {} s; calls are blocked", silentNanos / 1_000_000_000);
       }
     } else if (told) {
       told = false;
-      LOG.info("the servers answer again, after {} s", longestNanos / 1_000_000_000);
+      LOG.info("the servers respond again after {} s", longestNanos / 1_000_000_000);
     }
   }
 }

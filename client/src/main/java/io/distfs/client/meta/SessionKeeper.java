@@ -120,7 +120,7 @@ final class SessionKeeper {
     }
     Duration left = Duration.ofNanos(Math.max(0, deadline.leftNanos()));
     if (!Waiting.toLock(opening, left)) {
-      throw new FsException(Errno.ETIMEDOUT, "no session in time: none of the servers gives one");
+      throw new FsException(Errno.ETIMEDOUT, "timed out opening a session");
     }
     try {
       MetaSession known = ifAlive();
@@ -188,7 +188,7 @@ final class SessionKeeper {
       session.expire();
     }
     if (over && !asking && !session.outlastsSilence()) {
-      lose(session, "not heard of by the server in time");
+      lose(session, "no keep-alive reached the server in time");
     } else if (due) {
       keepAlive(session);
     }

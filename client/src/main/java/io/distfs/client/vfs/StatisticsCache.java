@@ -41,7 +41,7 @@ final class StatisticsCache {
       lock.unlock();
     }
     if (!(metadata.query(new Query.StatFilesystem()) instanceof Answer.Statistics answer)) {
-      throw new FsException(Errno.EPROTO, "unexpected answer to statfs");
+      throw new FsException(Errno.EPROTO, "unexpected response to statfs");
     }
     lock.lock();
     try {

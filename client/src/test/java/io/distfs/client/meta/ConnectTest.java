@@ -106,7 +106,7 @@ class ConnectTest {
     CompletableFuture<Void> connected = connecting();
     goesOnAfter(Duration.ofSeconds(29), connected);
     failsAfter(
-        Duration.ofSeconds(1), connected, "servers answered, but no leader was found: none of");
+        Duration.ofSeconds(1), connected, "servers responded, but no leader was found: none of");
   }
 
   @Test
@@ -140,6 +140,6 @@ class ConnectTest {
     CompletableFuture<Void> connected = connecting();
     goesOnAfter(Duration.ofSeconds(29), connected);
     failsAfter(
-        Duration.ofSeconds(1), connected, "servers answered, but no leader was found: none of");
+        Duration.ofSeconds(1), connected, "servers responded, but no leader was found: none of");
   }
 }

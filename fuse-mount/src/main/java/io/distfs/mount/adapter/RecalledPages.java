@@ -82,7 +82,7 @@ final class RecalledPages {
     CompletableFuture<?> dropped = dropAround(inode, from, to, leftOut);
     while (!isDoneSoon(dropped)) {
       if (end.passed()) {
-        throw new FsException(Errno.ETIMEDOUT, "the kernel does not drop inode " + inode);
+        throw new FsException(Errno.ETIMEDOUT, "the kernel has not invalidated inode " + inode);
       }
       List<Locked> now =
           locked.stream()

@@ -35,11 +35,11 @@ final class DirectMemory {
           Errno.EINVAL,
           "block-cache, write-buffer and "
               + NETWORK_BYTES / MEBIBYTE
-              + " MiB for the network are "
+              + " MiB of network buffers total "
               + wanted / MEBIBYTE
               + " MiB, more than the "
               + limit / MEBIBYTE
-              + " MiB this process may take outside its heap; lower them, or set"
+              + " MiB off-heap limit; lower them, or set"
               + " DISTFS_JAVA_OPTS=-XX:MaxDirectMemorySize="
               + wanted / MEBIBYTE
               + "m");

@@ -107,11 +107,11 @@ public final class MountAssembly {
     if (embedded != null && real(embedded.data()).startsWith(point)) {
       throw new FsException(
           Errno.EINVAL,
-          "the data folder "
+          "the data directory "
               + embedded.data()
-              + " lies in the mount point "
+              + " is inside the mount point "
               + point
-              + ", which would cover it; choose another folder");
+              + ", which would hide it; choose another directory");
     }
   }
 
@@ -131,8 +131,8 @@ public final class MountAssembly {
   /** What the mount answers from then on are time-outs; the log says why. */
   private static void embeddedFailed(Path data, Path point, Throwable cause) {
     LOG.error(
-        "the embedded server of {} has stopped; repair what is wrong, then unmount and mount {}"
-            + " again",
+        "the embedded server of {} has stopped; fix the cause, then unmount and mount"
+            + " {} again",
         data,
         point,
         cause);
@@ -232,7 +232,7 @@ public final class MountAssembly {
     } catch (IOException e) {
       Unmounter.of(point).detach();
       throw new FsException(
-          Errno.EIO, point + " is mounted and does not answer: " + Reasons.of(e), e);
+          Errno.EIO, point + " is mounted and does not respond: " + Reasons.of(e), e);
     }
   }
 

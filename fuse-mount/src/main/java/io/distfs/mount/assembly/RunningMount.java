@@ -78,7 +78,7 @@ public final class RunningMount {
     }
     boolean quiet = parts.fuse().awaitEnd(IN_USE_MAX);
     if (!quiet) {
-      LOG.warn("files on {} are still open; from now on they answer an error", point);
+      LOG.warn("files on {} are still open; further calls on them fail", point);
     }
     return end(quiet);
   }
@@ -118,7 +118,9 @@ public final class RunningMount {
     }
     parts.server().run();
     if (hasFailed()) {
-      LOG.error("{} has ended without an unmount, and answers errors until it is unmounted", point);
+      LOG.error(
+          "the daemon of {} stopped without an unmount; calls fail until it is" + " unmounted",
+          point);
     } else {
       MountPoint.removeDead(point); // by umount -f the process ends, and a mount in use stays
       LOG.info("{} is unmounted", point);

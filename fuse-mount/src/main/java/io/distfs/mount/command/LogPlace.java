@@ -57,7 +57,7 @@ record LogPlace(@Nullable Path file, boolean isChosen) {
         throw e;
       }
       System.err.println("distfs-mount: " + file + " cannot be written; " + another(file));
-      LOG.info("the log is here because {}", e.getMessage());
+      LOG.info("logging here because {}", e.getMessage());
     }
   }
 
@@ -74,7 +74,7 @@ record LogPlace(@Nullable Path file, boolean isChosen) {
       return "the log is " + file;
     } catch (IOException | FsException e) {
       LOG.debug("there is no room for temporary files", e);
-      return "the log ends when it is mounted; --log-file names another place";
+      return "logging stops once mounted; choose a writable file with --log-file";
     }
   }
 }

@@ -178,7 +178,8 @@ final class MountCommand implements Callable<Integer> {
             .map(server -> server.replaceFirst(":" + HostPort.DEFAULT_PORT + "$", ""))
             .collect(Collectors.joining(","));
     String key = settings.config().get(MountKeys.KEY).map(file -> ",key=" + file).orElse("");
-    return "%s is mounted. At every boot, by /etc/fstab:  %s %s fuse.distfs _netdev,nofail%s 0 0"
+    return ("%s is mounted. To mount it at boot, add to /etc/fstab:  %s %s fuse.distfs"
+            + " _netdev,nofail%s 0 0")
         .formatted(
             settings.mountPoint(),
             hosts,

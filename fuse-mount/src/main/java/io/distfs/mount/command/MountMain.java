@@ -49,7 +49,7 @@ public final class MountMain {
       return ExitCodes.of(expected);
     }
     LoggerFactory.getLogger(MountMain.class).error("unexpected", error);
-    System.err.println(Journal.error("distfs-mount: a fault in DistFS itself: " + error));
+    System.err.println(Journal.error("distfs-mount: internal error: " + error));
     return ExitCodes.INTERNAL;
   }
 

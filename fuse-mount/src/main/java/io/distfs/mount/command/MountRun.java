@@ -98,7 +98,7 @@ final class MountRun {
     if (isWanted.getAsBoolean()) {
       unsaved = mount.awaitEnd();
     } else {
-      LOG.warn("whoever asked for the mount has gone meanwhile: it ends");
+      LOG.warn("the process that requested the mount has exited; unmounting");
       unsaved = mount.unmount();
     }
     manager.stopping();
@@ -117,7 +117,8 @@ final class MountRun {
       mount = MountAssembly.start(settings, machine, this::sayWaiting);
       if (log.file() != null && made != null) {
         // Not in the log alone: whoever expects data there has to see that its disk is not mounted.
-        System.err.println("distfs-mount: " + made + " held no filesystem: made a new, empty one");
+        System.err.println(
+            "distfs-mount: " + made + " held no filesystem: created a new, empty one");
       }
     } catch (FsException e) {
       LOG.error("not mounted: {}", e.getMessage());
@@ -193,7 +194,7 @@ final class MountRun {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      LOG.warn("pid file {} stays: {}", file, e.toString());
+      LOG.warn("cannot remove pid file {}: {}", file, e.toString());
     }
   }
 }

@@ -73,8 +73,8 @@ final class TokenSource {
     if (typed == null) {
       throw new FsException(
           Errno.EACCES,
-          "the servers do not know this machine yet: 'distfs token mount' on one of theirs makes a"
-              + " token, and --token-file FILE takes it");
+          "this machine is not authorized yet: run 'distfs token mount' on a server,"
+              + " and pass the token with --token-file FILE");
     }
     return typed;
   }

@@ -120,7 +120,7 @@ final class LockWaits {
         wish.giveBack();
       } catch (FsException e) {
         LOG.warn(
-            "lock of a caller that is gone stays until its file is closed: {}", e.getMessage());
+            "the lock of a killed caller is held until its file is closed: {}", e.getMessage());
       }
     }
   }

@@ -23,11 +23,11 @@ final class MissingRight {
   static String forMounting(Errno errno) {
     return switch (errno) {
       case EPERM ->
-          "; it needs the capability CAP_SYS_ADMIN: a container gets it by the option"
-              + " --cap-add SYS_ADMIN (or --privileged)";
+          "; CAP_SYS_ADMIN is required: run the container with --cap-add SYS_ADMIN (or"
+              + " --privileged)";
       case EACCES ->
-          "; a security module may forbid it: a container is freed from AppArmor's profile by the"
-              + " option --security-opt apparmor=unconfined";
+          "; a security module may forbid it: for AppArmor, run the container with"
+              + " --security-opt apparmor=unconfined";
       default -> "";
     };
   }

@@ -37,7 +37,7 @@ final class UnansweredLookups {
     Long then = since.isEmpty() ? null : since.remove(inode);
     if (then != null && nanoClock.getAsLong() - then < RECENT_NANOS) {
       throw new FsException(
-          Errno.ETIMEDOUT, "no server has answered for the name of inode " + inode);
+          Errno.ETIMEDOUT, "no server has responded for the name of inode " + inode);
     }
   }
 }

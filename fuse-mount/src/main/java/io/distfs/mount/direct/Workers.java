@@ -93,7 +93,7 @@ final class Workers {
       startOne();
     } catch (OutOfMemoryError e) { // how the JVM says that the system gives it no thread
       int _ = threads.decrementAndGet();
-      LOG.warn("no thread for more requests while all wait: {}", e.getMessage());
+      LOG.warn("all workers are blocked, and no thread can be started: {}", e.getMessage());
     }
   }
 
@@ -124,7 +124,7 @@ final class Workers {
       spare = exchange == null || new Worker(exchange, slot).run();
     } catch (RuntimeException | Error e) {
       failed = true;
-      LOG.error("a worker failed unexpectedly; the mount ends", e);
+      LOG.error("a worker failed unexpectedly; stopping the mount", e);
     } finally {
       killed.remove(slot);
       if (!spare) {
@@ -176,7 +176,8 @@ final class Workers {
         } else if (!isTransient(-received)) {
           if (-received != Errno.ENODEV.number()) {
             failed = true;
-            LOG.error("reading requests failed: {}; the mount ends", Errno.of(-received).words());
+            LOG.error(
+                "reading requests failed: {}; stopping the mount", Errno.of(-received).words());
           }
           return false;
         }

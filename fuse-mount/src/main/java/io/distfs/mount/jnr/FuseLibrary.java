@@ -24,7 +24,7 @@ final class FuseLibrary {
           FILE
               + " cannot be loaded ("
               + e.getMessage()
-              + "); install the package libfuse2, or libfuse2t64 where it is called so",
+              + "); install the package libfuse2 or libfuse2t64",
           e);
     }
   }

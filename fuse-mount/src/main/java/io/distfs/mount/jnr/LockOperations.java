@@ -86,7 +86,7 @@ final class LockOperations {
     try {
       vfs.lock(file, lock.unlocked(), false);
     } catch (FsException e) {
-      LOG.warn("lock of a caller that is gone stays until its file is closed: {}", e.getMessage());
+      LOG.warn("the lock of a killed caller is held until its file is closed: {}", e.getMessage());
     }
   }
 }

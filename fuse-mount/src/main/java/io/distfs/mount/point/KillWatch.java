@@ -56,7 +56,8 @@ public final class KillWatch implements AutoCloseable {
         Path abort = FuseConnections.abort(connection(device));
         return watch(ProcessHandle.current().pid(), abort);
       } catch (IOException e) {
-        LOG.info("nobody will free the users of this mount if it is killed: {}", e.toString());
+        LOG.info(
+            "no kill watchdog, so programs may hang if this mount is killed: {}", e.toString());
       }
     }
     return new KillWatch(null);

@@ -44,19 +44,24 @@ public final class MountPoint {
       removeStale(real);
       refuseMounted(real);
       if (!Files.isDirectory(real)) {
-        throw new FsException(Errno.ENOTDIR, path + " is not a directory; name a folder");
+        throw new FsException(
+            Errno.ENOTDIR, path + " is not a directory; choose another mount point");
       }
       if (!nonEmptyAllowed && !isEmpty(real)) {
         throw new FsException(
             Errno.ENOTEMPTY,
-            path + " is not empty; empty it, take another, or hide what is in it with -o nonempty");
+            path
+                + " is not empty; empty it, choose another, or hide its contents with -o"
+                + " nonempty");
       }
       return new MountPoint(real);
     } catch (NoSuchFileException e) {
-      throw new FsException(Errno.ENOENT, path + " does not exist; make it: mkdir -p " + path, e);
+      throw new FsException(Errno.ENOENT, path + " does not exist; create it: mkdir -p " + path, e);
     } catch (AccessDeniedException e) {
       throw new FsException(
-          Errno.EACCES, path + " is not permitted; mount as root, or on a folder of yours", e);
+          Errno.EACCES,
+          path + " is not permitted; mount as root, or on a directory that you own",
+          e);
     } catch (IOException e) {
       throw new FsException(Errno.EIO, path + " cannot be used: " + reason(e), e);
     }
@@ -77,7 +82,7 @@ public final class MountPoint {
               .isPresent()
           && DeadMount.answers(point);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "the table of mounts cannot be read: " + reason(e), e);
+      throw new FsException(Errno.EIO, "the mount table cannot be read: " + reason(e), e);
     }
   }
 
@@ -86,14 +91,14 @@ public final class MountPoint {
     try {
       removeStale(point);
     } catch (IOException e) {
-      LOG.warn("whether {} is still mounted cannot be seen", point, e);
+      LOG.warn("cannot determine whether {} is still mounted", point, e);
     }
   }
 
   private static void removeStale(Path point) throws IOException {
     Optional<Mounted> mounted = MountTable.read().on(point);
     if (mounted.isPresent() && mounted.get().isOurs() && DeadMount.isAt(point)) {
-      LOG.warn("removing the mount of a process that is gone from {}", point);
+      LOG.warn("removing a dead mount from {}", point);
       Unmounter.of(point).detach();
     }
   }

@@ -58,7 +58,7 @@ public final class Unmounter {
     if (run(TOOL_SECONDS_MAX, command("-u")) || !Objects.equals(device, device())) {
       return true;
     }
-    LOG.warn("{} is in use; detaching it: what is open on it stays until it is closed", point);
+    LOG.warn("{} is in use; detaching it lazily", point);
     run(SYNC_SECONDS_MAX, List.of("sync", "-f", point.toString()));
     detach();
     return false;

@@ -21,7 +21,7 @@ class UnansweredLookupsTest {
     assertThatCode(() -> unanswered.requireAnswered(new InodeId(8))).doesNotThrowAnyException();
     assertThatThrownBy(() -> unanswered.requireAnswered(FOLDER))
         .isInstanceOf(FsException.class)
-        .hasMessageContaining("no server has answered");
+        .hasMessageContaining("no server has responded");
     assertThatCode(() -> unanswered.requireAnswered(FOLDER)).doesNotThrowAnyException();
   }
 

@@ -211,7 +211,7 @@ final class BlockFile {
       }
     } catch (IllegalStateException e) { // other files have room, and a restart counts anew
       LOG.error("{}: its free space contradicts itself; no new blocks", medium.name(), e);
-      sealedUntilRestart("its free space contradicts itself");
+      sealedUntilRestart("its free-space map is inconsistent");
       unit = UnitAllocator.NONE;
     } finally {
       lock.unlock();
@@ -354,7 +354,7 @@ final class BlockFile {
       bitmap.mark(unit, units, used);
     } catch (InternalError e) {
       bitmapBehind = true;
-      LOG.warn("{}: bitmap not updated; the next start does without it", medium.name(), e);
+      LOG.warn("{}: bitmap not updated; the next start rebuilds it", medium.name(), e);
     }
   }
 

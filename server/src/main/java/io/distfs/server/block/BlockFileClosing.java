@@ -70,7 +70,7 @@ final class BlockFileClosing {
         file.close(nextSequence);
       }
     } catch (FsException | IOException e) {
-      LOG.error("{}: not closed in order", file.name(), e);
+      LOG.error("{}: not closed cleanly", file.name(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       LOG.warn("{}: interrupted; left as after a crash", file.name());

@@ -117,9 +117,9 @@ final class BlockFileOpening {
     }
     context.counters().ioErrors.increment();
     LOG.error(
-        "{}: left out, it cannot be read; its blocks are to be had of other servers only."
-            + " Look after the disk. Where the file is lost for good, remove it; the next start"
-            + " says what else to do",
+        "{}: unreadable block file skipped; other replicas serve its blocks. Check"
+            + " the disk. If the file is permanently lost, remove it and its line in"
+            + " blocks.txt",
         name,
         cause);
     return null;
@@ -129,7 +129,7 @@ final class BlockFileOpening {
     MemorySegment memory = medium.memory();
     if (memory.byteSize() < Geometry.HEAD_BYTES) {
       throw new FsException(
-          Errno.EIO, medium.name() + ": has " + memory.byteSize() + " bytes, less than its head");
+          Errno.EIO, medium.name() + ": has " + memory.byteSize() + " bytes, less than its header");
     }
     // Before anything touches it: a SIGBUS inside the CRC intrinsic would end the process.
     medium.load(0, Geometry.HEAD_BYTES);
@@ -156,13 +156,13 @@ final class BlockFileOpening {
     if (!superblock.store().equals(context.store())) {
       throw new FsException(
           Errno.EINVAL,
-          "%s: belongs to store %s, this is store %s; point the server at its own folder"
+          ("%s: belongs to store %s, this is store %s; point the server at its own" + " directory")
               .formatted(medium.name(), superblock.store(), context.store()));
     }
     if (superblock.fileNumber() != number) {
       throw new FsException(
           Errno.EINVAL,
-          "%s: is file number %d by its superblock; give it back its name"
+          "%s: is file number %d by its superblock; restore its original name"
               .formatted(medium.name(), superblock.fileNumber()));
     }
     return superblock;
@@ -177,10 +177,10 @@ final class BlockFileOpening {
           "{}: slot of unit {} is damaged ({}); no block there",
           medium.name(),
           unit,
-          state.clean() ? "it was whole when closed" : "torn by the crash, or later");
+          state.clean() ? "it was intact when closed" : "torn by the crash, or later");
     }
     for (SlotHeader block : found.overlaid()) {
-      LOG.warn("{}: {} lies under a newer block; dropped", medium.name(), block);
+      LOG.warn("{}: {} overlaps a newer block; dropped", medium.name(), block);
     }
   }
 
@@ -189,7 +189,7 @@ final class BlockFileOpening {
     try {
       repair(file, superblock, state, found);
     } catch (InternalError e) { // what could be read can be read on
-      LOG.error("{}: takes no writes, its tables cannot be written", file.name(), e);
+      LOG.error("{}: read-only, its tables cannot be written", file.name(), e);
       file.sealedUntilRestart("its tables cannot be written");
     }
   }
@@ -220,7 +220,7 @@ final class BlockFileOpening {
         || !found.overlaid().isEmpty()) {
       FileStateCodec.encode(memory, FileState.IN_USE);
       if (file.sync().isCompletedExceptionally()) { // sealed; what was found stays readable
-        LOG.error("{}: recovery could not be forced", file.name());
+        LOG.error("{}: fsync failed during recovery", file.name());
       }
     }
   }

@@ -168,7 +168,7 @@ final class BlockFiles {
       if (e.errno() != Errno.EIO) {
         throw e;
       }
-      LOG.warn("{}: no space to be had of it: {}", file.name(), e.getMessage());
+      LOG.warn("{}: cannot reclaim its space: {}", file.name(), e.getMessage());
       return false;
     }
   }
@@ -205,7 +205,7 @@ final class BlockFiles {
     }
     BlockFile file = opening.create(number, settings.blockFileBytes(), settings.unitBytes());
     nextNumber = number + 1; // first of all: a file of the same number would replace this one
-    LOG.info("{}: made, {} bytes", file.name(), file.geometry().fileBytes());
+    LOG.info("{}: created, {} bytes", file.name(), file.geometry().fileBytes());
     files.put(number, file);
     return true;
   }
@@ -281,7 +281,7 @@ final class BlockFiles {
     }
     files.remove(file.number());
     file.end();
-    LOG.info("{}: held no block, given back to a nearly full disk", file.name());
+    LOG.info("{}: empty block file removed to free disk space", file.name());
   }
 
   private long filesPossible() {

@@ -242,7 +242,7 @@ public final class BlockStore implements AutoCloseable {
       try {
         boolean _ = deleteForced(block);
       } catch (FsException e) { // of no concern to who waits for the other blocks of this force
-        LOG.warn("{}: given up, and left to the next sweep: {}", block, e.getMessage());
+        LOG.warn("{}: abandoned, and left to the next sweep: {}", block, e.getMessage());
       }
     }
   }
@@ -520,7 +520,7 @@ public final class BlockStore implements AutoCloseable {
   private void requireFiles() {
     if (!isOpen()) {
       throw new FsException(
-          Errno.EAGAIN, "this server still reads the tables of its block files; ask another");
+          Errno.EAGAIN, "this server is still loading its block tables; use another replica");
     }
   }
 

@@ -54,7 +54,7 @@ final class ForcePool implements Executor, AutoCloseable {
     pool.shutdown();
     try {
       if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-        LOG.warn("a force still runs at close");
+        LOG.warn("an fsync is still running at close");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

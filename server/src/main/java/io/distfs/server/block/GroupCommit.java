@@ -111,7 +111,7 @@ final class GroupCommit {
     } catch (InternalError e) { // how the JVM tells of an I/O error under a mapping, maybe late
       var _ = fail("I/O error", e);
     } catch (RuntimeException | Error e) { // whoever waits for this one gives it up in time
-      LOG.error("{}: a request could not be told that it was forced", medium.name(), e);
+      LOG.error("{}: an fsync completion callback failed", medium.name(), e);
     }
   }
 

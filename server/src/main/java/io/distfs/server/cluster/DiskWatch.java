@@ -66,7 +66,7 @@ public final class DiskWatch {
     try {
       this.disk = Files.getFileStore(folder);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "asking for the disk under " + folder, e);
+      throw new FsException(Errno.EIO, "finding the disk under " + folder, e);
     }
     this.reserveBytes = reserveBytes;
     this.room = room;
@@ -131,7 +131,7 @@ public final class DiskWatch {
     try {
       return Math.max(0, disk.getUsableSpace() - unwritten);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "asking for the space left on " + disk, e);
+      throw new FsException(Errno.EIO, "reading the free space of " + disk, e);
     }
   }
 }

@@ -45,13 +45,13 @@ final class FolderAccess {
     } catch (IOException e) {
       throw new FsException(
           Errno.EACCES,
-          "data folder "
+          "data directory "
               + root.toAbsolutePath()
               + " has mode "
               + octal(mode)
-              + " and cannot be closed to others ("
+              + " and cannot be made private ("
               + e.getMessage()
-              + "): make this user its owner, or choose a folder where modes can be set",
+              + "): make this user its owner, or choose a directory where modes can be set",
           e);
     }
   }
@@ -66,9 +66,9 @@ final class FolderAccess {
     if (Files.isDirectory(root) && !Files.isExecutable(root)) {
       throw new FsException(
           Errno.EACCES,
-          "data folder "
+          "data directory "
               + root.toAbsolutePath()
-              + " cannot be entered by this user: start as its owner, or chown -R it");
+              + " is not accessible to this user: start as its owner, or chown -R it");
     }
   }
 
@@ -82,7 +82,7 @@ final class FolderAccess {
     if (!Files.getAttribute(root, UID).equals(Accounts.own())) {
       throw new FsException(
           Errno.EACCES,
-          "data folder %s belongs to %s: run this as that user (sudo -u %2$s)"
+          "data directory %s belongs to %s: run this as that user (sudo -u %2$s)"
               .formatted(root.toAbsolutePath(), Files.getOwner(root).getName()));
     }
   }
@@ -116,8 +116,8 @@ final class FolderAccess {
     if ((mode & NOT_OWNER) != 0) {
       Path path = root.toAbsolutePath();
       LOG.warn(
-          "data folder {} has mode {}: others on this machine may get at everybody's files in it;"
-              + " to close it: chmod 700 {}",
+          "data directory {} has mode {}, so other local users may read all files in"
+              + " it; run: chmod 700 {}",
           path,
           octal(mode),
           path);

@@ -41,11 +41,11 @@ final class FolderLock implements AutoCloseable {
         channel.close();
         throw new FsException(
             Errno.EBUSY,
-            "data folder "
+            "data directory "
                 + file.toAbsolutePath().getParent()
                 + " is in use by process "
                 + Files.readString(file, StandardCharsets.US_ASCII).strip()
-                + ": stop that one first, or choose another folder");
+                + ": stop that one first, or choose another directory");
       }
       channel.truncate(0);
       byte[] pid = (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +79,7 @@ final class FolderLock implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw IoErrors.mapped("unlocking the data folder", e);
+      throw IoErrors.mapped("unlocking the data directory", e);
     }
   }
 }

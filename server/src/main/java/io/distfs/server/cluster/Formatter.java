@@ -75,7 +75,7 @@ public final class Formatter {
     }
     if (isAny) {
       throw new FsException(
-          Errno.EINVAL, "nobody can connect to " + address + ", want the address of one interface");
+          Errno.EINVAL, "cannot advertise " + address + ", want the address of one interface");
     }
   }
 
@@ -140,7 +140,7 @@ public final class Formatter {
       ClusterMap map = readCluster(layout.cluster());
       throw new FsException(
           Errno.EEXIST,
-          "data folder %s is formatted already: server %s of cluster %s"
+          "data directory %s is formatted already: server %s of cluster %s"
               .formatted(root, IdentityFile.self(layout.identity(), map).id(), map.cluster()));
     }
     try (Stream<Path> files = Files.list(layout.root())) {
@@ -149,7 +149,7 @@ public final class Formatter {
       if (!foreign.isEmpty()) {
         throw new FsException(
             Errno.ENOTEMPTY,
-            "data folder " + root + " is not empty: it holds " + foreign.get(0).getFileName());
+            "data directory " + root + " is not empty: it holds " + foreign.get(0).getFileName());
       }
     }
   }

@@ -97,7 +97,7 @@ public record IdentityFile(int formatVersion, String cluster, int server, String
     if (!cluster.equals(map.cluster().toString())) {
       throw new FsException(
           Errno.EINVAL,
-          "data folder of another cluster: %s says %s, the cluster.json beside it says %s"
+          ("data directory of another cluster: %s says %s, the cluster.json beside it" + " says %s")
               .formatted(file, cluster, map.cluster()));
     }
   }

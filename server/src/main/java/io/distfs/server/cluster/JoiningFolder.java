@@ -52,7 +52,7 @@ public final class JoiningFolder implements AutoCloseable {
         throw e;
       }
     } catch (IOException e) {
-      throw IoErrors.mapped("looking at " + root.toAbsolutePath(), e);
+      throw IoErrors.mapped("reading " + root.toAbsolutePath(), e);
     }
   }
 

@@ -103,8 +103,7 @@ final class FormatCommand implements Callable<Integer> {
     if (cluster != null) {
       if (servers != null || replicas != 0) {
         throw new FsException(
-            Errno.EINVAL,
-            "--cluster says what --servers and --replicas say; give one or the other");
+            Errno.EINVAL, "--cluster cannot be combined with --servers or --replicas");
       }
       return Formatter.readCluster(cluster);
     }

@@ -53,11 +53,11 @@ final class InitCommand implements Callable<Integer> {
         return "Within an hour, run 'distfs-server join' on each further server and paste this line:%n  %s"
             .formatted(FurtherServers.token(settings.data()).text());
       } catch (FsException e) {
-        return "There is no token for further servers now: " + e.detail();
+        return "Cannot create a token for further servers: " + e.detail();
       }
     }
-    return "'distfs token server' makes a token by which further servers join, 'distfs token mount'"
-        + " one for machines that mount.";
+    return "Next, create a token: 'distfs token server' for further servers, 'distfs"
+        + " token mount' for clients.";
   }
 
   private void say(String what) {

@@ -56,7 +56,7 @@ public final class ServerMain {
       return ExitCodes.of(expected);
     }
     LOG.error("unexpected", error);
-    command.getErr().println(Journal.error("distfs-server: a fault in DistFS itself: " + error));
+    command.getErr().println(Journal.error("distfs-server: internal error: " + error));
     return ExitCodes.INTERNAL;
   }
 }

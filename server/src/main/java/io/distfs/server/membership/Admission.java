@@ -79,7 +79,7 @@ public final class Admission {
     }
     if (parts.state().level() < Level.MEMBERS) {
       throw new FsException(
-          Errno.EOPNOTSUPP, "the cluster gives new numbers from the next 'distfs upgrade' on");
+          Errno.EOPNOTSUPP, "new server IDs need a higher feature level: run 'distfs upgrade'");
     }
     LaterReply.send(
         "admission",
@@ -96,7 +96,7 @@ public final class Admission {
     if (there == null || !there.folder().equals(wish.folder())) {
       throw new FsException(
           Errno.EBUSY,
-          "server %s answers at %s: stop it before it is replaced"
+          "server %s is still running at %s: stop it before it is replaced"
               .formatted(answer.identity().server(), wish.address()));
     }
     return parts.commands().propose(wish).thenApply(outcome -> number(wish, outcome));
@@ -104,7 +104,7 @@ public final class Admission {
 
   private static ServerId number(Mutation.AdmitServer wish, Outcome outcome) {
     if (outcome.errno() == Errno.OK && outcome.result() instanceof Result.Granted granted) {
-      LOG.info("the server at {} has the number {} now", wish.address(), granted.first());
+      LOG.info("the server at {} now has ID {}", wish.address(), granted.first());
       return new ServerId((int) granted.first());
     }
     throw new FsException(
@@ -208,7 +208,7 @@ public final class Admission {
           if (error == null) {
             LOG.info("done: {}", step);
           } else {
-            LOG.info("not done yet, {}: {}", step, error.getMessage());
+            LOG.info("membership step {} is pending: {}", step, error.getMessage());
           }
         });
   }

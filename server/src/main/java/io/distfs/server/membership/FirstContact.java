@@ -109,7 +109,7 @@ public final class FirstContact implements AutoCloseable {
             if (FOR_THE_LEADER.contains(kind)) {
               responder.redirect(null);
             } else {
-              responder.fail(Errno.EHOSTDOWN, "this server has not begun yet");
+              responder.fail(Errno.EHOSTDOWN, "this server is still starting");
             }
           });
     }
@@ -162,7 +162,7 @@ public final class FirstContact implements AutoCloseable {
           List<String> silent = silent(others);
           if (!silent.isEmpty()) {
             tell(
-                "a cluster begins when all its servers run: waiting for "
+                "the first start of a cluster needs all its servers: waiting for "
                     + String.join(", ", silent));
           }
         }
@@ -206,7 +206,7 @@ public final class FirstContact implements AutoCloseable {
   /** The number the leader gives this folder, whichever of them leads. */
   private Optional<ServerId> admission(Map<ServerInfo, Optional<Greeting>> others) {
     HostPort address = folder.self().address();
-    String why = "no server says that it leads";
+    String why = "there is no leader";
     for (Optional<Greeting> other : others.values()) {
       Introduction server = other.map(Greeting::introduction).orElse(null);
       if (server == null || server.adminSocket().isEmpty()) {
@@ -221,8 +221,8 @@ public final class FirstContact implements AutoCloseable {
                     MemberCodec.encode(new Mutation.AdmitServer(uuid, address)),
                     ADMISSION_MAX));
         LOG.warn(
-            "the cluster has a log and this folder has none: server {} is lost, and this is server"
-                + " {} in its place",
+            "this data directory has no log: lost server {} is replaced by this one,"
+                + " server {}",
             folder.self().id(),
             number);
         return Optional.of(number);
@@ -232,7 +232,7 @@ public final class FirstContact implements AutoCloseable {
         why = Objects.requireNonNullElse(e.detail(), "");
       }
     }
-    tell("this folder has no log, and is not admitted in place of the lost one yet: " + why);
+    tell("this data directory has no log, and is not yet admitted as a replacement: " + why);
     return Optional.empty();
   }
 

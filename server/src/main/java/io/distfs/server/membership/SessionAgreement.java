@@ -59,10 +59,9 @@ public final class SessionAgreement {
       if (!wanted.equals(told)) {
         told = wanted;
         LOG.warn(
-            "'session-timeout' differs between the servers, {} ms: {} counts until it is the same"
-                + " on all",
+            "'session-timeout' differs between the servers, {} ms: {} applies until all" + " agree",
             wanted,
-            now == null ? "that of the leader" : now.millis() + " ms");
+            now == null ? "the leader's value" : now.millis() + " ms");
       }
       return;
     }

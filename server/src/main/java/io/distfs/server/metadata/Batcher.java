@@ -254,7 +254,7 @@ final class Batcher {
       try {
         tell(items.get(i).waiter(), i, result, error);
       } catch (RuntimeException | Error e) {
-        LOG.error("a command's sender could not be told what became of it", e);
+        LOG.error("cannot deliver a command's outcome", e);
       }
     }
   }

@@ -133,7 +133,7 @@ public final class LeaderDuties {
     long now = nanoClock.getAsLong();
     if (heir != null && now - handedOverNanos >= HAND_OVER_NANOS) {
       handedOverNanos = now;
-      LOG.warn("the disk of this server has no room for metadata: server {} is to lead", heir);
+      LOG.warn("no disk space for metadata; transferring leadership to server {}", heir);
       raft.transferLeadership(heir);
     }
   }

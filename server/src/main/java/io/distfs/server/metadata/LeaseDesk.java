@@ -158,7 +158,7 @@ final class LeaseDesk {
     long now = nanoClock.getAsLong();
     List<SessionId> lapsed = leases.with(table -> table.tick(now));
     if (lapsed != null && !lapsed.isEmpty()) {
-      LOG.info("sessions {} are silent: what they believe holds up nobody any more", lapsed);
+      LOG.info("read leases of sessions {} expired: no keep-alive", lapsed);
     }
     line.endPeriods(now);
     lookSoon();
@@ -185,7 +185,7 @@ final class LeaseDesk {
         questions.look(nanoClock.getAsLong());
       } while (reasons.addAndGet(-seen) > 0);
     } catch (FsException e) {
-      LOG.warn("who waits for leases cannot be looked at: {}", e.getMessage());
+      LOG.warn("cannot process lease waiters: {}", e.getMessage());
       reasons.set(0); // the next tick tries again
     }
   }

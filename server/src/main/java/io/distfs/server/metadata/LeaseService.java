@@ -120,7 +120,7 @@ public final class LeaseService {
                   if (failure == null && outcome.errno() == Errno.OK) {
                     reply(sign, alive, hasRoom, responder);
                   } else {
-                    responder.fail(Errno.EAGAIN, "the session could not be noted; try again");
+                    responder.fail(Errno.EAGAIN, "the session could not be recorded; try again");
                   }
                 });
   }
@@ -135,7 +135,9 @@ public final class LeaseService {
                   return table.heard(sign.session(), sign.generation(), nanoClock.getAsLong());
                 });
     if (now == null) {
-      responder.fail(Errno.EAGAIN, "session " + sign.session() + " owes a lease; try again");
+      responder.fail(
+          Errno.EAGAIN,
+          "session " + sign.session() + " has not released a recalled lease; try again");
       return;
     }
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());

@@ -251,7 +251,7 @@ public final class LockService {
     try {
       judgeOnce();
     } catch (FsException e) {
-      LOG.warn("locks somebody waits for cannot be judged: {}", e.getMessage());
+      LOG.warn("cannot process lock waiters: {}", e.getMessage());
     } finally {
       judging.set(false);
     }

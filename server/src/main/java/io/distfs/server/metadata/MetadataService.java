@@ -333,7 +333,8 @@ public final class MetadataService {
     }
     long left = promises.take(need, space, board.reportedNanos(), nanoClock.getAsLong());
     if (left < 0) {
-      throw new FsException(Errno.EAGAIN, "the space left is being written to; try again");
+      throw new FsException(
+          Errno.EAGAIN, "the remaining space is promised to writes in flight; try again");
     }
     return new Answer.Room(left, need.newBytes());
   }
@@ -384,7 +385,7 @@ public final class MetadataService {
       throw new FsException(Errno.ESTALE, "session " + session + " has ended or expired");
     }
     if (!watch.heard(session, nanoClock.getAsLong())) {
-      throw new FsException(Errno.EAGAIN, "session " + session + " is being given up");
+      throw new FsException(Errno.EAGAIN, "session " + session + " is being expired");
     }
     SessionTerm agreed = facts.sessionTerm();
     return new KeepAlive.Reply(

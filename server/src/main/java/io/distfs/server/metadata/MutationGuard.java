@@ -25,7 +25,7 @@ final class MutationGuard {
     if (wanted > level) {
       throw new FsException(
           Errno.EOPNOTSUPP,
-          "%s needs level %d, the cluster is at %d: 'distfs upgrade' begins it"
+          "%s needs level %d, the cluster is at %d: 'distfs upgrade' enables it"
               .formatted(mutation.getClass().getSimpleName(), wanted, level));
     }
   }
@@ -40,7 +40,7 @@ final class MutationGuard {
       case LEADER, LEADER_FOR_SESSION ->
           throw new FsException(
               Errno.EPERM,
-              command.mutation().getClass().getSimpleName() + " is the leader's alone to send");
+              command.mutation().getClass().getSimpleName() + " may be sent only by the leader");
       case ANYONE -> {}
       case SESSION -> {
         if (command.session().equals(SessionId.SYSTEM) || command.sequence() < 1) {

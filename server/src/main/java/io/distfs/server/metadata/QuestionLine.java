@@ -69,7 +69,9 @@ final class QuestionLine {
     if (taken) {
       lookSoon.run(); // who is to tell hears of it
     } else {
-      question.responder().fail(Errno.EAGAIN, HELD_MAX + " questions wait for mounts; try again");
+      question
+          .responder()
+          .fail(Errno.EAGAIN, HELD_MAX + " queries wait for lease recalls; try again");
     }
     return true;
   }
@@ -110,7 +112,9 @@ final class QuestionLine {
       if (isShared(asker, nowNanos)) {
         question.again().run();
       } else if (nowNanos - question.sinceNanos() > HELD_NANOS_MAX) {
-        question.responder().fail(Errno.EAGAIN, "a mount has not told what it changed; try again");
+        question
+            .responder()
+            .fail(Errno.EAGAIN, "a mount has not yet committed its changes; try again");
       } else {
         putBack(asker);
       }

@@ -118,7 +118,7 @@ final class ReadGate {
     try {
       barrier = raft.readBarrier();
     } catch (RuntimeException | Error e) { // no read would be let in any more behind these
-      LOG.error("the Raft engine could not be asked whether this server leads", e);
+      LOG.error("cannot request a read barrier", e);
       barrier = CompletableFuture.failedFuture(e);
     }
     var _ = barrier.whenComplete((nothing, error) -> passed(items, begun, error));

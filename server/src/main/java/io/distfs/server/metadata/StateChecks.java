@@ -93,9 +93,7 @@ final class StateChecks {
     for (Check check = take(); check != null; check = take()) {
       try (MetaStore.Snapshot snapshot = check.snapshot()) {
         VerifyReport report = Verifier.verify(snapshot);
-        report
-            .problems()
-            .forEach(problem -> LOG.error("a check of the state has found: {}", problem));
+        report.problems().forEach(problem -> LOG.error("metadata verification found: {}", problem));
         last = new StateSum(check.index(), report.stateHash());
         check.report().complete(report);
       } catch (RuntimeException | Error e) { // the top of this thread; the next check comes

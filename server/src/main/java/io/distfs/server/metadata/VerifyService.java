@@ -105,7 +105,7 @@ public final class VerifyService {
               .whenComplete(
                   (index, error) -> {
                     if (error != null) {
-                      LOG.info("the states are not compared now: {}", error.toString());
+                      LOG.info("metadata comparison skipped: {}", error.toString());
                     }
                   });
     }

@@ -96,7 +96,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
       engine.init(settings, transport);
       started = true;
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "Raft folder " + settings.folder() + ": " + e, e);
+      throw new FsException(Errno.EIO, "Raft directory " + settings.folder() + ": " + e, e);
     } finally {
       if (!started) {
         engine.close();
@@ -116,7 +116,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
       memory.requireMemory(state.appliedIndex());
       memory.create();
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "Raft folder " + folder + ": " + e, e);
+      throw new FsException(Errno.EIO, "Raft directory " + folder + ": " + e, e);
     }
   }
 
@@ -165,7 +165,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
       return now;
     }
     if (first == null) {
-      throw new FsException(Errno.EHOSTDOWN, "nothing says where " + endpoint + " listens");
+      throw new FsException(Errno.EHOSTDOWN, "no known address at which " + endpoint + " listens");
     }
     return first.address();
   }
@@ -339,7 +339,8 @@ public final class JRaftEngine implements RaftEngine, Voters {
             changed.complete(null);
           } else {
             changed.completeExceptionally(
-                new FsException(Errno.EAGAIN, "the group stays: " + status.getErrorMsg()));
+                new FsException(
+                    Errno.EAGAIN, "the Raft configuration is unchanged: " + status.getErrorMsg()));
           }
         });
     return changed;
@@ -358,7 +359,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     }
     Status asked = node.transferLeadershipTo(PeerId.ANY_PEER);
     if (!asked.isOk()) {
-      LOG.info("nobody to hand leadership to: {}", asked);
+      LOG.info("cannot transfer leadership: {}", asked);
       return;
     }
     long until = System.nanoTime() + max.toNanos();

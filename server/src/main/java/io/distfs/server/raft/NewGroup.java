@@ -45,7 +45,7 @@ public final class NewGroup {
       LogStore made = Objects.requireNonNull(log);
       while (made.getFirstLogIndex() != index) {
         if (System.nanoTime() - end > 0) {
-          throw new FsException(Errno.ETIMEDOUT, "the new Raft log is not cut in time");
+          throw new FsException(Errno.ETIMEDOUT, "timed out truncating the new Raft log");
         }
         LockSupport.parkNanos(LOOK_NANOS);
       }
@@ -87,7 +87,7 @@ public final class NewGroup {
       }
       logs.awaitFirst(state.appliedIndex() + 1);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "Raft folder " + folder.root() + ": " + e, e);
+      throw new FsException(Errno.EIO, "Raft directory " + folder.root() + ": " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FsException(Errno.EINTR, "interrupted while beginning a Raft group", e);

@@ -55,7 +55,7 @@ final class OldLog {
       return;
     }
     if (Files.exists(old.resolve("CURRENT")) && !WriteAheadLog.exists(log)) {
-      LOG.info("The Raft log {} is written anew as {}", old, log);
+      LOG.info("converting the Raft log {} to {}", old, log);
       DirectoryTree.delete(draft);
       copy(old, draft);
       DirectoryTree.delete(log);

@@ -69,7 +69,7 @@ final class PeerLog {
   private void answered(HostPort address, Peer peer) {
     synchronized (peer) {
       if (peer.told) {
-        LOG.info("server at {} answers again after {}", address, silence(peer));
+        LOG.info("server at {} responds again after {}", address, silence(peer));
       }
       peer.silent = false;
       peer.known = true;
@@ -88,13 +88,13 @@ final class PeerLog {
         peer.told = true;
         peer.toldAt = now;
         if (peer.known) {
-          LOG.warn("server at {} does not answer: {}", address, reason);
+          LOG.warn("server at {} does not respond: {}", address, reason);
         } else { // as when all are started, one after the other
-          LOG.info("server at {} does not answer yet: {}", address, reason);
+          LOG.info("server at {} does not respond yet: {}", address, reason);
         }
       } else if (peer.told && now - peer.toldAt >= AGAIN_AFTER.toNanos()) {
         peer.toldAt = now;
-        LOG.warn("server at {} has not answered for {}: {}", address, silence(peer), reason);
+        LOG.warn("server at {} has not responded for {}: {}", address, silence(peer), reason);
       }
     }
   }

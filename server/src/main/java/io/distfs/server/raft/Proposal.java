@@ -49,7 +49,7 @@ final class Proposal implements Closure {
       future.completeExceptionally(
           new FsException(
               Errno.EAGAIN,
-              "the fate of a log entry is unknown: "
+              "the outcome of a log entry is unknown: "
                   + status.getRaftError()
                   + " "
                   + status.getErrorMsg()));

@@ -236,7 +236,7 @@ final class StateAdapter extends StateMachineAdapter {
 
   @Override
   public void onLeaderStop(Status status) {
-    LOG.info("leading no more: {}", status);
+    LOG.info("no longer leading: {}", status);
     trigger.hold(false); // the next leader copies its own
     if (leadingTerm != NOT_LEADING) {
       leadingTerm = NOT_LEADING;
@@ -246,7 +246,7 @@ final class StateAdapter extends StateMachineAdapter {
 
   @Override
   public void onConfigurationCommitted(Configuration group) {
-    LOG.info("{} vote from now on", group);
+    LOG.info("voters are now {}", group);
     onGroup.accept(group.size());
   }
 
@@ -258,7 +258,7 @@ final class StateAdapter extends StateMachineAdapter {
 
   @Override
   public void onStopFollowing(LeaderChangeContext context) {
-    LOG.info("following {} no more: {}", context.getLeaderId(), context.getStatus());
+    LOG.info("no longer following {}: {}", context.getLeaderId(), context.getStatus());
   }
 
   @Override

@@ -51,13 +51,13 @@ public final class StoppedMember implements AutoCloseable {
             Errno.EIO,
             "the Raft log "
                 + folder.log()
-                + " cannot be read; to go on without its changes, move "
+                + " cannot be read; to continue without its changes, move "
                 + root
                 + " away");
       }
       return new StoppedMember(folder, log);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "Raft folder " + root + ": " + e, e);
+      throw new FsException(Errno.EIO, "Raft directory " + root + ": " + e, e);
     }
   }
 

@@ -124,8 +124,8 @@ final class TransportRpcClient implements RpcClient {
       return CompletableFuture.failedFuture(
           new FsException(
               Errno.EIO,
-              "the disk under this server's Raft log hangs: it keeps silent, so that another"
-                  + " leads"));
+              "the disk under the Raft log is stalled; pausing heartbeats so that another"
+                  + " server is elected"));
     }
     try {
       HostPort address = engine.address(endpoint);

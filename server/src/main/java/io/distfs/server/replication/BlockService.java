@@ -113,11 +113,11 @@ public final class BlockService {
       if (block == null || !block.expects(piece)) {
         throw new FsException(
             Errno.EINVAL,
-            "piece at "
+            "chunk at "
                 + piece.offset()
                 + " of block "
                 + piece.block()
-                + " does not follow: the block was given up, or never begun");
+                + " is out of sequence: the block was abandoned or never started");
       }
       handedOn = true;
       take(block, piece, last, request, responder);
@@ -152,7 +152,7 @@ public final class BlockService {
         || piece.offset() > piece.length() - bytes) {
       throw new FsException(
           Errno.EINVAL,
-          "piece of " + bytes + " bytes at " + piece.offset() + " of a block of " + piece.length());
+          "chunk of " + bytes + " bytes at " + piece.offset() + " of a block of " + piece.length());
     }
     if (piece.chain().size() >= BlockInfo.REPLICAS_MAX) {
       throw new FsException(
@@ -302,7 +302,7 @@ public final class BlockService {
         (id, block) -> {
           if (block.isIdle(now, IDLE_NANOS_MAX) && incoming.remove(id, block)) {
             block.giveUp(
-                new FsException(Errno.ETIMEDOUT, "no further piece of block " + id + " came"));
+                new FsException(Errno.ETIMEDOUT, "no further chunk of block " + id + " arrived"));
           }
         });
   }

@@ -85,6 +85,6 @@ final class Downstream {
 
   /** The block is given up here; what the rest of the chain has is abandoned there when idle. */
   void giveUp() {
-    reply.completeExceptionally(new FsException(Errno.EIO, "the block was given up upstream"));
+    reply.completeExceptionally(new FsException(Errno.EIO, "the block was abandoned upstream"));
   }
 }

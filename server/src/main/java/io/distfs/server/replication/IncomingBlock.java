@@ -138,7 +138,7 @@ final class IncomingBlock {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     return cause instanceof TimeoutException
-        ? new FsException(Errno.ETIMEDOUT, "the block was not forced in time", cause)
+        ? new FsException(Errno.ETIMEDOUT, "the block was not fsynced in time", cause)
         : cause;
   }
 }

@@ -44,7 +44,7 @@ public final class Sweeper {
     rubbish.forEach(store::delete);
     if (!rubbish.isEmpty()) {
       store.sync();
-      LOG.info("swept {} blocks that no command named", rubbish.size());
+      LOG.info("deleted {} unreferenced blocks", rubbish.size());
     }
     return rubbish.size();
   }

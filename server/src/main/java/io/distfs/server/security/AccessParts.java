@@ -48,8 +48,7 @@ public record AccessParts(
   CompletableFuture<Outcome> propose(AccessChange change) {
     if (state.level() < Level.KEYS) {
       throw new FsException(
-          Errno.EOPNOTSUPP,
-          "the cluster knows keys from the next level on: 'distfs upgrade --now' begins it");
+          Errno.EOPNOTSUPP, "keys need a higher feature level: run 'distfs upgrade --now'");
     }
     return commands.propose(new Mutation.Access(change));
   }
@@ -58,8 +57,7 @@ public record AccessParts(
   CompletableFuture<Outcome> propose(MemberChange change) {
     if (state.level() < Level.JOINING) {
       throw new FsException(
-          Errno.EOPNOTSUPP,
-          "the cluster can do that from the next level on: 'distfs upgrade --now' begins it");
+          Errno.EOPNOTSUPP, "this needs a higher feature level: run 'distfs upgrade --now'");
     }
     return commands.propose(new Mutation.Members(change));
   }

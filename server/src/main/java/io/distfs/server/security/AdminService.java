@@ -41,7 +41,7 @@ public final class AdminService {
   public void admin(Request request, Responder responder) {
     request.payload().close();
     LaterReply.send(
-        "a request of the administrator",
+        "an admin request",
         answer(AdminCodec.decode(request.header())).thenApply(AdminCodec::encodeAnswer),
         responder);
   }
@@ -101,8 +101,8 @@ public final class AdminService {
     if (servers.isEmpty()) {
       throw new FsException(
           Errno.EHOSTDOWN,
-          "no other machine can reach this cluster: give 'listen' in server.yaml an address of this"
-              + " machine's network, and restart the server");
+          "no other machine can reach this cluster: run 'distfs-server init', which"
+              + " sets 'listen' in server.yaml");
     }
     byte[] secret = new byte[Token.SECRET_BYTES];
     random.nextBytes(secret);
@@ -113,7 +113,7 @@ public final class AdminService {
         .propose(change)
         .thenApply(
             outcome -> {
-              require(outcome, "there are as many tokens as there may be: revoke some");
+              require(outcome, "too many tokens: revoke some");
               int number = (int) ((Result.Granted) outcome.result()).first();
               return new AdminAnswer.NewToken(new Token(wish.role(), number, kept, servers));
             });
@@ -140,14 +140,15 @@ public final class AdminService {
               MemberChange.Move _,
               MemberChange.NoteLogs _,
               MemberChange.KeepSessions _ ->
-              throw new FsException(Errno.EINVAL, "only servers say that of themselves");
+              throw new FsException(Errno.EINVAL, "only a server may request this change");
           case MemberChange.Remove(ServerId server) ->
               parts.state().clusterMap().server(server) == null
-                  ? "no server %s waits to come in: 'distfs servers' lists those that do"
+                  ? "server %s is not joining: 'distfs servers' lists those that are"
                       .formatted(server)
-                  : "server %s is one of the cluster: 'distfs-server join --replace %1$s' on another machine takes its place"
+                  : ("server %s is a member: replace it with 'distfs-server join --replace %1$s'"
+                          + " on another machine")
                       .formatted(server);
-          case MemberChange.Pair _ -> "the two cannot go on as a pair";
+          case MemberChange.Pair _ -> "cannot form a two-server cluster";
           case MemberChange.SetCopies _ ->
               "the cluster has %d servers: want 1 to %1$d copies, or auto".formatted(count);
         };

@@ -58,7 +58,7 @@ public final class KeyInquiry {
             .whenComplete(
                 (_, error) -> {
                   if (error != null) {
-                    LOG.warn("what other servers say of all cannot be kept", error);
+                    LOG.warn("cannot save the server list received from peers", error);
                   }
                 });
   }

@@ -43,9 +43,7 @@ public final class LeaderRelay {
         responder.redirect(leader.server());
       } else {
         LaterReply.send(
-            "a request of the administrator",
-            parts.passOn(leader, kind, request.header()),
-            responder);
+            "an admin request", parts.passOn(leader, kind, request.header()), responder);
       }
     };
   }

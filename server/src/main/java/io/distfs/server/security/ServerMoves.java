@@ -106,7 +106,7 @@ public final class ServerMoves {
   private static void requireFolder(Move move, Greeting answer) {
     Introduction there = answer.introduction();
     if (there == null || !there.folder().equals(move.server().uuid())) {
-      throw new FsException(Errno.EBUSY, "another server answers there");
+      throw new FsException(Errno.EBUSY, "another server responds there");
     }
   }
 
@@ -120,8 +120,7 @@ public final class ServerMoves {
           error == null ? unreached.remove(server) : unreached.put(server, move.place());
       if (error != null && !move.place().equals(before)) {
         LOG.warn(
-            "server {} says that it is at {} now, and is not reached there: open TCP port {} there"
-                + " ({})",
+            "server {} advertises {}, which is unreachable: open TCP port {} there ({})",
             server,
             move.place(),
             move.place().port(),

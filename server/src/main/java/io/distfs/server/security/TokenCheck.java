@@ -42,24 +42,22 @@ final class TokenCheck {
   FsException refusal(int token, Token.Role role, Errno errno) {
     String why =
         switch (errno) {
-          case ENOENT, EACCES -> "this cluster does not know this token, or has revoked it";
-          case ETIMEDOUT -> "this token ended " + ago(token) + " by the cluster's clock";
-          case EPERM -> "this token was used as often as it may be";
+          case ENOENT, EACCES -> "this token is unknown or revoked";
+          case ETIMEDOUT -> "this token expired " + ago(token) + " by the cluster's clock";
+          case EPERM -> "this token has no uses left";
           case EOPNOTSUPP ->
-              role == Token.Role.MOUNT
-                  ? "this token is for servers"
-                  : "this token is for machines that mount";
+              role == Token.Role.MOUNT ? "this token is for servers" : "this token is for mounts";
           default -> null;
         };
     if (why != null) {
       return new FsException(
-          Errno.EACCES, why + ": 'distfs token " + role.word() + "' makes a new one");
+          Errno.EACCES, why + ": 'distfs token " + role.word() + "' creates a new one");
     }
     return new FsException(
         errno,
         errno == Errno.ENOSPC
-            ? "the cluster knows as many keys as it can: 'distfs keys remove' makes room"
-            : "the key was not taken: " + errno.words());
+            ? "too many keys: remove some with 'distfs keys remove'"
+            : "the key was rejected: " + errno.words());
   }
 
   private @Nullable TokenRow token(int number) {

@@ -26,8 +26,8 @@ public final class Unit {
     if (!Files.isDirectory(SYSTEMD) || run(List.of("cat", NAME)).code() != 0) {
       throw new FsException(
           Errno.EOPNOTSUPP,
-          "there is no systemd here that has the service distfs-server: add --no-start, and run"
-              + " 'distfs-server --config FILE' as your system runs its services");
+          "the systemd service distfs-server is not available: add --no-start, and run"
+              + " 'distfs-server --config FILE' yourself");
     }
     Answer enabled = run(List.of("enable", NAME));
     Answer started = run(List.of(anew ? "restart" : "start", NAME));

@@ -62,8 +62,8 @@ final class StateFolders {
         throw new FsException(
             Errno.ENOENT,
             String.format(
-                "%s is missing, which names the folder in use; if %s is the only one there, write"
-                    + " the line '%s %d %s' into it",
+                "%s is missing, which names the directory in use; if %s is the only one"
+                    + " there, write the line '%s %d %s' into it",
                 pointer, name, MAGIC, FORMAT_VERSION, name));
       }
     }

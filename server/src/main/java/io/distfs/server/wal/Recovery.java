@@ -151,7 +151,8 @@ final class Recovery {
     ByteBuffer bytes = bytes(last.path(), last.file(), memory);
     if (FileScan.of(bytes, last.head()).end() != end) {
       throw new FsException(
-          Errno.EIO, "%s: what is before byte %d changes by itself".formatted(last.path(), end));
+          Errno.EIO,
+          "%s: the data before byte %d changed between reads".formatted(last.path(), end));
     }
     last.file().write(0, memory.asSlice(0, end));
     last.file().force();

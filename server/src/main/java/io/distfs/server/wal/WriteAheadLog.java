@@ -236,7 +236,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
   private void change(Change change) throws IOException {
     if (failed) {
-      throw new IOException(folder.path() + ": a write has failed before, and nothing is certain");
+      throw new IOException(folder.path() + ": unusable after a failed write");
     }
     failed = true;
     change.make();
@@ -256,7 +256,10 @@ public final class WriteAheadLog implements AutoCloseable {
         folder.cut(files.getLast().path(), writer.position());
       }
     } catch (IOException e) {
-      LOG.warn("{} is longer than what is in it, as after a crash", files.getLast().path(), e);
+      LOG.warn(
+          "{} was not truncated; the next start treats it as after a crash",
+          files.getLast().path(),
+          e);
     }
     files.forEach(WalFile::close);
   }

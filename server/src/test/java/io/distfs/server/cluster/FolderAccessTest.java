@@ -91,7 +91,7 @@ class FolderAccessTest {
     ILoggingEvent warning = logged.list.getFirst();
     assertThat(warning.getLevel()).isEqualTo(Level.WARN);
     assertThat(warning.getFormattedMessage())
-        .contains("data folder " + folder)
+        .contains("data directory " + folder)
         .contains("mode 0755")
         .endsWith("chmod 700 " + folder);
   }

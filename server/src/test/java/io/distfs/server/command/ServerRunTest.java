@@ -55,7 +55,7 @@ class ServerRunTest {
     assertThatThrownBy(run::untilStopped)
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(ExitCodes.of(e)).isEqualTo(ExitCodes.USAGE))
-        .hasMessageContaining("point the server at its own folder");
+        .hasMessageContaining("point the server at its own directory");
   }
 
   @Test

@@ -43,10 +43,10 @@ class PeerLogTest {
     log.ended(PEER, null);
     assertThat(told())
         .containsExactly(
-            "WARN server at 127.0.0.1:7402 does not answer: connection refused",
-            "WARN server at 127.0.0.1:7402 has not answered for 62s: connection refused",
-            "WARN server at 127.0.0.1:7402 has not answered for 122s: connection refused",
-            "INFO server at 127.0.0.1:7402 answers again after 150s");
+            "WARN server at 127.0.0.1:7402 does not respond: connection refused",
+            "WARN server at 127.0.0.1:7402 has not responded for 62s: connection refused",
+            "WARN server at 127.0.0.1:7402 has not responded for 122s: connection refused",
+            "INFO server at 127.0.0.1:7402 responds again after 150s");
   }
 
   @Test

@@ -282,7 +282,7 @@ class WriteAheadLogTest {
   void failedAppendIsTheLast() throws IOException {
     append(1, 2, 40);
     assertThatThrownBy(() -> append(4, 4, 40)).hasMessageContaining("entry 4 after entry 2");
-    assertThatThrownBy(() -> append(3, 3, 40)).hasMessageContaining("has failed before");
+    assertThatThrownBy(() -> append(3, 3, 40)).hasMessageContaining("after a failed write");
     requireEntries(1, 2, 40);
   }
 

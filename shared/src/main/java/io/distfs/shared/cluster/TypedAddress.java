@@ -85,8 +85,7 @@ final class TypedAddress {
         && LIKE_A_PORT.matcher(last).matches()) {
       throw new FsException(
           Errno.EINVAL,
-          String.format(
-              "'%s' can be read in two ways, want [%s]:%s or [%1$s]", text, before, last));
+          String.format("'%s' is ambiguous, want [%s]:%s or [%1$s]", text, before, last));
     }
     if (isBeforePort && (!isWhole || before.equals(LOOPBACK))) {
       return of(text, before, last);

@@ -61,7 +61,7 @@ public final class TypedPath {
     String named = System.getenv("HOME");
     String home = named == null || named.isEmpty() ? System.getProperty("user.home") : named;
     if (!home.startsWith("/") || !Files.isDirectory(Path.of(home))) {
-      throw new FsException(Errno.EINVAL, "this user has no home folder, want a whole path");
+      throw new FsException(Errno.EINVAL, "this user has no home directory, want an absolute path");
     }
     return home;
   }

@@ -25,7 +25,7 @@ public record ServerId(int value) implements Comparable<ServerId> {
   public static ServerId typed(int number) {
     if (number < 1 || number > VALUE_MAX) {
       throw new FsException(
-          Errno.EINVAL, "no server has the number " + number + ": 'distfs servers' shows them");
+          Errno.EINVAL, "no server has ID " + number + ": 'distfs servers' shows them");
     }
     return new ServerId(number);
   }

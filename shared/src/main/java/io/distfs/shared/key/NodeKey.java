@@ -83,9 +83,9 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
           && store.getCertificate(ALIAS) instanceof X509Certificate certificate) {
         return new NodeKey(KeyId.of(certificate.getPublicKey()), key, certificate);
       }
-      throw new FsException(Errno.EINVAL, file + " is no key file of DistFS");
+      throw new FsException(Errno.EINVAL, file + " is not a DistFS key file");
     } catch (GeneralSecurityException | IOException e) { // IOException: of what it holds
-      throw new FsException(Errno.EINVAL, file + " is no key file: " + e, e);
+      throw new FsException(Errno.EINVAL, file + " is not a key file: " + e, e);
     }
   }
 
@@ -94,7 +94,8 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
     if (!OWNER_ONLY.containsAll(permissions)) {
       throw new FsException(
           Errno.EACCES,
-          "%s can be read by others than its owner (%s): run 'chmod 600 %1$s', and have a new key made if somebody may have it"
+          ("%s is accessible to other users (%s): run 'chmod 600 %1$s', and replace the"
+                  + " key if it may have leaked")
               .formatted(file, PosixFilePermissions.toString(permissions)));
     }
   }
@@ -124,7 +125,7 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
         DirectoryTree.delete(workshop);
       }
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "cannot make the key " + file + ": " + e, e);
+      throw new FsException(Errno.EIO, "cannot create the key " + file + ": " + e, e);
     }
   }
 

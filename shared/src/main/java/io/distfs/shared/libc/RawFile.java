@@ -192,7 +192,7 @@ public final class RawFile implements AutoCloseable {
       MemorySegment state = LibC.state();
       int result = (int) FDATASYNC.invokeExact(state, descriptor);
       if (result != 0) {
-        throw new IOException(file + " cannot be forced: " + Errno.of(LibC.errno(state)));
+        throw new IOException(file + " cannot be fsynced: " + Errno.of(LibC.errno(state)));
       }
     } catch (IOException e) {
       throw e;

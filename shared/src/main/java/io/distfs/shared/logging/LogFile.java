@@ -84,7 +84,7 @@ public final class LogFile extends RollingFileAppender<ILoggingEvent> {
     try {
       openFile(file.toString());
     } catch (IOException e) {
-      addError("cannot open " + file + " anew", e); // and the next line tries again
+      addError("cannot reopen " + file, e); // and the next line tries again
     }
   }
 

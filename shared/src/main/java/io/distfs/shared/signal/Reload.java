@@ -49,11 +49,9 @@ public final class Reload implements Runnable {
       takeOver.accept(now);
       List<String> later = new ArrayList<>(begun.changed(now));
       live.forEach(key -> later.remove(key.name()));
-      LOG.info(
-          "reloaded{}",
-          later.isEmpty() ? "" : "; changed, and in force from the next start on: " + later);
+      LOG.info("reloaded{}", later.isEmpty() ? "" : "; these changes need a restart: " + later);
     } catch (FsException e) {
-      LOG.error("not reloaded, all stays as it was: {}", e.detail());
+      LOG.error("not reloaded, keeping the previous configuration: {}", e.detail());
     } catch (RuntimeException e) { // the top of the signal's thread
       LOG.error("not reloaded", e);
     } finally {

@@ -72,7 +72,7 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
         case FsException refused -> refused;
         case NotLeaderException elsewhere -> elsewhere;
         case null, default ->
-            new FsException(Errno.ETIMEDOUT, socket + " did not answer within " + limit, e);
+            new FsException(Errno.ETIMEDOUT, socket + " did not respond within " + limit, e);
       };
     } finally {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();

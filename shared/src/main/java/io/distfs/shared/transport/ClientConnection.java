@@ -314,7 +314,7 @@ final class ClientConnection implements Greeter.Listener {
         call,
         new FsException(
             Errno.ETIMEDOUT,
-            call.kind() + " to " + this + ": no answer within " + deadline.toMillis() + " ms"));
+            call.kind() + " to " + this + ": no response within " + deadline.toMillis() + " ms"));
   }
 
   /** Gives up what a call holds that will never be written. */

@@ -112,8 +112,8 @@ public final class NettyRpcClient implements RpcClient {
   private static ClientTls noKey() {
     throw new FsException(
         Errno.EACCES,
-        "it is on another machine, where a key is needed; 'distfs token mount' on a server makes a"
-            + " token that lets this machine in");
+        "a key is needed for a remote server; run 'distfs token mount' on a server to"
+            + " get a token for this machine");
   }
 
   NettyRpcClient(

@@ -32,8 +32,8 @@ final class OwnerCheck extends ChannelInboundHandlerAdapter {
         + uid
         + " is refused by this server of user "
         + own
-        + "; 'other-users: allowed' in server.yaml lets in every user, who can then act as"
-        + " root on its files";
+        + "; 'other-users: allowed' in server.yaml admits all local users, with root"
+        + " access to all files";
   }
 
   private void decided(ChannelHandlerContext context, @Nullable String found) {

@@ -76,7 +76,7 @@ final class PeerOwner {
       int own = Accounts.own();
       return uid == Accounts.ROOT || uid == own ? null : judge.refusal(uid, own);
     } catch (IOException | UncheckedIOException | FsException e) {
-      return "whose it is cannot be found out: " + e;
+      return "cannot determine its owner: " + e;
     }
   }
 }

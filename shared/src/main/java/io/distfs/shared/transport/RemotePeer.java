@@ -89,7 +89,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
     meet();
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
     if (holder == null && millis >= strangerMillis) {
-      end(context, "a stranger for " + millis + " ms");
+      end(context, "unauthenticated for " + millis + " ms");
     }
   }
 

@@ -42,7 +42,8 @@ final class ServerKeyCheck extends ChannelInboundHandlerAdapter {
     }
     KeyId key = Tls.proved(context.pipeline());
     if (!isServer.test(key)) {
-      refuse(context, "whoever answers there has key " + key + ", none of the cluster's servers");
+      refuse(
+          context, "the peer has key " + key + ", which belongs to none of the cluster's servers");
       return;
     }
     context.fireChannelActive();

@@ -23,7 +23,7 @@ public final class ServerTrust {
   /** Root's and one's own. */
   public static ServerTrust own() {
     return new ServerTrust(
-        (uid, own) -> "it is served by user " + uid + ", and user " + own + " believes only root");
+        (uid, own) -> "it is served by user " + uid + ", and user " + own + " trusts only root");
   }
 
   /**
@@ -38,7 +38,8 @@ public final class ServerTrust {
   private static @Nullable String refusal(int uid, String user) throws IOException {
     return Accounts.is(uid, user)
         ? null
-        : "it is served by user %d, who is not trusted; if the servers are his, set 'server-user: %1$d' in mount.yaml (now '%s')"
+        : ("it is served by user %d, who is not trusted; to trust that user, set"
+                + " 'server-user: %1$d' in mount.yaml (now '%s')")
             .formatted(uid, user);
   }
 

@@ -194,7 +194,8 @@ public final class TransportServer implements AutoCloseable {
   private static String remedy(int port, Throwable cause) {
     String why = Reasons.of(cause);
     return why.contains("in use")
-        ? "another program has port %d, which 'ss -ltnp sport = :%1$d' names: stop it, or set another port for 'listen' in server.yaml"
+        ? ("port %d is in use by another program (see 'ss -ltnp sport = :%1$d'): stop"
+                + " it, or change 'listen' in server.yaml")
             .formatted(port)
         : why;
   }

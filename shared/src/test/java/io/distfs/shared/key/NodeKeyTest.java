@@ -41,6 +41,6 @@ class NodeKeyTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     assertThatThrownBy(() -> NodeKey.load(file)).hasMessageContaining("chmod 600 " + file);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    assertThatThrownBy(() -> NodeKey.load(file)).hasMessageContaining("is no key file");
+    assertThatThrownBy(() -> NodeKey.load(file)).hasMessageContaining("is not a key file");
   }
 }

@@ -99,7 +99,8 @@ class RemoteMachineTest {
       assertThat(refusal.errno()).isEqualTo(Errno.EHOSTDOWN);
       assertThat(refusal)
           .hasMessageContaining(address.toString())
-          .hasMessageContaining("key " + SERVER.id() + ", none of the cluster's servers");
+          .hasMessageContaining(
+              "key " + SERVER.id() + ", which belongs to none of the cluster's servers");
     }
     await().atMost(5, SECONDS).until(() -> server.connections() == 0);
     assertThat(server.greeted()).isZero();

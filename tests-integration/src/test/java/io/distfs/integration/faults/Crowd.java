@@ -89,7 +89,7 @@ final class Crowd {
         Kind.OLD_TOKEN,
         () ->
             answer(stranger, server, MessageKind.ENROLL, EnrolCodec.encode(request))
-                .contains("makes a new one"));
+                .contains("creates a new one"));
     NettyRpcClient mount = client(mounts);
     repeat(
         Kind.MOUNT_AS_SERVER,

@@ -84,7 +84,7 @@ final class OutageIT {
       shell.outputWriter().append('\n').close();
       assertThat(shell.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .contains("no server answers; " + cluster.addresses());
+          .contains("no server responds; " + cluster.addresses());
     }
   }
 

@@ -88,7 +88,7 @@ final class FiveMachinesIT {
     String forMounts = token(typed("a", "distfs token mount", ""));
     assertThat(typed("x", "distfs-mount --servers a,b,c /mnt/distfs", forMounts))
         .contains(
-            "/mnt/distfs is mounted. At every boot, by /etc/fstab:  a,b,c /mnt/distfs fuse.distfs _netdev,nofail 0 0");
+            "/mnt/distfs is mounted. To mount it at boot, add to /etc/fstab:  a,b,c /mnt/distfs fuse.distfs _netdev,nofail 0 0");
     writeAndBurn();
 
     String forServers = token(typed("a", "distfs token server", ""));

@@ -44,7 +44,7 @@ class ReloadIT {
 
       Files.writeString(config, yaml + "session-timeout: 45s\nlog-level: debug\n");
       hangUp(process.pid());
-      await().until(() -> holds(log, "in force from the next start on: [session-timeout]"));
+      await().until(() -> holds(log, "these changes need a restart: [session-timeout]"));
     } finally {
       process.destroy();
       assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

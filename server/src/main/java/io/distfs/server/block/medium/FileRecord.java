@@ -48,7 +48,7 @@ public final class FileRecord {
   private static int number(Path record, String name) {
     if (!name.matches("\\d{8}\\.blk")) {
       throw new FsException(
-          Errno.EPROTO, "%s: '%s' is no name of a block file".formatted(record, name));
+          Errno.EPROTO, "%s: '%s' is not a block file name".formatted(record, name));
     }
     return Integer.parseInt(name, 0, 8, 10);
   }
@@ -69,8 +69,8 @@ public final class FileRecord {
     if (!missing.isEmpty()) {
       throw new FsException(
           Errno.ENOENT,
-          ("%s: %d of %d block files are missing, %s first: is their disk mounted? Where they are"
-                  + " lost for good, remove their lines from %s")
+          ("%s: %d of %d block files are missing, %s first: is their disk mounted? If"
+                  + " they are permanently lost, remove their lines from %s")
               .formatted(
                   directory, missing.size(), numbers.size(), name(missing.getFirst()), record));
     }

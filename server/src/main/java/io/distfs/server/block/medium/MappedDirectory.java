@@ -81,7 +81,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     try {
       taken.checkRecord();
       for (Path draft : taken.list("draft")) {
-        LOG.info("{}: removed, its making was cut short", draft);
+        LOG.info("{}: incomplete file removed", draft);
         Files.delete(draft);
       }
       for (Path marker : taken.list("sealed")) {
@@ -241,7 +241,7 @@ public final class MappedDirectory implements BlockFileDirectory {
       Preallocation.complete(file);
     } catch (FsException e) {
       // Not for good: there may be more room, or permission, at the next start.
-      LOG.error("{}: takes no writes, not all of it is allocated: {}", file, e.getMessage());
+      LOG.error("{}: read-only, it is not fully allocated: {}", file, e.getMessage());
       sealed.add(number);
     } catch (IOException e) {
       throw failure(file, "cannot be opened", e);
@@ -289,7 +289,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     try (lockChannel) {
       lock.release();
     } catch (IOException e) {
-      LOG.warn("{}: lock not released in order", directory, e);
+      LOG.warn("{}: lock not released cleanly", directory, e);
     }
   }
 

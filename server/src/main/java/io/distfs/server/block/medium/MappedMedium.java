@@ -59,8 +59,7 @@ final class MappedMedium implements BlockFileMedium {
     } catch (IOException e) {
       arena.close();
       file.close();
-      throw new FsException(
-          Errno.ENOMEM, path + ": cannot be mapped; more maps need vm.max_map_count raised", e);
+      throw new FsException(Errno.ENOMEM, path + ": cannot be mapped; raise vm.max_map_count", e);
     }
   }
 
