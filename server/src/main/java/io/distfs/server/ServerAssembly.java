@@ -21,11 +21,14 @@ import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.security.KnownKeys;
+import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.server.setup.AddressWatch;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.ProductVersion;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
@@ -44,8 +47,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -197,11 +202,12 @@ public final class ServerAssembly implements AutoCloseable {
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     JRaftEngine.prepare(folder.layout().raft(), state);
     OldCopies oldCopies = new OldCopies(folder, state, onFailure);
-    rpc.keepTo(oldCopies);
+    
     Standing standing = new Standing(folder, peers::others, oldCopies, rpc, onFailure);
     if (listening == null) {
-      standing.requireOwnPlace();
-    }
+      standing.requireOwnPlace(ownAddresses(folder));
+}
+rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
     folder.begin(); // from here on it may vote
     JRaftEngine raft =
         closing.add(
@@ -228,7 +234,7 @@ public final class ServerAssembly implements AutoCloseable {
     SystemCommands commands = metadata.commands();
     Upgrades upgrades =
         new Upgrades(
-            new Upgrades.Parts(raft, state, board, commands, ServerAssembly::wallClock),
+            new Upgrades.Parts(raft, state, board, commands, ServerAssembly::wallClock, peers::announced),
             folder.layout().upgrade());
     MemberServices members =
         new MemberServices(
@@ -256,7 +262,7 @@ public final class ServerAssembly implements AutoCloseable {
             metadata.leases(),
             folder,
             onFailure);
-    ClusterService cluster = new ClusterService(id, peers, raft, board, exchange);
+    ClusterService cluster = new ClusterService(id, new MoveGuard(peers, rpc::greet), raft, board, exchange);
 
     // Chores.
     Program program = new Program(levelHighest, ProductVersion.number());
@@ -290,6 +296,7 @@ public final class ServerAssembly implements AutoCloseable {
     metadata.schedule(closing, chores);
     chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
     members.schedule(chores);
+chores.every(AddressWatch.PERIOD, "checking this server's address", new AddressWatch(settings.address(), () -> raft.leader() != null));
     blockServices.schedule(closing, chores);
 
     // From here on requests come in.
@@ -307,7 +314,13 @@ public final class ServerAssembly implements AutoCloseable {
     return new Wired(self, raft, blocks, board, reporter, state);
   }
 
-  private TransportServer receive(Reception reception, @Nullable TransportServer listening) {
+  /** Where the original would respond, if this data directory were a copy. */
+private Set<HostPort> ownAddresses(DataFolder folder) {
+ HostPort registered = Neighbours.load(folder.layout().neighbours()).address(folder.self().id());
+ return Set.copyOf(List.of(folder.self().address(), Objects.requireNonNullElse(registered, settings.here())));
+}
+
+private TransportServer receive(Reception reception, @Nullable TransportServer listening) {
     if (listening == null) {
       return network.listen(reception);
     }

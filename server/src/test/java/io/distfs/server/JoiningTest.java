@@ -3,6 +3,7 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.Voters;
@@ -230,11 +231,11 @@ class JoiningTest {
     Token token = token(Token.Role.SERVER);
     HostPort second = FreePort.next();
     joining(2, second, null).by(Entry.by(token), former::add);
-    assertThat(joining(2, second, null).isNeeded(null)).isFalse();
+    assertThat(joining(2, second, null).isMember()).isTrue();
     Files.createDirectories(data(2).resolve("blocks"));
     Files.writeString(data(2).resolve("blocks/1.blk"), "a block");
     Files.writeString(data(2).resolve("ended"), "replaced");
-    assertThat(joining(2, second, null).isNeeded(null)).isTrue();
+    assertThat(joining(2, second, null).isMember()).isFalse();
     assertThat(joining(2, second, null).by(Entry.by(token), former::add))
         .isEqualTo(new ServerId(3));
     assertThat(former).containsExactly(data(2).resolve("former-1"));
@@ -266,16 +267,38 @@ class JoiningTest {
   }
 
   @Test
-  void serverOfAnotherClusterIsLeftAlone() {
-    Token token = token(Token.Role.SERVER);
-    HostPort second = FreePort.next();
-    Formatter.format(
-        data(2), Formatter.newCluster(List.of(second), 1, Instant.now()), new ServerId(1));
-    NodeKey.loadOrMake(data(2).resolve("key.p12"));
-    assertThatThrownBy(() -> joining(2, second, null).isNeeded(token))
-        .hasMessageContaining("is server 1 of another cluster than the token's");
-    assertThat(joining(2, second, null).isNeeded(null)).isFalse();
-  }
+  void anotherFilesystemWithFilesIsLeftAlone() {
+ Entry entry = Entry.by(token(Token.Role.SERVER));
+ HostPort second = FreePort.next();
+ ServerAssembly alone = startAlone(second);
+ try (TestClient writer = new TestClient(List.of(second))) { writer.open(); writer.create("file"); }
+ Joining joining = joining(2, second, null);
+ assertThatThrownBy(() -> joining.isNeeded(entry)).hasMessageContainingAll("is server 1 of another cluster than the token's", "holds files");
+ alone.close();
+ assertThatThrownBy(() -> joining.by(entry, former::add)).hasMessageContainingAll("holds files", "move the directory away");
+ assertThat(DataFolder.isEnded(data(2))).isFalse();
+ assertThat(former).isEmpty();
+}
+
+@Test void emptyFilesystemOfAFirstStartIsSetAside() {
+ Entry entry = Entry.by(token(Token.Role.SERVER));
+ HostPort second = FreePort.next();
+ ServerAssembly alone = startAlone(second);
+ Joining joining = joining(2, second, null);
+ assertThat(joining.isMember()).isFalse();
+ assertThat(joining.isNeeded(entry)).isTrue();
+ alone.close();
+ assertThat(joining.by(entry, former::add)).isEqualTo(new ServerId(2));
+ assertThat(former).containsExactly(data(2).resolve("former-1"));
+ assertThat(joining(1, first, null).isNeeded(entry)).as("the token's own server").isFalse();
+}
+
+private ServerAssembly startAlone(HostPort address) {
+ Formatter.format(data(2), Formatter.newCluster(List.of(address), 1, Instant.now()), new ServerId(1));
+ ServerAssembly alone = start(2, address);
+ Awaitility.await().atMost(SOON).until(alone::isReady);
+ return alone;
+}
 
   @Test
   void whoCannotJoinIsToldTheRemedy() {

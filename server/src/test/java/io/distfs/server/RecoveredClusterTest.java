@@ -21,6 +21,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.transport.FreePort;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -154,17 +155,37 @@ class RecoveredClusterTest {
   }
 
   @Test
-  void aMajorityThatAnswersIsNoneThatIsLost() {
+  void aMajorityThatAnswersIsNoneThatIsLost() throws InterruptedException {
     stop(LEFT);
     Awaitility.await()
         .atMost(SOON)
         .untilAsserted(
             () ->
-                assertThatThrownBy(() -> OtherServers.requireMinority(old, LEFT))
+                assertThatThrownBy(this::requireMinority)
                     .hasMessageContaining("start it as usual"));
     LOST.forEach(this::stop);
-    OtherServers.requireMinority(old, LEFT);
-  }
+    assertThat(requireMinority()).extracting(ServerInfo::id).isEqualTo(LOST);
+}
+
+private List<ServerInfo> requireMinority() throws InterruptedException {
+try (DataFolder left = DataFolder.open(data(LEFT))) {
+ return OtherServers.requireMinority(left, new Recovery(left, StoreSettings.DEFAULT).members());
+}}
+
+/** As when the recovered server was partitioned while the command checked. */
+@Test void aWorkingQuorumKeepsServingBesideARecoveredMinority() {
+ stop(LEFT);
+ try (DataFolder left = DataFolder.open(data(LEFT))) { new Recovery(left, StoreSettings.DEFAULT).asNewCluster(); }
+ start(LEFT);
+ for (ServerId server : LOST) {
+  Awaitility.await().atMost(SOON).until(() -> Files.exists(data(server).resolve("survived")));
+  assertThat(DataFolder.isEnded(data(server))).isFalse();
+ }
+ try (TestClient client = new TestClient(LOST.stream().map(this::address).toList())) {
+  client.open();
+  assertThat(client.create("after")).isNotEqualTo(file);
+ }
+}
 
   /** As the lost ones do that were only away: with the same folder, or with nothing. */
   @Test
@@ -182,9 +203,10 @@ class RecoveredClusterTest {
     }
     assertThatThrownBy(() -> DataFolder.open(data(back))).hasMessageContaining("recover --join");
 
-    ClusterState there = OtherServers.successor(address(LEFT), old.cluster(), back);
+    ClusterState there;
     try (DataFolder joining = DataFolder.open(data(back), DataFolder.Purpose.JOIN)) {
-      new Recovery(joining, StoreSettings.DEFAULT).join(there.map(), there.local().level());
+      there = OtherServers.successor(joining, address(LEFT));
+new Recovery(joining, StoreSettings.DEFAULT).join(there);
     }
     start(back);
     DirectoryTree.delete(data(burnt));

@@ -6,9 +6,13 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.VerifyReport;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -28,15 +32,24 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient client = new AdminClient(options.servers())) {
-      List<HostPort> servers =
-          client.clusterState().map().servers().stream().map(ServerInfo::address).toList();
-      VerifyView view = new VerifyRounds(check(client), System::nanoTime).ask(servers);
+      Map<HostPort, HostPort> routes = routes(client.clusterState());
+Function<HostPort, VerifyReport> check = check(client).compose(shown -> routes.getOrDefault(shown, shown));
+VerifyView view = new VerifyRounds(check, System::nanoTime).ask(List.copyOf(routes.keySet()));
       options.print(view::json, view::text);
       return exitCode(view);
     }
   }
 
-  /** All servers as of one entry; without a leader, or of the first version, each as it is now. */
+  /** From each server's announced address to the one that works here: they differ behind NAT. */
+private static Map<HostPort, HostPort> routes(ClusterState state) {
+Map<HostPort, HostPort> routes = new LinkedHashMap<>();
+for (ServerInfo server : state.asOthersReachIt().map().servers()) {
+ routes.put(server.address(), Objects.requireNonNull(state.map().server(server.id())).address());
+}
+return routes;
+}
+
+/** All servers as of one entry; without a leader, or of the first version, each as it is now. */
   private static Function<HostPort, VerifyReport> check(AdminClient client) {
     try {
       OptionalLong marked = client.mark();

@@ -32,7 +32,7 @@ public final class ClusterView {
 
   /** The same with the background work of the cluster. */
   public ClusterView(ClusterState state, List<Activity> activities) {
-    this.state = state;
+    this.state = state.asOthersReachIt();
     this.activities = List.copyOf(activities);
   }
 

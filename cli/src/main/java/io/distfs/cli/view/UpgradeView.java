@@ -71,7 +71,7 @@ public record UpgradeView(ClusterState state, LevelPlan plan, ZoneId zone) {
   }
 
   private String described(ClusterState.Member member) {
-    ServerInfo server = state.map().server(member.report().server());
+    ServerInfo server = state.asOthersReachIt().map().server(member.report().server());
     Program program = member.report().program();
     return "server %s%s%s"
         .formatted(

@@ -27,8 +27,12 @@ public final class ClusterService {
     /** With the addresses that are good on this machine. */
     ClusterMap seenHere();
 
-    /** A server says where it is; the map may not know yet. */
-    void said(ServerId server, HostPort place);
+    /**
+ * A server says where it is; the map may not know yet.
+ *
+ * @return false while the sender may be a second process with that server's ID
+ */
+boolean said(ServerId server, HostPort place);
   }
 
   /** A service over these parts. */
@@ -58,9 +62,9 @@ public final class ClusterService {
       ServerReport report = ClusterCodec.decodeReport(request.header());
       request.requireFrom(report.server());
       HostPort place = report.key() == null ? report.here() : report.key().address();
-      if (place != null) {
-        map.said(report.server(), place);
-      }
+      if (place != null && !map.said(report.server(), place)) {
+throw new FsException(Errno.EAGAIN, "the move of server " + report.server() + " to " + place + " is not confirmed");
+}
       if (!raft.isLeader()) {
         responder.redirect(raft.leader());
         return;

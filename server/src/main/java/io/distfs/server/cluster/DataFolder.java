@@ -69,7 +69,7 @@ public final class DataFolder implements AutoCloseable {
           Errno.ENOENT,
           "data folder "
               + root.toAbsolutePath()
-              + " is not formatted: run 'distfs-server format --config ...' once");
+              + " is not formatted: mount its disk if it has one. If this server's disk is lost, run 'distfs-server join --replace N' with its server ID; for a new filesystem, run 'distfs-server init' or 'distfs-server format --config ...' once");
     }
     requireOwner(root, purpose);
     FolderLock lock = FolderLock.acquire(layout.lock());
@@ -122,7 +122,19 @@ public final class DataFolder implements AutoCloseable {
     note(layout.ended(), reason);
   }
 
-  /** Whether a folder has been formatted. */
+  /** Whether this cluster has had a quorum beside a cluster that was recovered from it. */
+public boolean hasSurvivedRecovery() {
+ try {
+  return Files.exists(layout.survived()) && Files.readString(layout.survived()).strip().equals(map.cluster().toString());
+ } catch (IOException e) { throw IoErrors.mapped("reading " + layout.survived(), e); }
+}
+
+/** Records {@link #hasSurvivedRecovery}, so that a restart before its peers does not retire this server. */
+public void noteSurvivedRecovery() {
+ if (!hasSurvivedRecovery()) { note(layout.survived(), map.cluster().toString()); }
+}
+
+/** Whether a folder has been formatted. */
   public static boolean isFormatted(Path root) {
     return Files.exists(new FolderLayout(root).identity());
   }
@@ -169,7 +181,7 @@ public final class DataFolder implements AutoCloseable {
         layout.root().toAbsolutePath()
             + " holds blocks, but meta/ and raft/ are missing or empty, which say whose they are:"
             + " put both back as they were. If they are lost, and the other servers of the cluster"
-            + " run, format this one anew in an empty folder. It gets everything from them again:"
+            + " run, move this directory away and run 'distfs-server join --replace N'. It gets everything from them again:"
             + " see 'Replacing a server' in docs/SERVER.md, and touch no other server before"
             + " 'distfs status' says that every block has its copies");
   }

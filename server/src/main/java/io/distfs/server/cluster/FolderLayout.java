@@ -18,6 +18,7 @@ import java.nio.file.Path;
  * neighbours.json the servers of other machines, until the state tells of them
  * upgrade.json   when the next level begins
  * ended          why this folder must never be a server again
+ * survived       ID of the cluster, if it kept its quorum although a server recovered it
  * reclaimed      up to where deletions are done for ever
  * agreed         all servers of the cluster begin together, and this one had not voted then
  * began          this server may have voted: without raft/ and meta/ it must not begin again
@@ -80,7 +81,10 @@ public record FolderLayout(Path root) {
     return root.resolve("ended");
   }
 
-  /** {@code agreed}. */
+  /** {@code survived}. */
+Path survived() { return root.resolve("survived"); }
+
+/** {@code agreed}. */
   public Path agreed() {
     return root.resolve("agreed");
   }

@@ -45,7 +45,12 @@ public final class NextFolder {
     }
   }
 
-  /** Where to write what is to take the place of the same in the data folder. */
+  /** Deletes the draft. */
+public void discard() {
+try { DirectoryTree.delete(draft.root()); } catch (IOException e) { throw IoErrors.mapped("removing " + draft.root(), e); }
+}
+
+/** Where to write what is to take the place of the same in the data folder. */
   public FolderLayout layout() {
     return draft;
   }

@@ -46,7 +46,7 @@ final class FirstStart {
         throw new FsException(
             Errno.ENOENT,
             String.format(
-                "the filesystem in %s is gone: mount its disk; to begin anew without it, remove %s",
+                "the filesystem in %s is gone: mount its disk. If the disk is lost and other servers of the cluster run, 'distfs-server join --replace N' with this server's ID restores it. Only for a new, empty filesystem, remove %s",
                 data, note));
       }
       LOG.info("{} holds no filesystem: making a new one of one server", data);

@@ -9,6 +9,7 @@ import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.Token;
 import io.distfs.shared.transport.Retry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +64,9 @@ final class JoinCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    MachineOptions.Machine made = machine.prepare();
+    Duration limit = wait == null ? WAIT_USUAL : TimeSpan.parse(wait);
+if (limit == null) { throw new FsException(Errno.EINVAL, "--wait " + wait + ": want a time, such as 10m"); }
+MachineOptions.Machine made = machine.prepare();
     ServerSettings settings = made.settings();
     ServerId replaces = replace == null ? null : ServerId.typed(replace);
     Joining joining =
@@ -74,15 +77,9 @@ final class JoinCommand implements Callable<Integer> {
             settings.address(),
             replaces,
             lost);
-    GivenToken token = new GivenToken(tokenFile);
-    boolean joins = joining.isNeeded(token.atHand());
-    if (joins) {
-      if (!machine.isNotToStart()) {
-        Unit.stop(); // it may have the port
-      }
-      join(joining, token);
-    }
-    if (joins && lost) {
+    boolean joins = join(joining, System.nanoTime() + limit.toNanos());
+if (replaces != null) { Arrival.requireReplaced(settings, replaces); }
+if (joins && lost) {
       say(
           "Files of which only the replaced server had a copy are lost: 'distfs verify' names"
               + " them.");
@@ -95,21 +92,26 @@ final class JoinCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private void join(Joining joining, GivenToken given) throws InterruptedException {
-    Duration limit = wait == null ? WAIT_USUAL : TimeSpan.parse(wait);
-    if (limit == null) {
-      throw new FsException(Errno.EINVAL, "--wait " + wait + ": want a time, such as 10m");
-    }
-    long until = System.nanoTime() + limit.toNanos();
-    Entry beside = tokenFile == null ? ServerBeside.find() : null;
-    Entry entry =
-        beside == null ? Entry.by(given.await(wait == null ? System.nanoTime() : until)) : beside;
-    ServerId _ = Retry.whileDown(until, () -> joining.by(entry, this::sayWhereFormerIs));
-  }
+  /** Returns whether there was anything to do. */
+private boolean join(Joining joining, long until) throws InterruptedException {
+ GivenToken given = new GivenToken(tokenFile);
+ if (joining.isMember()) {
+  Token token = given.atHand();
+  if (token == null || joining.knows(token)) { return false; }
+ }
+ Entry beside = tokenFile == null ? ServerBeside.find(joining.here()) : null;
+ Entry entry = beside == null ? Entry.by(given.await(wait == null ? System.nanoTime() : until)) : beside;
+ if (!Retry.whileDown(until, () -> joining.isNeeded(entry))) { return false; }
+ if (!machine.isNotToStart()) {
+  Unit.stop(); // it may have the port
+ }
+ ServerId _ = Retry.whileDown(until, () -> joining.by(entry, this::sayWhereFormerIs));
+ return true;
+}
 
-  private void sayWhereFormerIs(Path former) {
+private void sayWhereFormerIs(Path former) {
     say(
-        "What this folder was lies in "
+        "The previous contents of the data directory are now in "
             + former
             + ". Delete it once 'distfs status' says that every block has its copies.");
   }

@@ -53,7 +53,7 @@ final class MachineOptions {
   Machine prepare() {
     boolean changed = SettingsFile.complete(config, missing());
     return new Machine(
-        config.toAbsolutePath(), changed, ServerKeys.settings(ServerKeys.load(config)));
+        config.toAbsolutePath(), changed, ServerKeys.announced(ServerKeys.settings(ServerKeys.load(config))));
   }
 
   /** Whether the service is left alone. */
@@ -75,17 +75,18 @@ final class MachineOptions {
     } else {
       missing.put(ServerKeys.LISTEN.name(), listen.toString());
     }
-    if (have == null
-        || !have.isGiven(ServerKeys.ADDRESS)
-        || (address != null && !have.get(ServerKeys.ADDRESS).equals(Optional.of(wanted(listen))))) {
-      missing.put(ServerKeys.ADDRESS.name(), wanted(listen).toString());
-    }
-    return missing;
+    if (address != null) {
+ HostPort wanted = withPort(address.strip(), listen);
+ if (have == null || !have.get(ServerKeys.ADDRESS).equals(Optional.of(wanted))) { missing.put(ServerKeys.ADDRESS.name(), wanted.toString()); }
+} else if (have == null || have.get(ServerKeys.ADDRESS).isEmpty()) {
+ // Not written, so that it follows DHCP. If there is none, fail before the file changes.
+ HostPort _ = OwnAddress.detect(have == null ? Path.of(DATA_USUAL) : have.get(ServerKeys.DATA), listen);
+}
+return missing;
   }
 
   /** With the port the server listens on, unless another was said. */
-  private HostPort wanted(HostPort listen) {
-    String text = address == null ? OwnAddress.find() : address.strip();
+  private static HostPort withPort(String text, HostPort listen) {
     HostPort typed = HostPort.parse(text);
     boolean isUsualPort = typed.port() == HostPort.DEFAULT_PORT;
     return isUsualPort && !text.endsWith(":" + HostPort.DEFAULT_PORT)

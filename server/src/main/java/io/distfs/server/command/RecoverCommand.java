@@ -44,9 +44,8 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      required = true,
-      description = "Configuration file; see distfs-server.yaml(5).")
-  private @Nullable Path config;
+      description = "Configuration file (default: ${DEFAULT-VALUE}).")
+private Path config = Path.of("/etc/distfs/server.yaml");
 
   @Option(
       names = "--as-new-cluster",
@@ -64,7 +63,7 @@ final class RecoverCommand implements Callable<Integer> {
   private boolean yes;
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     ServerSettings settings = ServerKeys.settings(ServerKeys.load(config));
     if (join != null && asNewCluster) {
       throw new FsException(Errno.EINVAL, "--join or --as-new-cluster: give one of them");
@@ -76,7 +75,7 @@ final class RecoverCommand implements Callable<Integer> {
       if (join != null) {
         join(recovery, folder, HostPort.parse(join));
       } else if (asNewCluster) {
-        goOn(recovery, folder.self());
+        goOn(recovery, folder, ServerKeys.announced(settings).address());
       } else {
         print("Server %s has %s.", folder.self().id(), text(recovery.reach()));
         print(
@@ -87,10 +86,13 @@ final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void goOn(Recovery recovery, ServerInfo self) {
-    Recovery.Reach reach = recovery.reach();
+  private void goOn(Recovery recovery, DataFolder folder, HostPort address) throws InterruptedException {
+ServerInfo self = folder.self();
+Recovery.Reach reach = recovery.reach();
     print("Server %s has %s.", self.id(), text(reach));
-    OtherServers.requireMinority(reach.map(), self.id());
+    for (ServerInfo silent : OtherServers.requireMinority(folder, recovery.members())) {
+print("Server %s at %s does not respond.", silent.id(), silent.address());
+}
     requireConsent("The others must never be servers of the old cluster again.");
     ClusterMap map = recovery.asNewCluster();
     print(
@@ -98,19 +100,16 @@ final class RecoverCommand implements Callable<Integer> {
         self.id(), map.cluster());
     if (map.servers().size() > 1) {
       print(
-          "On others that are left: distfs-server recover --config FILE --join %s%nLost ones that"
-              + " come back stop when they reach a server of the new cluster. Until then a majority"
-              + " of them goes on with the old files.",
-          self.address());
+          "On others that are left: distfs-server recover --config FILE --join %s%nFor each lost server N: distfs-server join --replace N%nKeep the old servers off until then: a majority of them would go on serving the old files.", address);
     }
   }
 
   private void join(Recovery recovery, DataFolder folder, HostPort server) {
     ServerInfo self = folder.self();
-    ClusterState state = OtherServers.successor(server, folder.map().cluster(), self.id());
+    ClusterState state = OtherServers.successor(folder, server);
     requireConsent(
         "Changes that only this server has are lost. Its blocks stay, for the files there.");
-    recovery.join(state.map(), state.local().level());
+    recovery.join(state);
     print(
         "Server %s is one of cluster %s now: start it. From then on the cluster needs a majority"
             + " that counts this one.",

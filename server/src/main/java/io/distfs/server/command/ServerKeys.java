@@ -1,6 +1,7 @@
 package io.distfs.server.command;
 
 import io.distfs.server.ServerSettings;
+import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.ByteSize;
@@ -152,4 +153,10 @@ final class ServerKeys {
         config.get(OTHER_USERS),
         null);
   }
+
+/** The settings with {@code address: auto} resolved, as the server would announce it now. */
+static ServerSettings announced(ServerSettings settings) {
+ HostPort address = settings.address().equals(settings.listen()) ? OwnAddress.detect(settings.data(), settings.listen()) : settings.address();
+ return settings.withAddress(OwnAddress.withoutZone(address));
+}
 }

@@ -38,14 +38,14 @@ final class ServerRun {
     LOG.info(
         "server {} answers on {}, data in {}",
         server.self().id(),
-        server.self().address(),
+        settings.address(),
         settings.data());
     CompletableFuture<Void> blocks = server.blocksOpened();
     var _ = // what is started after this one wants its files
         blocks.thenRun(
             () ->
                 manager.ready(
-                    "server " + server.self().id() + " answers on " + server.self().address()));
+                    "server " + server.self().id() + " answers on " + settings.address()));
     Throwable cause = failure.join();
     ending.set(true);
     if (blocks.isCompletedExceptionally() && cause instanceof FsException unusable) {

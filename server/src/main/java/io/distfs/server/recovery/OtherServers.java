@@ -1,5 +1,7 @@
 package io.distfs.server.recovery;
 
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.security.PeerClient;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -8,91 +10,96 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.transport.Greeting;
-import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
-import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.ClusterCodec;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The other servers of a cluster, asked by a program that is none. Stateless. */
+/** What {@code recover} checks with the other servers before it changes anything. Stateless. */
 public final class OtherServers {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+ /** A lost packet or a slow handshake must not pass for a lost server. */
+ private static final int ATTEMPTS = 3;
 
-  private OtherServers() {}
+ private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /**
-   * Returns if too few of the others answer to go on as they are.
-   *
-   * @throws FsException EBUSY if they can, with this server or without it
-   */
-  public static void requireMinority(ClusterMap map, ServerId self) {
-    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody())) {
-      List<CompletableFuture<Boolean>> asked =
-          map.servers().stream()
-              .filter(server -> !server.id().equals(self))
-              .map(server -> answers(rpc, map, server))
-              .toList();
-      long answering = asked.stream().filter(CompletableFuture::join).count();
-      if (2 * (answering + 1) > map.servers().size() && answering > 0) {
-        throw new FsException(
-            Errno.EBUSY,
-            "%d of the other servers answer, with which this one is a majority: start it as usual"
-                .formatted(answering));
-      }
+ private OtherServers() {}
+
+ /**
+  * Returns if too few of the others respond for a quorum.
+  *
+  * @param map with the addresses at which this machine reaches the servers
+  * @return the servers that do not respond
+  * @throws FsException EBUSY if there is a quorum, with this server or without it, or a recovered cluster
+  */
+ public static List<ServerInfo> requireMinority(DataFolder folder, ClusterMap map) throws InterruptedException {
+  List<ServerInfo> silent = new ArrayList<>(map.servers());
+  silent.removeIf(server -> server.id().equals(folder.self().id()));
+  int others = silent.size();
+  try (PeerClient peers = new PeerClient(folder.layout(), map.cluster())) {
+   for (int attempt = 0; attempt < ATTEMPTS && !silent.isEmpty(); attempt++) {
+    Thread.sleep(PAUSE.multipliedBy(attempt));
+    Map<ServerInfo, CompletableFuture<ClusterState>> asked = new LinkedHashMap<>();
+    silent.forEach(server -> asked.put(server, peers.state(server.address())));
+    asked.forEach((server, response) -> {
+      if (responds(server, response)) { silent.remove(server); }
+    });
+    int responding = others - silent.size();
+    if (responding > 0 && 2 * (responding + 1) > map.servers().size()) {
+     throw quorum("%d of the %d other servers respond".formatted(responding, others));
     }
+   }
   }
+  return List.copyOf(silent);
+ }
 
-  private static CompletableFuture<Boolean> answers(
-      RpcClient rpc, ClusterMap map, ServerInfo server) {
-    return ask(rpc, server.address())
-        .handle((state, _) -> state != null && state.map().cluster().equals(map.cluster()));
+ private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {
+  try {
+   // The membership may have changed while this server was off: a leader settles it.
+   ServerId leader = response.join().leader();
+   if (leader != null) { throw quorum("%s reports that server %s leads".formatted(server.address(), leader)); }
+   return true;
+  } catch (CompletionException e) {
+   Errno errno = cause(e).errno();
+   if (errno == Errno.ESTALE) {
+    throw new FsException(Errno.EBUSY, "this cluster has been recovered already: run 'distfs-server recover --join %s'".formatted(server.address()), e);
+   }
+   return errno == Errno.EACCES; // it runs, and has removed this server's key
   }
+ }
 
-  private static CompletableFuture<ClusterState> ask(RpcClient rpc, HostPort server) {
-    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), ANSWER_MAX)
-        .thenApply(ClusterCodec::decodeState);
-  }
+ private static FsException quorum(String evidence) {
+  return new FsException(Errno.EBUSY, "the quorum is not lost (%s). This server needs no recovery: start it as usual".formatted(evidence));
+ }
 
-  /**
-   * The cluster of a server, if it was made of the one that a folder is of.
-   *
-   * @throws FsException EINVAL if it is another one, EHOSTDOWN if the server does not answer
-   */
-  public static ClusterState successor(HostPort server, ClusterId old, ServerId self) {
-    ClusterState state;
-    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.own())) {
-      state = ask(rpc, server).join();
-    } catch (CompletionException e) {
-      throw known(e);
-    }
-    try (NettyRpcClient rpc = new NettyRpcClient(Identity.server(old, self), ServerTrust.own())) {
-      Greeting _ = rpc.greet(server).join();
-      throw new FsException(
-          Errno.EINVAL, "%s is of the same cluster: start this server as usual".formatted(server));
-    } catch (CompletionException e) {
-      FsException answer = known(e);
-      if (answer.errno() == Errno.ESTALE) {
-        return state;
-      }
-      throw answer.errno() == Errno.EPROTO
-          ? new FsException(
-              Errno.EINVAL,
-              "%s is of cluster %s, which was not made of this server's, %s"
-                  .formatted(server, state.map().cluster(), old),
-              e)
-          : answer;
-    }
+ /**
+  * The cluster of a server, if it was recovered from that of the data directory.
+  *
+  * @throws FsException EINVAL if it is another one, EHOSTDOWN if the server does not respond
+  */
+ public static ClusterState successor(DataFolder folder, HostPort server) {
+  ClusterId old = folder.map().cluster();
+  try (PeerClient member = new PeerClient(folder.layout(), old)) {
+   ClusterState _ = member.state(server).join();
+   throw new FsException(Errno.EINVAL, "%s is of the same cluster: start this server as usual".formatted(server));
+  } catch (CompletionException e) {
+   if (cause(e).errno() == Errno.EPROTO) {
+    throw new FsException(Errno.EINVAL, "the cluster of %s was not recovered from this server's, %s".formatted(server, old), e);
+   }
+   if (cause(e).errno() != Errno.ESTALE) { throw cause(e); }
   }
+  try (PeerClient visitor = new PeerClient(folder.layout(), null)) {
+   return visitor.state(server).join();
+  } catch (CompletionException e) {
+   throw cause(e).errno() == Errno.EACCES
+     ? new FsException(Errno.EACCES, "the recovered cluster has replaced this server or removed its key: move the data directory away and run 'distfs-server join'", e)
+     : cause(e);
+  }
+ }
 
-  private static FsException known(CompletionException e) {
-    return e.getCause() instanceof FsException known
-        ? known
-        : new FsException(Errno.EIO, "asking a server: " + e.getCause(), e);
-  }
+ private static FsException cause(CompletionException e) {
+  return e.getCause() instanceof FsException known ? known : new FsException(Errno.EIO, "asking a server: " + e.getCause(), e);
+ }
 }

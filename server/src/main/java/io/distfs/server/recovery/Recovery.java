@@ -12,9 +12,13 @@ import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.NewGroup;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.StoppedMember;
+import io.distfs.server.security.KnownKeys;
+import io.distfs.server.security.Neighbours;
+import io.distfs.server.security.Whereabouts;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -23,6 +27,7 @@ import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.ClusterState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The offline work on one data folder, which the caller holds. Not thread-safe.
@@ -101,30 +107,54 @@ public final class Recovery {
    */
   public ClusterMap asNewCluster() {
     requireState();
-    NextFolder next = NextFolder.of(folder);
-    try {
-      Path copy = Files.createDirectory(next.layout().root().resolve("copy"));
-      try (RocksDbMetaStore store = RocksDbMetaStore.open(layout.meta(), settings)) {
-        store.checkpoint(copy);
-      }
-      ClusterMap born;
-      try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
-        store.load(copy);
-        replay(store);
-        born = places(new StateFacts(store));
-        Renewal.renew(store, born.cluster(), Objects.requireNonNull(born.server(self())));
-        MetadataState state = MetadataState.open(store, born, Level.HIGHEST);
-        NewGroup.begin(RaftSettings.of(self(), born, next.layout().raft()), state);
-      }
-      DirectoryTree.delete(copy);
-      next.commit(born, Level.HIGHEST, folder.self());
-      return born;
-    } catch (IOException e) {
-      throw new FsException(Errno.EIO, "copying the metadata: " + e, e);
-    }
-  }
+NextFolder next = NextFolder.of(folder);
+ClusterMap born = withReplayedCopy(next, store -> {
+  ClusterMap map = places(new StateFacts(store));
+  Renewal.renew(store, map.cluster(), Objects.requireNonNull(map.server(self())));
+  MetadataState state = MetadataState.open(store, map, Level.HIGHEST);
+  NewGroup.begin(RaftSettings.of(self(), map, next.layout().raft()), state);
+  return map;
+});
+next.commit(born, Level.HIGHEST, folder.self());
+return born;
+}
 
-  private ServerId self() {
+/** The cluster as of the end of this server's log, with the addresses that work on this machine. */
+public ClusterMap members() {
+ return inspect(store -> {
+   MetadataState state = MetadataState.open(store, folder.map(), folder.level());
+   KnownKeys keys = new KnownKeys(state, Neighbours.load(layout.neighbours()));
+   HostPort here = folder.self().address();
+   return new Whereabouts(new Whereabouts.Own(self(), here, here), null, state, keys).seenHere();
+ });
+}
+
+/**
+ * Reads the metadata as of the end of the log, and changes nothing. After a crash {@code meta/}
+ * alone may lack any number of changes.
+ */
+public <T> T inspect(Function<RocksDbMetaStore, T> reader) {
+ requireState();
+ NextFolder scratch = NextFolder.of(folder);
+ try { return withReplayedCopy(scratch, reader); } finally { scratch.discard(); }
+}
+
+private <T> T withReplayedCopy(NextFolder next, Function<RocksDbMetaStore, T> action) {
+ try {
+  Path copy = Files.createDirectory(next.layout().root().resolve("copy"));
+  try (RocksDbMetaStore store = RocksDbMetaStore.open(layout.meta(), settings)) { store.checkpoint(copy); }
+  T result;
+  try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
+   store.load(copy);
+   replay(store);
+   result = action.apply(store);
+  }
+  DirectoryTree.delete(copy);
+  return result;
+ } catch (IOException e) { throw new FsException(Errno.EIO, "copying the metadata: " + e, e); }
+}
+
+private ServerId self() {
     return folder.self().id();
   }
 
@@ -153,11 +183,13 @@ public final class Recovery {
    * Makes this server one of the cluster that another was made. It forgets its metadata and keeps
    * number and blocks: what they hold of the files there is there again.
    *
-   * @param map of that cluster
-   * @param level by whose rules it applies its log
-   */
-  public void join(ClusterMap map, int level) {
-    NextFolder next = NextFolder.of(folder);
+   * @param cluster as one of its servers describes it
+ */
+public void join(ClusterState cluster) {
+ClusterMap map = cluster.map();
+int level = cluster.local().level();
+NextFolder next = NextFolder.of(folder);
+Neighbours.write(next.layout().neighbours(), cluster.local().keyed());
     try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
       JRaftEngine.prepare(next.layout().raft(), MetadataState.open(store, map, level));
       // Its queue of deletions begins anew there.

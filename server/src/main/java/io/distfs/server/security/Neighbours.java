@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +62,12 @@ public final class Neighbours {
     }
   }
 
-  /** Those that were heard of last. */
+  /** The last known address of a server, or null. */
+public @Nullable HostPort address(ServerId server) {
+return servers.stream().filter(each -> each.server().equals(server)).map(KeyedServer::address).findFirst().orElse(null);
+}
+
+/** Those that were heard of last. */
   public List<KeyedServer> servers() {
     return servers;
   }

@@ -64,8 +64,7 @@ public final class ServerKeys {
     if (isAnothers(told)) {
       boolean _ = refused.add(told.key());
       LOG.warn(
-          "server {} has a key that was removed, or is another's: remove key.p12 in its data folder"
-              + " and restart it, and it makes a new one",
+          "server {} has a key that was removed, or is another's: run 'distfs-server join' on it with a token from 'distfs token server'. If it is the only server with a key, remove key.p12 from its data directory and restart it",
           told.server());
       return;
     }

@@ -1,6 +1,5 @@
 package io.distfs.server.security;
 
-import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Members;
 import io.distfs.server.replication.Peers;
@@ -22,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Where this server, and programs of its machine, reach the others. The cluster map has each
  * server's address on its own machine; its key comes with the one for all others. Thread-safe.
  */
-public final class Whereabouts implements Peers, ClusterService.Directions {
-  private final Own own;
+public final class Whereabouts implements Peers {
+  /** Stands in a map for a server whose address went with its key. Never resolves (RFC 6761). */
+private static final HostPort UNKNOWN = new HostPort("key-removed.invalid", HostPort.DEFAULT_PORT);
+
+private final Own own;
   private final @Nullable HostPort peer;
   private final MetadataState state;
   private final KnownKeys keys;
@@ -84,13 +86,16 @@ public final class Whereabouts implements Peers, ClusterService.Directions {
       return known;
     }
     Members.Waiting waiting = state.members().waiting(server); // without a key, so of this machine
-    return waiting == null ? null : waiting.server().address();
+    return waiting == null || waiting.server().address().equals(own.here()) ? null : waiting.server().address();
   }
 
-  @Override
-  public ClusterMap seenHere() {
-    return view().seenHere();
-  }
+  /** The cluster map with the addresses that work on this machine. */
+public ClusterMap seenHere() { return view().seenHere(); }
+
+/** The cluster map with the addresses that other machines use: the one for messages and logs. */
+public ClusterMap announced() {
+ return KeyedServer.locate(seenHere(), keyed());
+}
 
   /** Of all servers that are known. */
   public Collection<HostPort> all() {
@@ -134,8 +139,7 @@ public final class Whereabouts implements Peers, ClusterService.Directions {
   }
 
   /** That server has proved who it is, and says where it is. */
-  @Override
-  public void said(ServerId server, HostPort place) {
+  void said(ServerId server, HostPort place) {
     HostPort told = view().told().get(server);
     if (told == null || server.equals(own.server()) || place.equals(address(server))) {
       return;
@@ -150,7 +154,7 @@ public final class Whereabouts implements Peers, ClusterService.Directions {
 
   /** Another server says so, which may know less than this one. */
   void heard(ServerId server, HostPort place) {
-    if (!place.equals(view().told().get(server))) {
+    if (!place.equals(UNKNOWN) && !place.equals(view().told().get(server))) {
       said(server, place);
     }
   }
@@ -174,8 +178,7 @@ public final class Whereabouts implements Peers, ClusterService.Directions {
     addresses.replace(own.server(), own.here());
     List<ServerInfo> servers =
         map.servers().stream()
-            .map(server -> server.at(addresses.getOrDefault(server.id(), server.address())))
-            .toList();
+            .map(server -> server.at(addresses.getOrDefault(server.id(), UNKNOWN))).toList();
     return new View(
         map,
         keyed,
@@ -194,19 +197,18 @@ public final class Whereabouts implements Peers, ClusterService.Directions {
     Map<ServerId, HostPort> elsewhere = new HashMap<>();
     keyed.forEach(server -> elsewhere.put(server.server(), server.address()));
     Map<ServerId, HostPort> addresses = new HashMap<>(elsewhere);
+    
     ServerInfo own = map.server(self);
-    HostPort ownElsewhere = elsewhere.get(self);
+HostPort ownElsewhere = elsewhere.get(self);
     for (ServerInfo server : map.servers()) {
       HostPort there = elsewhere.get(server.id());
-      boolean isHere =
-          there == null
-              || ownElsewhere == null
-              || server.id().equals(self)
-              || (own != null
-                  && !own.address().equals(server.address())
-                  && there.host().equals(ownElsewhere.host())
-                  && machines.getOrDefault(self, "").equals(machines.get(server.id())));
-      if (isHere) {
+      // Servers of one machine differ in their loopback addresses. One that several servers have
+// would lead to whichever of them runs here.
+boolean isUnique = map.servers().stream().filter(other -> other.address().equals(server.address())).count() == 1;
+boolean isBeside = there == null ? isUnique || keyed.isEmpty()
+   : ownElsewhere == null ? isUnique
+   : own != null && !own.address().equals(server.address()) && there.host().equals(ownElsewhere.host()) && machines.getOrDefault(self, "").equals(machines.get(server.id()));
+if (isBeside || server.id().equals(self)) {
         addresses.put(server.id(), server.address());
       }
     }

@@ -1,7 +1,9 @@
 package io.distfs.server.setup;
 
+import io.distfs.server.security.PeerClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
@@ -11,7 +13,7 @@ import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.transport.TokenCall;
 
 /** By what a server is let into a cluster. */
-@FunctionalInterface
+
 public interface Entry {
   /**
    * Has the cluster take a server's key, and give it a number.
@@ -22,6 +24,14 @@ public interface Entry {
   EnrolReply ask(NodeKey key, String machine, ServerWish wish);
 
   /**
+ * The cluster that it leads into.
+ *
+ * @param key any key; the cluster need not know it
+ * @throws FsException EHOSTDOWN if no server responds
+ */
+ClusterId cluster(NodeKey key);
+
+/**
    * A token that somebody has.
    *
    * @throws FsException EINVAL for that of a mount
@@ -32,8 +42,11 @@ public interface Entry {
           Errno.EINVAL,
           "this token is for machines that mount: 'distfs token server' makes one for servers");
     }
-    return (key, machine, wish) ->
-        TokenCall.show(
-            key, ServerTrust.user(ServerBeside.USER), token, EnrolRequest.of(token, machine, wish));
+    ServerTrust trust = ServerTrust.user(PeerClient.SERVER_USER);
+return new Entry() {
+@Override public EnrolReply ask(NodeKey key, String machine, ServerWish wish) { return TokenCall.show(key, trust, token, EnrolRequest.of(token, machine, wish)); }
+
+@Override public ClusterId cluster(NodeKey key) { return TokenCall.cluster(key, trust, token); }
+};
   }
 }

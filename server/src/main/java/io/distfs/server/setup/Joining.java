@@ -6,24 +6,23 @@ import io.distfs.server.cluster.JoiningFolder;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.security.MachineName;
 import io.distfs.server.security.Neighbours;
+import io.distfs.server.security.PeerClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.ServerWish;
-import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.ServerTls;
-import io.distfs.shared.transport.TokenCall;
 import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,52 +55,58 @@ public record Joining(
     @Nullable ServerId replaces,
     boolean lost) {
   /**
-   * Whether {@link #by} has anything to do.
-   *
-   * @param token if one is at hand: its servers are asked; else those that the folder knows
-   * @throws FsException EINVAL if the folder is a server of another cluster than the token's
-   */
-  public boolean isNeeded(@Nullable Token token) {
-    if (!DataFolder.isFormatted(data) || DataFolder.isEnded(data)) {
-      return true;
-    }
-    Identity self = DataFolder.identity(data);
-    FolderLayout layout = new FolderLayout(data);
-    List<KeyedServer> others =
-        Neighbours.load(layout.neighbours()).servers().stream()
-            .filter(server -> !server.server().equals(self.server()))
-            .toList();
-    if (token == null && others.isEmpty()) {
-      return false; // it began the cluster
-    }
-    if (!Files.exists(layout.key())) {
-      return true;
-    }
-    Predicate<KeyId> isServer =
-        token == null
-            ? key -> others.stream().anyMatch(server -> server.key().equals(key))
-            : key -> token.servers().stream().anyMatch(server -> server.has(key));
-    List<HostPort> servers =
-        token == null
-            ? others.stream().map(KeyedServer::address).toList()
-            : token.servers().stream().map(Token.Server::address).toList();
-    try {
-      return TokenCall.isNeeded(
-          new ClientTls(NodeKey.load(layout.key()), isServer),
-          servers,
-          new Identity(Identity.Role.TOOL, self.cluster(), null));
-    } catch (FsException e) { // EPROTO
-      throw new FsException(
-          Errno.EINVAL,
-          "%s is server %s of another cluster than the token's: to join that one, stop this server and move the folder away, with all its files"
-              .formatted(data, self.server()),
-          e);
-    }
-  }
+ * Whether the directory is a member of a cluster of several servers, with nothing for {@link #by}
+ * to do. Servers that do not respond are no evidence against that.
+ */
+public boolean isMember() {
+ return isFormatted() && !existing().isStandalone() && isInGoodStanding();
+}
 
-  /**
-   * Asks to be let in, and writes down what the cluster answers. A folder that is a server already
-   * keeps its number and blocks, and gets a new key if its own is not taken any more.
+/**
+ * Whether {@link #by} has anything to do. Changes nothing, so the server may still run.
+ *
+ * @throws FsException EINVAL if the directory holds another filesystem that is in use; EHOSTDOWN
+ */
+public boolean isNeeded(Entry entry) {
+ if (!isFormatted()) { return true; }
+ if (existing().belongsTo(entry)) { return !isInGoodStanding(); }
+ existing().refuseIfInUse();
+ return true;
+}
+
+/** Whether a token names a server that this directory knows, so that it is of the same filesystem. */
+public boolean knows(Token token) {
+ return neighbours().stream().anyMatch(known -> token.servers().stream().anyMatch(server -> server.has(known.key())));
+}
+
+private boolean isFormatted() { return DataFolder.isFormatted(data) && !DataFolder.isEnded(data); }
+
+private ExistingFilesystem existing() { return new ExistingFilesystem(data, here); }
+
+private List<KeyedServer> neighbours() { return Neighbours.load(new FolderLayout(data).neighbours()).servers(); }
+
+/** Whether it is no clone, and the first peer that responds accepts its key and its cluster. */
+private boolean isInGoodStanding() {
+ FolderLayout layout = new FolderLayout(data);
+ if (!Files.exists(layout.key()) || existing().original() != null) { return false; }
+ Identity self = DataFolder.identity(data);
+ try (PeerClient peers = new PeerClient(layout, self.cluster())) {
+  for (KeyedServer peer : peers.servers()) {
+   if (peer.server().equals(self.server())) { continue; }
+   try {
+    ClusterState _ = peers.state(peer.address()).join();
+    return true;
+   } catch (CompletionException e) {
+    if (e.getCause() instanceof FsException refusal && (refusal.errno() == Errno.EACCES || refusal.errno() == Errno.ESTALE)) { return false; }
+   }
+  }
+ }
+ return true;
+}
+
+/**
+ * Asks to be let in, and writes down what the cluster answers. A folder that is a server already
+   * keeps its number and blocks, and gets a new key if its own is not taken any more. An empty filesystem of another cluster, and a clone of a running server, become new servers.
    *
    * @param aside told where the folder's content lies that it had as a server which is over for
    *     good
@@ -109,7 +114,8 @@ public record Joining(
    *     server answers; what the cluster has against it
    */
   public ServerId by(Entry entry, Consumer<Path> aside) {
-    if (DataFolder.isFormatted(data) && !DataFolder.isEnded(data)) {
+    if (isFormatted() && !existing().belongsTo(entry)) { existing().retireEmpty(); }
+if (isFormatted()) {
       try {
         return renew(entry);
       } catch (FsException e) {
@@ -136,6 +142,10 @@ public record Joining(
     try (DataFolder folder = DataFolder.open(data)) {
       ServerInfo self = folder.self();
       try {
+HostPort original = existing().original(); // under the lock: it cannot be this directory's server
+if (original != null) {
+ throw new FsException(Errno.ESTALE, "this directory is a copy of server %s, which runs at %s".formatted(self.id(), original));
+}
         ServerId number =
             withKey(
                 folder.layout(),

@@ -1,9 +1,11 @@
 package io.distfs.server.setup;
 
+import io.distfs.server.security.PeerClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
@@ -31,15 +33,19 @@ import org.jspecify.annotations.Nullable;
  * @param address where it is asked who it is
  */
 public record ServerBeside(HostPort address) implements Entry {
-  /** Whose a server is that was installed, besides root's. */
-  static final String USER = "distfs";
+  
 
   private static final HostPort USUAL = HostPort.parse("127.0.0.1");
   private static final Duration QUESTION_MAX = Duration.ofSeconds(3);
   private static final Duration ADMISSION_MAX = Duration.ofSeconds(12);
 
-  /** The one at the usual port; null if there is none, or not for this account. */
-  public static @Nullable ServerBeside find() {
+  /**
+ * The one at the usual port; null if there is none, or not for this account.
+ *
+ * @param own where the joining server listens, which cannot admit itself
+ */
+public static @Nullable ServerBeside find(HostPort own) {
+if (own.equals(USUAL)) { return null; }
     try {
       String socket = state(USUAL).local().adminSocket();
       return !socket.isEmpty() && Files.isWritable(Path.of(socket))
@@ -51,13 +57,15 @@ public record ServerBeside(HostPort address) implements Entry {
   }
 
   private static ClusterState state(HostPort server) {
-    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.user(USER))) {
+    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.user(PeerClient.SERVER_USER))) {
       return ClusterCodec.decodeState(
           rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), QUESTION_MAX));
     }
   }
 
-  /** Where another server of this machine leads, that one's socket is to be asked. */
+  @Override public ClusterId cluster(NodeKey key) { return state(address).map().cluster(); }
+
+/** Where another server of this machine leads, that one's socket is to be asked. */
   @Override
   public EnrolReply ask(NodeKey key, String machine, ServerWish wish) {
     ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key.id(), machine, wish));

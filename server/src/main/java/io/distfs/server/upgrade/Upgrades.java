@@ -4,6 +4,7 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
@@ -45,7 +46,8 @@ public final class Upgrades {
   private final ReportBoard board;
   private final SystemCommands commands;
   private final Supplier<Timestamp> clock;
-  private final Path file;
+  private final Supplier<ClusterMap> announced;
+private final Path file;
 
   /** Held while the file is written, a few times in its life. */
   private final ReentrantLock keeping = new ReentrantLock();
@@ -58,7 +60,7 @@ public final class Upgrades {
       MetadataState state,
       ReportBoard board,
       SystemCommands commands,
-      Supplier<Timestamp> clock) {}
+      Supplier<Timestamp> clock, Supplier<ClusterMap> announced) {}
 
   /**
    * Goes on with the plan in the file, if there is one.
@@ -70,7 +72,7 @@ public final class Upgrades {
     this.state = parts.state();
     this.board = parts.board();
     this.commands = parts.commands();
-    this.clock = parts.clock();
+    this.clock = parts.clock(); this.announced = parts.announced();
     this.file = file;
     this.plan = Files.exists(file) ? JsonFile.read(file, LevelPlan.class) : null;
   }
@@ -117,7 +119,7 @@ public final class Upgrades {
       responder.redirect(raft.leader());
       return;
     }
-    Readiness ready = Readiness.of(state.clusterMap(), board.members());
+    Readiness ready = Readiness.of(announced.get(), board.members());
     if (!ready.silent().isEmpty()) {
       throw new FsException(
           Errno.EAGAIN, "not all servers answer: " + String.join(", ", ready.silent()));
@@ -144,7 +146,7 @@ public final class Upgrades {
     if (due == null || !raft.isLeader() || clock.get().seconds() < due.beginsSeconds()) {
       return;
     }
-    Readiness ready = Readiness.of(state.clusterMap(), board.members());
+    Readiness ready = Readiness.of(announced.get(), board.members());
     if (ready.allows(due.level())) {
       LOG.info("all servers know level {}: it begins", due.level());
       var _ =

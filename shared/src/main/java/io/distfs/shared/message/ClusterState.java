@@ -1,9 +1,7 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,14 +34,7 @@ public record ClusterState(
    * servers' own only.
    */
   public ClusterState asOthersReachIt() {
-    List<ServerInfo> servers = new ArrayList<>(map.servers());
-    for (KeyedServer keyed : local.keyed()) {
-      servers.replaceAll(
-          server -> server.id().equals(keyed.server()) ? server.at(keyed.address()) : server);
-    }
-    ClusterMap reachable =
-        new ClusterMap(map.cluster(), map.epoch(), map.created(), map.replicas(), servers);
-    return new ClusterState(reachable, answering, leader, reports, local);
+    return new ClusterState(KeyedServer.locate(map, local.keyed()), answering, leader, reports, local);
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.UUID;
  * @param isReplaced whether the server that connects has been replaced by another, for good
  * @param logEnd up to which entry it has the log
  * @param logEndThere up to which entry its state says that the server that connects had it
+ * @param incarnation drawn at each start, which tells a server from its clone; 0 if not sent
  */
 public record Introduction(
     Log log,
@@ -20,7 +21,12 @@ public record Introduction(
     String adminSocket,
     boolean isReplaced,
     long logEnd,
-    long logEndThere) {
+    long logEndThere, long incarnation) {
+/** Without an incarnation. */
+public Introduction(Log log, UUID folder, int level, String adminSocket, boolean isReplaced, long logEnd, long logEndThere) {
+this(log, folder, level, adminSocket, isReplaced, logEnd, logEndThere, 0);
+}
+
   /** Of a server without a log. */
   public Introduction(Log log, UUID folder, int level, String adminSocket, boolean isReplaced) {
     this(log, folder, level, adminSocket, isReplaced, 0, 0);

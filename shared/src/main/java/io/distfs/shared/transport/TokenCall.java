@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
@@ -13,6 +14,8 @@ import io.distfs.shared.wire.EnrolCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** Shows a token to the servers that stand in it, one after the other. Stateless. */
@@ -32,14 +35,33 @@ public final class TokenCall {
    */
   public static EnrolReply show(NodeKey own, ServerTrust trust, Token token, EnrolRequest request) {
     EnrolRequest ofKey = request.ofKey(own.id()); // a server on this machine sees no key
-    List<String> silent = new ArrayList<>();
+    return firstResponse(own, trust, token, (rpc, server) -> EnrolCodec.decodeReply(rpc.ask(server, MessageKind.ENROLL, EnrolCodec.encode(ofKey), ASK_LIMIT)));
+}
+
+/**
+ * The cluster that issued a token, without using the token.
+ *
+ * @throws FsException EHOSTDOWN if none of its servers responds
+ */
+public static ClusterId cluster(NodeKey own, ServerTrust trust, Token token) {
+ return firstResponse(own, trust, token, TokenCall::clusterAt);
+}
+
+private static ClusterId clusterAt(NettyRpcClient rpc, HostPort server) {
+ try {
+  ClusterId cluster = rpc.greet(server).join().identity().cluster();
+  if (cluster == null) { throw new FsException(Errno.EHOSTDOWN, server + " is not in a cluster yet"); }
+  return cluster;
+ } catch (CompletionException e) { throw e.getCause() instanceof FsException known ? known : e; }
+}
+
+private static <T> T firstResponse(NodeKey own, ServerTrust trust, Token token, BiFunction<NettyRpcClient, HostPort, T> request) {
+List<String> silent = new ArrayList<>();
     Predicate<KeyId> isNamed = key -> token.servers().stream().anyMatch(server -> server.has(key));
     try (NettyRpcClient rpc =
         new NettyRpcClient(Identity.tool(), trust, null, new ClientTls(own, isNamed))) {
       for (Token.Server server : token.servers()) {
-        try {
-          return EnrolCodec.decodeReply(
-              rpc.ask(server.address(), MessageKind.ENROLL, EnrolCodec.encode(ofKey), ASK_LIMIT));
+        try { return request.apply(rpc, server.address());
         } catch (FsException e) {
           if (!isOfOneServer(e.errno())) {
             throw e; // by the whole cluster

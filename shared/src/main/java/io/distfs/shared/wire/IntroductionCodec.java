@@ -14,6 +14,7 @@ public final class IntroductionCodec {
   private static final int REPLACED = 5;
   private static final int LOG_END = 6;
   private static final int LOG_END_THERE = 7;
+private static final int INCARNATION = 8;
 
   private IntroductionCodec() {}
 
@@ -27,6 +28,7 @@ public final class IntroductionCodec {
     fields.put(REPLACED, field -> field.flag(introduction.isReplaced()));
     putIndex(fields, LOG_END, introduction.logEnd());
     putIndex(fields, LOG_END_THERE, introduction.logEndThere());
+if (introduction.incarnation() != 0) { fields.put(INCARNATION, field -> field.u63("incarnation", introduction.incarnation())); }
     return Decoding.encode(fields, (writer, value) -> value.write(writer));
   }
 
@@ -59,13 +61,14 @@ public final class IntroductionCodec {
     Integer level = fields.get("level", LEVEL, WireReader::u8);
     String socket = fields.get("admin socket", ADMIN_SOCKET, field -> field.text("admin socket"));
     Boolean replaced = fields.get("replaced", REPLACED, field -> field.flag("replaced"));
-    return new Introduction(
+    Long incarnation = fields.get("incarnation", INCARNATION, field -> field.u63("incarnation"));
+return new Introduction(
         Introduction.Log.of(log),
         folder,
         level == null ? 0 : level,
         socket == null ? "" : socket,
         replaced != null && replaced,
         index(fields, LOG_END),
-        index(fields, LOG_END_THERE));
+        index(fields, LOG_END_THERE), incarnation == null ? 0 : incarnation);
   }
 }
