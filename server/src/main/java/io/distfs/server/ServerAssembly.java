@@ -202,12 +202,12 @@ public final class ServerAssembly implements AutoCloseable {
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     JRaftEngine.prepare(folder.layout().raft(), state);
     OldCopies oldCopies = new OldCopies(folder, state, onFailure);
-    
+
     Standing standing = new Standing(folder, peers::others, oldCopies, rpc, onFailure);
     if (listening == null) {
       standing.requireOwnPlace(ownAddresses(folder));
-}
-rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
+    }
+    rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
     folder.begin(); // from here on it may vote
     JRaftEngine raft =
         closing.add(
@@ -234,7 +234,8 @@ rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is re
     SystemCommands commands = metadata.commands();
     Upgrades upgrades =
         new Upgrades(
-            new Upgrades.Parts(raft, state, board, commands, ServerAssembly::wallClock, peers::announced),
+            new Upgrades.Parts(
+                raft, state, board, commands, ServerAssembly::wallClock, peers::announced),
             folder.layout().upgrade());
     MemberServices members =
         new MemberServices(
@@ -262,7 +263,8 @@ rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is re
             metadata.leases(),
             folder,
             onFailure);
-    ClusterService cluster = new ClusterService(id, new MoveGuard(peers, rpc::greet), raft, board, exchange);
+    ClusterService cluster =
+        new ClusterService(id, new MoveGuard(peers, rpc::greet), raft, board, exchange);
 
     // Chores.
     Program program = new Program(levelHighest, ProductVersion.number());
@@ -296,7 +298,10 @@ rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is re
     metadata.schedule(closing, chores);
     chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
     members.schedule(chores);
-chores.every(AddressWatch.PERIOD, "checking this server's address", new AddressWatch(settings.address(), () -> raft.leader() != null));
+    chores.every(
+        AddressWatch.PERIOD,
+        "checking this server's address",
+        new AddressWatch(settings.address(), () -> raft.leader() != null));
     blockServices.schedule(closing, chores);
 
     // From here on requests come in.
@@ -315,12 +320,13 @@ chores.every(AddressWatch.PERIOD, "checking this server's address", new AddressW
   }
 
   /** Where the original would respond, if this data directory were a copy. */
-private Set<HostPort> ownAddresses(DataFolder folder) {
- HostPort registered = Neighbours.load(folder.layout().neighbours()).address(folder.self().id());
- return Set.copyOf(List.of(folder.self().address(), Objects.requireNonNullElse(registered, settings.here())));
-}
+  private Set<HostPort> ownAddresses(DataFolder folder) {
+    HostPort registered = Neighbours.load(folder.layout().neighbours()).address(folder.self().id());
+    return Set.copyOf(
+        List.of(folder.self().address(), Objects.requireNonNullElse(registered, settings.here())));
+  }
 
-private TransportServer receive(Reception reception, @Nullable TransportServer listening) {
+  private TransportServer receive(Reception reception, @Nullable TransportServer listening) {
     if (listening == null) {
       return network.listen(reception);
     }

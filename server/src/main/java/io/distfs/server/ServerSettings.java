@@ -60,11 +60,12 @@ public record ServerSettings(
   }
 
   /** The same, announced at another address. */
-public ServerSettings withAddress(HostPort announced) {
-return new ServerSettings(data, listen, announced, capacityBytes, blockFileBytes, store, session, otherUsers, peer);
-}
+  public ServerSettings withAddress(HostPort announced) {
+    return new ServerSettings(
+        data, listen, announced, capacityBytes, blockFileBytes, store, session, otherUsers, peer);
+  }
 
-/** All defaults. */
+  /** All defaults. */
   public static ServerSettings of(Path data, HostPort listen) {
     return new ServerSettings(
         data, listen, 0, 0, StoreSettings.DEFAULT, SESSION_DEFAULT, OtherUsers.REFUSED);

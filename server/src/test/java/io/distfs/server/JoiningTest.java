@@ -268,37 +268,44 @@ class JoiningTest {
 
   @Test
   void anotherFilesystemWithFilesIsLeftAlone() {
- Entry entry = Entry.by(token(Token.Role.SERVER));
- HostPort second = FreePort.next();
- ServerAssembly alone = startAlone(second);
- try (TestClient writer = new TestClient(List.of(second))) { writer.open(); writer.create("file"); }
- Joining joining = joining(2, second, null);
- assertThatThrownBy(() -> joining.isNeeded(entry)).hasMessageContainingAll("is server 1 of another cluster than the token's", "holds files");
- alone.close();
- assertThatThrownBy(() -> joining.by(entry, former::add)).hasMessageContainingAll("holds files", "move the directory away");
- assertThat(DataFolder.isEnded(data(2))).isFalse();
- assertThat(former).isEmpty();
-}
+    Entry entry = Entry.by(token(Token.Role.SERVER));
+    HostPort second = FreePort.next();
+    ServerAssembly alone = startAlone(second);
+    try (TestClient writer = new TestClient(List.of(second))) {
+      writer.open();
+      writer.create("file");
+    }
+    Joining joining = joining(2, second, null);
+    assertThatThrownBy(() -> joining.isNeeded(entry))
+        .hasMessageContainingAll("is server 1 of another cluster than the token's", "holds files");
+    alone.close();
+    assertThatThrownBy(() -> joining.by(entry, former::add))
+        .hasMessageContainingAll("holds files", "move the directory away");
+    assertThat(DataFolder.isEnded(data(2))).isFalse();
+    assertThat(former).isEmpty();
+  }
 
-@Test void emptyFilesystemOfAFirstStartIsSetAside() {
- Entry entry = Entry.by(token(Token.Role.SERVER));
- HostPort second = FreePort.next();
- ServerAssembly alone = startAlone(second);
- Joining joining = joining(2, second, null);
- assertThat(joining.isMember()).isFalse();
- assertThat(joining.isNeeded(entry)).isTrue();
- alone.close();
- assertThat(joining.by(entry, former::add)).isEqualTo(new ServerId(2));
- assertThat(former).containsExactly(data(2).resolve("former-1"));
- assertThat(joining(1, first, null).isNeeded(entry)).as("the token's own server").isFalse();
-}
+  @Test
+  void emptyFilesystemOfAFirstStartIsSetAside() {
+    Entry entry = Entry.by(token(Token.Role.SERVER));
+    HostPort second = FreePort.next();
+    ServerAssembly alone = startAlone(second);
+    Joining joining = joining(2, second, null);
+    assertThat(joining.isMember()).isFalse();
+    assertThat(joining.isNeeded(entry)).isTrue();
+    alone.close();
+    assertThat(joining.by(entry, former::add)).isEqualTo(new ServerId(2));
+    assertThat(former).containsExactly(data(2).resolve("former-1"));
+    assertThat(joining(1, first, null).isNeeded(entry)).as("the token's own server").isFalse();
+  }
 
-private ServerAssembly startAlone(HostPort address) {
- Formatter.format(data(2), Formatter.newCluster(List.of(address), 1, Instant.now()), new ServerId(1));
- ServerAssembly alone = start(2, address);
- Awaitility.await().atMost(SOON).until(alone::isReady);
- return alone;
-}
+  private ServerAssembly startAlone(HostPort address) {
+    Formatter.format(
+        data(2), Formatter.newCluster(List.of(address), 1, Instant.now()), new ServerId(1));
+    ServerAssembly alone = start(2, address);
+    Awaitility.await().atMost(SOON).until(alone::isReady);
+    return alone;
+  }
 
   @Test
   void whoCannotJoinIsToldTheRemedy() {

@@ -165,27 +165,32 @@ class RecoveredClusterTest {
                     .hasMessageContaining("start it as usual"));
     LOST.forEach(this::stop);
     assertThat(requireMinority()).extracting(ServerInfo::id).isEqualTo(LOST);
-}
+  }
 
-private List<ServerInfo> requireMinority() throws InterruptedException {
-try (DataFolder left = DataFolder.open(data(LEFT))) {
- return OtherServers.requireMinority(left, new Recovery(left, StoreSettings.DEFAULT).members());
-}}
+  private List<ServerInfo> requireMinority() throws InterruptedException {
+    try (DataFolder left = DataFolder.open(data(LEFT))) {
+      return OtherServers.requireMinority(
+          left, new Recovery(left, StoreSettings.DEFAULT).members());
+    }
+  }
 
-/** As when the recovered server was partitioned while the command checked. */
-@Test void aWorkingQuorumKeepsServingBesideARecoveredMinority() {
- stop(LEFT);
- try (DataFolder left = DataFolder.open(data(LEFT))) { new Recovery(left, StoreSettings.DEFAULT).asNewCluster(); }
- start(LEFT);
- for (ServerId server : LOST) {
-  Awaitility.await().atMost(SOON).until(() -> Files.exists(data(server).resolve("survived")));
-  assertThat(DataFolder.isEnded(data(server))).isFalse();
- }
- try (TestClient client = new TestClient(LOST.stream().map(this::address).toList())) {
-  client.open();
-  assertThat(client.create("after")).isNotEqualTo(file);
- }
-}
+  /** As when the recovered server was partitioned while the command checked. */
+  @Test
+  void aWorkingQuorumKeepsServingBesideARecoveredMinority() {
+    stop(LEFT);
+    try (DataFolder left = DataFolder.open(data(LEFT))) {
+      new Recovery(left, StoreSettings.DEFAULT).asNewCluster();
+    }
+    start(LEFT);
+    for (ServerId server : LOST) {
+      Awaitility.await().atMost(SOON).until(() -> Files.exists(data(server).resolve("survived")));
+      assertThat(DataFolder.isEnded(data(server))).isFalse();
+    }
+    try (TestClient client = new TestClient(LOST.stream().map(this::address).toList())) {
+      client.open();
+      assertThat(client.create("after")).isNotEqualTo(file);
+    }
+  }
 
   /** As the lost ones do that were only away: with the same folder, or with nothing. */
   @Test
@@ -206,7 +211,7 @@ try (DataFolder left = DataFolder.open(data(LEFT))) {
     ClusterState there;
     try (DataFolder joining = DataFolder.open(data(back), DataFolder.Purpose.JOIN)) {
       there = OtherServers.successor(joining, address(LEFT));
-new Recovery(joining, StoreSettings.DEFAULT).join(there);
+      new Recovery(joining, StoreSettings.DEFAULT).join(there);
     }
     start(back);
     DirectoryTree.delete(data(burnt));

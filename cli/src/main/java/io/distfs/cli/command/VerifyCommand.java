@@ -33,23 +33,25 @@ final class VerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient client = new AdminClient(options.servers())) {
       Map<HostPort, HostPort> routes = routes(client.clusterState());
-Function<HostPort, VerifyReport> check = check(client).compose(shown -> routes.getOrDefault(shown, shown));
-VerifyView view = new VerifyRounds(check, System::nanoTime).ask(List.copyOf(routes.keySet()));
+      Function<HostPort, VerifyReport> check =
+          check(client).compose(shown -> routes.getOrDefault(shown, shown));
+      VerifyView view = new VerifyRounds(check, System::nanoTime).ask(List.copyOf(routes.keySet()));
       options.print(view::json, view::text);
       return exitCode(view);
     }
   }
 
   /** From each server's announced address to the one that works here: they differ behind NAT. */
-private static Map<HostPort, HostPort> routes(ClusterState state) {
-Map<HostPort, HostPort> routes = new LinkedHashMap<>();
-for (ServerInfo server : state.asOthersReachIt().map().servers()) {
- routes.put(server.address(), Objects.requireNonNull(state.map().server(server.id())).address());
-}
-return routes;
-}
+  private static Map<HostPort, HostPort> routes(ClusterState state) {
+    Map<HostPort, HostPort> routes = new LinkedHashMap<>();
+    for (ServerInfo server : state.asOthersReachIt().map().servers()) {
+      routes.put(
+          server.address(), Objects.requireNonNull(state.map().server(server.id())).address());
+    }
+    return routes;
+  }
 
-/** All servers as of one entry; without a leader, or of the first version, each as it is now. */
+  /** All servers as of one entry; without a leader, or of the first version, each as it is now. */
   private static Function<HostPort, VerifyReport> check(AdminClient client) {
     try {
       OptionalLong marked = client.mark();

@@ -28,11 +28,11 @@ public final class ClusterService {
     ClusterMap seenHere();
 
     /**
- * A server says where it is; the map may not know yet.
- *
- * @return false while the sender may be a second process with that server's ID
- */
-boolean said(ServerId server, HostPort place);
+     * A server says where it is; the map may not know yet.
+     *
+     * @return false while the sender may be a second process with that server's ID
+     */
+    boolean said(ServerId server, HostPort place);
   }
 
   /** A service over these parts. */
@@ -63,8 +63,10 @@ boolean said(ServerId server, HostPort place);
       request.requireFrom(report.server());
       HostPort place = report.key() == null ? report.here() : report.key().address();
       if (place != null && !map.said(report.server(), place)) {
-throw new FsException(Errno.EAGAIN, "the move of server " + report.server() + " to " + place + " is not confirmed");
-}
+        throw new FsException(
+            Errno.EAGAIN,
+            "the move of server " + report.server() + " to " + place + " is not confirmed");
+      }
       if (!raft.isLeader()) {
         responder.redirect(raft.leader());
         return;

@@ -123,18 +123,26 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /** Whether this cluster has had a quorum beside a cluster that was recovered from it. */
-public boolean hasSurvivedRecovery() {
- try {
-  return Files.exists(layout.survived()) && Files.readString(layout.survived()).strip().equals(map.cluster().toString());
- } catch (IOException e) { throw IoErrors.mapped("reading " + layout.survived(), e); }
-}
+  public boolean hasSurvivedRecovery() {
+    try {
+      return Files.exists(layout.survived())
+          && Files.readString(layout.survived()).strip().equals(map.cluster().toString());
+    } catch (IOException e) {
+      throw IoErrors.mapped("reading " + layout.survived(), e);
+    }
+  }
 
-/** Records {@link #hasSurvivedRecovery}, so that a restart before its peers does not retire this server. */
-public void noteSurvivedRecovery() {
- if (!hasSurvivedRecovery()) { note(layout.survived(), map.cluster().toString()); }
-}
+  /**
+   * Records {@link #hasSurvivedRecovery}, so that a restart before its peers does not retire this
+   * server.
+   */
+  public void noteSurvivedRecovery() {
+    if (!hasSurvivedRecovery()) {
+      note(layout.survived(), map.cluster().toString());
+    }
+  }
 
-/** Whether a folder has been formatted. */
+  /** Whether a folder has been formatted. */
   public static boolean isFormatted(Path root) {
     return Files.exists(new FolderLayout(root).identity());
   }

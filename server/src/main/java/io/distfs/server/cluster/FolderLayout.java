@@ -82,9 +82,11 @@ public record FolderLayout(Path root) {
   }
 
   /** {@code survived}. */
-Path survived() { return root.resolve("survived"); }
+  Path survived() {
+    return root.resolve("survived");
+  }
 
-/** {@code agreed}. */
+  /** {@code agreed}. */
   public Path agreed() {
     return root.resolve("agreed");
   }

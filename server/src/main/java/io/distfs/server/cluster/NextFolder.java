@@ -46,11 +46,15 @@ public final class NextFolder {
   }
 
   /** Deletes the draft. */
-public void discard() {
-try { DirectoryTree.delete(draft.root()); } catch (IOException e) { throw IoErrors.mapped("removing " + draft.root(), e); }
-}
+  public void discard() {
+    try {
+      DirectoryTree.delete(draft.root());
+    } catch (IOException e) {
+      throw IoErrors.mapped("removing " + draft.root(), e);
+    }
+  }
 
-/** Where to write what is to take the place of the same in the data folder. */
+  /** Where to write what is to take the place of the same in the data folder. */
   public FolderLayout layout() {
     return draft;
   }

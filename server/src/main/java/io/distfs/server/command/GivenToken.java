@@ -25,7 +25,7 @@ final class GivenToken {
 
   /** What is in the file, if there is one; nobody is asked. */
   @Nullable Token atHand() {
-    return file != null &&  isWritten(file) ? get() : null;
+    return file != null && isWritten(file) ? get() : null;
   }
 
   /**

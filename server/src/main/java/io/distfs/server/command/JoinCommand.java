@@ -65,8 +65,10 @@ final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Duration limit = wait == null ? WAIT_USUAL : TimeSpan.parse(wait);
-if (limit == null) { throw new FsException(Errno.EINVAL, "--wait " + wait + ": want a time, such as 10m"); }
-MachineOptions.Machine made = machine.prepare();
+    if (limit == null) {
+      throw new FsException(Errno.EINVAL, "--wait " + wait + ": want a time, such as 10m");
+    }
+    MachineOptions.Machine made = machine.prepare();
     ServerSettings settings = made.settings();
     ServerId replaces = replace == null ? null : ServerId.typed(replace);
     Joining joining =
@@ -78,8 +80,10 @@ MachineOptions.Machine made = machine.prepare();
             replaces,
             lost);
     boolean joins = join(joining, System.nanoTime() + limit.toNanos());
-if (replaces != null) { Arrival.requireReplaced(settings, replaces); }
-if (joins && lost) {
+    if (replaces != null) {
+      Arrival.requireReplaced(settings, replaces);
+    }
+    if (joins && lost) {
       say(
           "Files of which only the replaced server had a copy are lost: 'distfs verify' names"
               + " them.");
@@ -93,23 +97,28 @@ if (joins && lost) {
   }
 
   /** Returns whether there was anything to do. */
-private boolean join(Joining joining, long until) throws InterruptedException {
- GivenToken given = new GivenToken(tokenFile);
- if (joining.isMember()) {
-  Token token = given.atHand();
-  if (token == null || joining.knows(token)) { return false; }
- }
- Entry beside = tokenFile == null ? ServerBeside.find(joining.here()) : null;
- Entry entry = beside == null ? Entry.by(given.await(wait == null ? System.nanoTime() : until)) : beside;
- if (!Retry.whileDown(until, () -> joining.isNeeded(entry))) { return false; }
- if (!machine.isNotToStart()) {
-  Unit.stop(); // it may have the port
- }
- ServerId _ = Retry.whileDown(until, () -> joining.by(entry, this::sayWhereFormerIs));
- return true;
-}
+  private boolean join(Joining joining, long until) throws InterruptedException {
+    GivenToken given = new GivenToken(tokenFile);
+    if (joining.isMember()) {
+      Token token = given.atHand();
+      if (token == null || joining.knows(token)) {
+        return false;
+      }
+    }
+    Entry beside = tokenFile == null ? ServerBeside.find(joining.here()) : null;
+    Entry entry =
+        beside == null ? Entry.by(given.await(wait == null ? System.nanoTime() : until)) : beside;
+    if (!Retry.whileDown(until, () -> joining.isNeeded(entry))) {
+      return false;
+    }
+    if (!machine.isNotToStart()) {
+      Unit.stop(); // it may have the port
+    }
+    ServerId _ = Retry.whileDown(until, () -> joining.by(entry, this::sayWhereFormerIs));
+    return true;
+  }
 
-private void sayWhereFormerIs(Path former) {
+  private void sayWhereFormerIs(Path former) {
     say(
         "The previous contents of the data directory are now in "
             + former

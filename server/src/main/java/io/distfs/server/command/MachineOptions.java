@@ -53,7 +53,9 @@ final class MachineOptions {
   Machine prepare() {
     boolean changed = SettingsFile.complete(config, missing());
     return new Machine(
-        config.toAbsolutePath(), changed, ServerKeys.announced(ServerKeys.settings(ServerKeys.load(config))));
+        config.toAbsolutePath(),
+        changed,
+        ServerKeys.announced(ServerKeys.settings(ServerKeys.load(config))));
   }
 
   /** Whether the service is left alone. */
@@ -76,13 +78,16 @@ final class MachineOptions {
       missing.put(ServerKeys.LISTEN.name(), listen.toString());
     }
     if (address != null) {
- HostPort wanted = withPort(address.strip(), listen);
- if (have == null || !have.get(ServerKeys.ADDRESS).equals(Optional.of(wanted))) { missing.put(ServerKeys.ADDRESS.name(), wanted.toString()); }
-} else if (have == null || have.get(ServerKeys.ADDRESS).isEmpty()) {
- // Not written, so that it follows DHCP. If there is none, fail before the file changes.
- HostPort _ = OwnAddress.detect(have == null ? Path.of(DATA_USUAL) : have.get(ServerKeys.DATA), listen);
-}
-return missing;
+      HostPort wanted = withPort(address.strip(), listen);
+      if (have == null || !have.get(ServerKeys.ADDRESS).equals(Optional.of(wanted))) {
+        missing.put(ServerKeys.ADDRESS.name(), wanted.toString());
+      }
+    } else if (have == null || have.get(ServerKeys.ADDRESS).isEmpty()) {
+      // Not written, so that it follows DHCP. If there is none, fail before the file changes.
+      HostPort _ =
+          OwnAddress.detect(have == null ? Path.of(DATA_USUAL) : have.get(ServerKeys.DATA), listen);
+    }
+    return missing;
   }
 
   /** With the port the server listens on, unless another was said. */

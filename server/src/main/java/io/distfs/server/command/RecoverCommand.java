@@ -45,7 +45,7 @@ final class RecoverCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description = "Configuration file (default: ${DEFAULT-VALUE}).")
-private Path config = Path.of("/etc/distfs/server.yaml");
+  private Path config = Path.of("/etc/distfs/server.yaml");
 
   @Option(
       names = "--as-new-cluster",
@@ -86,13 +86,14 @@ private Path config = Path.of("/etc/distfs/server.yaml");
     }
   }
 
-  private void goOn(Recovery recovery, DataFolder folder, HostPort address) throws InterruptedException {
-ServerInfo self = folder.self();
-Recovery.Reach reach = recovery.reach();
+  private void goOn(Recovery recovery, DataFolder folder, HostPort address)
+      throws InterruptedException {
+    ServerInfo self = folder.self();
+    Recovery.Reach reach = recovery.reach();
     print("Server %s has %s.", self.id(), text(reach));
     for (ServerInfo silent : OtherServers.requireMinority(folder, recovery.members())) {
-print("Server %s at %s does not respond.", silent.id(), silent.address());
-}
+      print("Server %s at %s does not respond.", silent.id(), silent.address());
+    }
     requireConsent("The others must never be servers of the old cluster again.");
     ClusterMap map = recovery.asNewCluster();
     print(
@@ -100,7 +101,8 @@ print("Server %s at %s does not respond.", silent.id(), silent.address());
         self.id(), map.cluster());
     if (map.servers().size() > 1) {
       print(
-          "On others that are left: distfs-server recover --config FILE --join %s%nFor each lost server N: distfs-server join --replace N%nKeep the old servers off until then: a majority of them would go on serving the old files.", address);
+          "On others that are left: distfs-server recover --config FILE --join %s%nFor each lost server N: distfs-server join --replace N%nKeep the old servers off until then: a majority of them would go on serving the old files.",
+          address);
     }
   }
 

@@ -60,7 +60,8 @@ final class ServerCommand implements Callable<Integer> {
             List.of(ServerKeys.LOG_LEVEL, ServerKeys.LOG_FILE),
             ServerCommand::log));
     ServerSettings server =
-        ServerKeys.announced(ServerKeys.settings(settings)).withPeer(peer == null ? null : HostPort.parse(peer));
+        ServerKeys.announced(ServerKeys.settings(settings))
+            .withPeer(peer == null ? null : HostPort.parse(peer));
     if (note != null) {
       FirstStart.prepare(server, note);
     }

@@ -154,9 +154,12 @@ final class ServerKeys {
         null);
   }
 
-/** The settings with {@code address: auto} resolved, as the server would announce it now. */
-static ServerSettings announced(ServerSettings settings) {
- HostPort address = settings.address().equals(settings.listen()) ? OwnAddress.detect(settings.data(), settings.listen()) : settings.address();
- return settings.withAddress(OwnAddress.withoutZone(address));
-}
+  /** The settings with {@code address: auto} resolved, as the server would announce it now. */
+  static ServerSettings announced(ServerSettings settings) {
+    HostPort address =
+        settings.address().equals(settings.listen())
+            ? OwnAddress.detect(settings.data(), settings.listen())
+            : settings.address();
+    return settings.withAddress(OwnAddress.withoutZone(address));
+  }
 }

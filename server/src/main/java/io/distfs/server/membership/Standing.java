@@ -41,9 +41,9 @@ public final class Standing {
 
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);
 
-private final long incarnation = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-private final RecoveryConflict conflict;
-private final DataFolder folder;
+  private final long incarnation = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+  private final RecoveryConflict conflict;
+  private final DataFolder folder;
   private final Supplier<Set<HostPort>> others;
   private final OldCopies copies;
   private final NettyRpcClient rpc;
@@ -52,8 +52,8 @@ private final DataFolder folder;
   /** Confined to the caller of {@link #run}. */
   private int calls;
 
-/** The greetings in flight; confined likewise. */
-private List<CompletableFuture<Greeting>> round = List.of();
+  /** The greetings in flight; confined likewise. */
+  private List<CompletableFuture<Greeting>> round = List.of();
 
   /**
    * Of the server of a folder.
@@ -67,7 +67,8 @@ private List<CompletableFuture<Greeting>> round = List.of();
       OldCopies copies,
       NettyRpcClient rpc,
       Consumer<Throwable> onFailure) {
-    this.folder = folder; this.conflict = new RecoveryConflict(folder.hasSurvivedRecovery());
+    this.folder = folder;
+    this.conflict = new RecoveryConflict(folder.hasSurvivedRecovery());
     this.others = others;
     this.copies = copies;
     this.rpc = rpc;
@@ -86,7 +87,8 @@ private List<CompletableFuture<Greeting>> round = List.of();
             adminSocket,
             isOver(state, peer),
             copies.logEnd(),
-            copies.logEnd(peer.server()), incarnation);
+            copies.logEnd(peer.server()),
+            incarnation);
       }
 
       @Override
@@ -110,104 +112,127 @@ private List<CompletableFuture<Greeting>> round = List.of();
    * back after its cluster was recovered without it has a leader.
    */
   public void run(RaftEngine raft) {
- if (!round.stream().allMatch(CompletableFuture::isDone)) { return; }
- List<CompletableFuture<Greeting>> finished = round;
- round = List.of();
- boolean hasLeader = raft.leader() != null;
- checkRecovery(finished, hasLeader);
- if (!hasLeader || ++calls % CALLS_WITH_LEADER == 0) {
-  round = others.get().stream().map(server -> greet(server, hasLeader)).toList();
- }
-}
-
-private CompletableFuture<Greeting> greet(HostPort server, boolean hasLeader) {
- return rpc.greet(server).whenComplete((answer, error) -> {
-   if (answer == null) {
-    LOG.debug("{} says nothing: {}", server, String.valueOf(error));
-   } else if (isReplaced(answer)) {
-    onFailure.accept(end(replaced()));
-   } else if (!hasLeader) {
-    checkRegistration(server);
-   }
- });
-}
-
-private void checkRecovery(List<CompletableFuture<Greeting>> greetings, boolean hasLeader) {
- FsException over = null;
- int responding = 1;
- for (CompletableFuture<Greeting> greeting : greetings) {
-  if (!greeting.isCompletedExceptionally()) {
-   responding++;
-  } else if (greeting.exceptionNow() instanceof FsException e && e.errno() == Errno.ESTALE) {
-   over = e;
+    if (!round.stream().allMatch(CompletableFuture::isDone)) {
+      return;
+    }
+    List<CompletableFuture<Greeting>> finished = round;
+    round = List.of();
+    boolean hasLeader = raft.leader() != null;
+    checkRecovery(finished, hasLeader);
+    if (!hasLeader || ++calls % CALLS_WITH_LEADER == 0) {
+      round = others.get().stream().map(server -> greet(server, hasLeader)).toList();
+    }
   }
- }
- if (over == null) { return; }
- switch (conflict.next(hasLeader || 2 * responding > greetings.size() + 1)) {
-  case WAIT -> LOG.debug("{}; waiting for a quorum", over.detail());
-  case RETIRE -> onFailure.accept(end(recovered(over)));
-  case KEEP_SERVING -> {
-   LOG.warn("a recovered server claims that {}, but this cluster has had a quorum since and keeps serving. The two filesystems diverge: stop one side, see docs/operations/recovery.md", over.detail());
-   folder.noteSurvivedRecovery();
+
+  private CompletableFuture<Greeting> greet(HostPort server, boolean hasLeader) {
+    return rpc.greet(server)
+        .whenComplete(
+            (answer, error) -> {
+              if (answer == null) {
+                LOG.debug("{} says nothing: {}", server, String.valueOf(error));
+              } else if (isReplaced(answer)) {
+                onFailure.accept(end(replaced()));
+              } else if (!hasLeader) {
+                checkRegistration(server);
+              }
+            });
   }
- }
-}
 
-/** Finds out why no leader contacts this server, by asking a peer that responds. */
-private void checkRegistration(HostPort peer) {
- var _ = rpc.question(peer, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
-   .thenApply(ClusterCodec::decodeState)
-   .thenCompose(this::retireIfDuplicate)
-   .exceptionally(error -> {
-     if (error.getCause() instanceof FsException e && e.errno() == Errno.EACCES) {
-      LOG.warn("{} does not accept this server's key. If it was removed, run 'distfs-server join' here with a token from 'distfs token server'", peer);
-     } else {
-      LOG.debug("checking this server's address with {}: {}", peer, error.toString());
-     }
-     return null;
-   });
-}
-
-/** Of two processes with one ID, the one at the leader's address for that ID stays. */
-private CompletableFuture<Void> retireIfDuplicate(ClusterState state) {
- ServerInfo registered = state.map().server(folder.self().id());
- if (registered == null || !state.answering().equals(state.leader())) { return CompletableFuture.completedFuture(null); }
- return rpc.greet(registered.address()).thenAccept(answer -> {
-   if (isDuplicate(answer)) { onFailure.accept(end(duplicate(registered.address()))); }
- });
-}
-
-/**
- * Refuses a folder whose address has a server of its own number already, or the one that has
- * replaced it: this folder is the copy, and ends before it has voted. To be called before this
- * server listens.
- *
- * @param addresses where this server was reached when it last ran
- * @throws FsException ESTALE
- */
-public void requireOwnPlace(Set<HostPort> addresses) {
- for (HostPort address : addresses) {
-  Greeting answer;
-  try {
-   answer = rpc.greet(address).join();
-  } catch (CompletionException e) {
-   LOG.debug("no server of this cluster has {}", address, e); // as it should be
-   continue;
+  private void checkRecovery(List<CompletableFuture<Greeting>> greetings, boolean hasLeader) {
+    FsException over = null;
+    int responding = 1;
+    for (CompletableFuture<Greeting> greeting : greetings) {
+      if (!greeting.isCompletedExceptionally()) {
+        responding++;
+      } else if (greeting.exceptionNow() instanceof FsException e && e.errno() == Errno.ESTALE) {
+        over = e;
+      }
+    }
+    if (over == null) {
+      return;
+    }
+    switch (conflict.next(hasLeader || 2 * responding > greetings.size() + 1)) {
+      case WAIT -> LOG.debug("{}; waiting for a quorum", over.detail());
+      case RETIRE -> onFailure.accept(end(recovered(over)));
+      case KEEP_SERVING -> {
+        LOG.warn(
+            "a recovered server claims that {}, but this cluster has had a quorum since and keeps serving. The two filesystems diverge: stop one side, see docs/operations/recovery.md",
+            over.detail());
+        folder.noteSurvivedRecovery();
+      }
+    }
   }
-  if (isReplaced(answer)) { throw end(replaced()); }
-  if (isDuplicate(answer)) { throw end(duplicate(address)); }
- }
-}
 
-private boolean isDuplicate(Greeting answer) {
- return answer.incarnationOf(folder.self().id()).orElse(incarnation) != incarnation;
-}
+  /** Finds out why no leader contacts this server, by asking a peer that responds. */
+  private void checkRegistration(HostPort peer) {
+    var _ =
+        rpc.question(peer, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
+            .thenApply(ClusterCodec::decodeState)
+            .thenCompose(this::retireIfDuplicate)
+            .exceptionally(
+                error -> {
+                  if (error.getCause() instanceof FsException e && e.errno() == Errno.EACCES) {
+                    LOG.warn(
+                        "{} does not accept this server's key. If it was removed, run 'distfs-server join' here with a token from 'distfs token server'",
+                        peer);
+                  } else {
+                    LOG.debug("checking this server's address with {}: {}", peer, error.toString());
+                  }
+                  return null;
+                });
+  }
 
-private String duplicate(HostPort address) {
- return "server %s runs at %s already, from another directory than %s: one of them is a copy, and this one is retired. 'distfs-server join' makes it a new server".formatted(folder.self().id(), address, folder.layout().root().toAbsolutePath());
-}
+  /** Of two processes with one ID, the one at the leader's address for that ID stays. */
+  private CompletableFuture<Void> retireIfDuplicate(ClusterState state) {
+    ServerInfo registered = state.map().server(folder.self().id());
+    if (registered == null || !state.answering().equals(state.leader())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return rpc.greet(registered.address())
+        .thenAccept(
+            answer -> {
+              if (isDuplicate(answer)) {
+                onFailure.accept(end(duplicate(registered.address())));
+              }
+            });
+  }
 
-private static boolean isReplaced(Greeting answer) {
+  /**
+   * Refuses a folder whose address has a server of its own number already, or the one that has
+   * replaced it: this folder is the copy, and ends before it has voted. To be called before this
+   * server listens.
+   *
+   * @param addresses where this server was reached when it last ran
+   * @throws FsException ESTALE
+   */
+  public void requireOwnPlace(Set<HostPort> addresses) {
+    for (HostPort address : addresses) {
+      Greeting answer;
+      try {
+        answer = rpc.greet(address).join();
+      } catch (CompletionException e) {
+        LOG.debug("no server of this cluster has {}", address, e); // as it should be
+        continue;
+      }
+      if (isReplaced(answer)) {
+        throw end(replaced());
+      }
+      if (isDuplicate(answer)) {
+        throw end(duplicate(address));
+      }
+    }
+  }
+
+  private boolean isDuplicate(Greeting answer) {
+    return answer.incarnationOf(folder.self().id()).orElse(incarnation) != incarnation;
+  }
+
+  private String duplicate(HostPort address) {
+    return "server %s runs at %s already, from another directory than %s: one of them is a copy, and this one is retired. 'distfs-server join' makes it a new server"
+        .formatted(folder.self().id(), address, folder.layout().root().toAbsolutePath());
+  }
+
+  private static boolean isReplaced(Greeting answer) {
     Introduction there = answer.introduction();
     return there != null && there.isReplaced();
   }

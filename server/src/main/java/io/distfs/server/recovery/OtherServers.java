@@ -20,86 +20,111 @@ import java.util.concurrent.CompletionException;
 
 /** What {@code recover} checks with the other servers before it changes anything. Stateless. */
 public final class OtherServers {
- /** A lost packet or a slow handshake must not pass for a lost server. */
- private static final int ATTEMPTS = 3;
+  /** A lost packet or a slow handshake must not pass for a lost server. */
+  private static final int ATTEMPTS = 3;
 
- private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration PAUSE = Duration.ofMillis(500);
 
- private OtherServers() {}
+  private OtherServers() {}
 
- /**
-  * Returns if too few of the others respond for a quorum.
-  *
-  * @param map with the addresses at which this machine reaches the servers
-  * @return the servers that do not respond
-  * @throws FsException EBUSY if there is a quorum, with this server or without it, or a recovered cluster
-  */
- public static List<ServerInfo> requireMinority(DataFolder folder, ClusterMap map) throws InterruptedException {
-  List<ServerInfo> silent = new ArrayList<>(map.servers());
-  silent.removeIf(server -> server.id().equals(folder.self().id()));
-  int others = silent.size();
-  try (PeerClient peers = new PeerClient(folder.layout(), map.cluster())) {
-   for (int attempt = 0; attempt < ATTEMPTS && !silent.isEmpty(); attempt++) {
-    Thread.sleep(PAUSE.multipliedBy(attempt));
-    Map<ServerInfo, CompletableFuture<ClusterState>> asked = new LinkedHashMap<>();
-    silent.forEach(server -> asked.put(server, peers.state(server.address())));
-    asked.forEach((server, response) -> {
-      if (responds(server, response)) { silent.remove(server); }
-    });
-    int responding = others - silent.size();
-    if (responding > 0 && 2 * (responding + 1) > map.servers().size()) {
-     throw quorum("%d of the %d other servers respond".formatted(responding, others));
+  /**
+   * Returns if too few of the others respond for a quorum.
+   *
+   * @param map with the addresses at which this machine reaches the servers
+   * @return the servers that do not respond
+   * @throws FsException EBUSY if there is a quorum, with this server or without it, or a recovered
+   *     cluster
+   */
+  public static List<ServerInfo> requireMinority(DataFolder folder, ClusterMap map)
+      throws InterruptedException {
+    List<ServerInfo> silent = new ArrayList<>(map.servers());
+    silent.removeIf(server -> server.id().equals(folder.self().id()));
+    int others = silent.size();
+    try (PeerClient peers = new PeerClient(folder.layout(), map.cluster())) {
+      for (int attempt = 0; attempt < ATTEMPTS && !silent.isEmpty(); attempt++) {
+        Thread.sleep(PAUSE.multipliedBy(attempt));
+        Map<ServerInfo, CompletableFuture<ClusterState>> asked = new LinkedHashMap<>();
+        silent.forEach(server -> asked.put(server, peers.state(server.address())));
+        asked.forEach(
+            (server, response) -> {
+              if (responds(server, response)) {
+                silent.remove(server);
+              }
+            });
+        int responding = others - silent.size();
+        if (responding > 0 && 2 * (responding + 1) > map.servers().size()) {
+          throw quorum("%d of the %d other servers respond".formatted(responding, others));
+        }
+      }
     }
-   }
+    return List.copyOf(silent);
   }
-  return List.copyOf(silent);
- }
 
- private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {
-  try {
-   // The membership may have changed while this server was off: a leader settles it.
-   ServerId leader = response.join().leader();
-   if (leader != null) { throw quorum("%s reports that server %s leads".formatted(server.address(), leader)); }
-   return true;
-  } catch (CompletionException e) {
-   Errno errno = cause(e).errno();
-   if (errno == Errno.ESTALE) {
-    throw new FsException(Errno.EBUSY, "this cluster has been recovered already: run 'distfs-server recover --join %s'".formatted(server.address()), e);
-   }
-   return errno == Errno.EACCES; // it runs, and has removed this server's key
+  private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {
+    try {
+      // The membership may have changed while this server was off: a leader settles it.
+      ServerId leader = response.join().leader();
+      if (leader != null) {
+        throw quorum("%s reports that server %s leads".formatted(server.address(), leader));
+      }
+      return true;
+    } catch (CompletionException e) {
+      Errno errno = cause(e).errno();
+      if (errno == Errno.ESTALE) {
+        throw new FsException(
+            Errno.EBUSY,
+            "this cluster has been recovered already: run 'distfs-server recover --join %s'"
+                .formatted(server.address()),
+            e);
+      }
+      return errno == Errno.EACCES; // it runs, and has removed this server's key
+    }
   }
- }
 
- private static FsException quorum(String evidence) {
-  return new FsException(Errno.EBUSY, "the quorum is not lost (%s). This server needs no recovery: start it as usual".formatted(evidence));
- }
-
- /**
-  * The cluster of a server, if it was recovered from that of the data directory.
-  *
-  * @throws FsException EINVAL if it is another one, EHOSTDOWN if the server does not respond
-  */
- public static ClusterState successor(DataFolder folder, HostPort server) {
-  ClusterId old = folder.map().cluster();
-  try (PeerClient member = new PeerClient(folder.layout(), old)) {
-   ClusterState _ = member.state(server).join();
-   throw new FsException(Errno.EINVAL, "%s is of the same cluster: start this server as usual".formatted(server));
-  } catch (CompletionException e) {
-   if (cause(e).errno() == Errno.EPROTO) {
-    throw new FsException(Errno.EINVAL, "the cluster of %s was not recovered from this server's, %s".formatted(server, old), e);
-   }
-   if (cause(e).errno() != Errno.ESTALE) { throw cause(e); }
+  private static FsException quorum(String evidence) {
+    return new FsException(
+        Errno.EBUSY,
+        "the quorum is not lost (%s). This server needs no recovery: start it as usual"
+            .formatted(evidence));
   }
-  try (PeerClient visitor = new PeerClient(folder.layout(), null)) {
-   return visitor.state(server).join();
-  } catch (CompletionException e) {
-   throw cause(e).errno() == Errno.EACCES
-     ? new FsException(Errno.EACCES, "the recovered cluster has replaced this server or removed its key: move the data directory away and run 'distfs-server join'", e)
-     : cause(e);
-  }
- }
 
- private static FsException cause(CompletionException e) {
-  return e.getCause() instanceof FsException known ? known : new FsException(Errno.EIO, "asking a server: " + e.getCause(), e);
- }
+  /**
+   * The cluster of a server, if it was recovered from that of the data directory.
+   *
+   * @throws FsException EINVAL if it is another one, EHOSTDOWN if the server does not respond
+   */
+  public static ClusterState successor(DataFolder folder, HostPort server) {
+    ClusterId old = folder.map().cluster();
+    try (PeerClient member = new PeerClient(folder.layout(), old)) {
+      ClusterState _ = member.state(server).join();
+      throw new FsException(
+          Errno.EINVAL, "%s is of the same cluster: start this server as usual".formatted(server));
+    } catch (CompletionException e) {
+      if (cause(e).errno() == Errno.EPROTO) {
+        throw new FsException(
+            Errno.EINVAL,
+            "the cluster of %s was not recovered from this server's, %s".formatted(server, old),
+            e);
+      }
+      if (cause(e).errno() != Errno.ESTALE) {
+        throw cause(e);
+      }
+    }
+    try (PeerClient visitor = new PeerClient(folder.layout(), null)) {
+      return visitor.state(server).join();
+    } catch (CompletionException e) {
+      throw cause(e).errno() == Errno.EACCES
+          ? new FsException(
+              Errno.EACCES,
+              "the recovered cluster has replaced this server or removed its key: move the data directory away and run 'distfs-server join'",
+              e)
+          : cause(e);
+    }
+  }
+
+  private static FsException cause(CompletionException e) {
+    return e.getCause() instanceof FsException known
+        ? known
+        : new FsException(Errno.EIO, "asking a server: " + e.getCause(), e);
+  }
 }

@@ -107,54 +107,69 @@ public final class Recovery {
    */
   public ClusterMap asNewCluster() {
     requireState();
-NextFolder next = NextFolder.of(folder);
-ClusterMap born = withReplayedCopy(next, store -> {
-  ClusterMap map = places(new StateFacts(store));
-  Renewal.renew(store, map.cluster(), Objects.requireNonNull(map.server(self())));
-  MetadataState state = MetadataState.open(store, map, Level.HIGHEST);
-  NewGroup.begin(RaftSettings.of(self(), map, next.layout().raft()), state);
-  return map;
-});
-next.commit(born, Level.HIGHEST, folder.self());
-return born;
-}
-
-/** The cluster as of the end of this server's log, with the addresses that work on this machine. */
-public ClusterMap members() {
- return inspect(store -> {
-   MetadataState state = MetadataState.open(store, folder.map(), folder.level());
-   KnownKeys keys = new KnownKeys(state, Neighbours.load(layout.neighbours()));
-   HostPort here = folder.self().address();
-   return new Whereabouts(new Whereabouts.Own(self(), here, here), null, state, keys).seenHere();
- });
-}
-
-/**
- * Reads the metadata as of the end of the log, and changes nothing. After a crash {@code meta/}
- * alone may lack any number of changes.
- */
-public <T> T inspect(Function<RocksDbMetaStore, T> reader) {
- requireState();
- NextFolder scratch = NextFolder.of(folder);
- try { return withReplayedCopy(scratch, reader); } finally { scratch.discard(); }
-}
-
-private <T> T withReplayedCopy(NextFolder next, Function<RocksDbMetaStore, T> action) {
- try {
-  Path copy = Files.createDirectory(next.layout().root().resolve("copy"));
-  try (RocksDbMetaStore store = RocksDbMetaStore.open(layout.meta(), settings)) { store.checkpoint(copy); }
-  T result;
-  try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
-   store.load(copy);
-   replay(store);
-   result = action.apply(store);
+    NextFolder next = NextFolder.of(folder);
+    ClusterMap born =
+        withReplayedCopy(
+            next,
+            store -> {
+              ClusterMap map = places(new StateFacts(store));
+              Renewal.renew(store, map.cluster(), Objects.requireNonNull(map.server(self())));
+              MetadataState state = MetadataState.open(store, map, Level.HIGHEST);
+              NewGroup.begin(RaftSettings.of(self(), map, next.layout().raft()), state);
+              return map;
+            });
+    next.commit(born, Level.HIGHEST, folder.self());
+    return born;
   }
-  DirectoryTree.delete(copy);
-  return result;
- } catch (IOException e) { throw new FsException(Errno.EIO, "copying the metadata: " + e, e); }
-}
 
-private ServerId self() {
+  /**
+   * The cluster as of the end of this server's log, with the addresses that work on this machine.
+   */
+  public ClusterMap members() {
+    return inspect(
+        store -> {
+          MetadataState state = MetadataState.open(store, folder.map(), folder.level());
+          KnownKeys keys = new KnownKeys(state, Neighbours.load(layout.neighbours()));
+          HostPort here = folder.self().address();
+          return new Whereabouts(new Whereabouts.Own(self(), here, here), null, state, keys)
+              .seenHere();
+        });
+  }
+
+  /**
+   * Reads the metadata as of the end of the log, and changes nothing. After a crash {@code meta/}
+   * alone may lack any number of changes.
+   */
+  public <T> T inspect(Function<RocksDbMetaStore, T> reader) {
+    requireState();
+    NextFolder scratch = NextFolder.of(folder);
+    try {
+      return withReplayedCopy(scratch, reader);
+    } finally {
+      scratch.discard();
+    }
+  }
+
+  private <T> T withReplayedCopy(NextFolder next, Function<RocksDbMetaStore, T> action) {
+    try {
+      Path copy = Files.createDirectory(next.layout().root().resolve("copy"));
+      try (RocksDbMetaStore store = RocksDbMetaStore.open(layout.meta(), settings)) {
+        store.checkpoint(copy);
+      }
+      T result;
+      try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
+        store.load(copy);
+        replay(store);
+        result = action.apply(store);
+      }
+      DirectoryTree.delete(copy);
+      return result;
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "copying the metadata: " + e, e);
+    }
+  }
+
+  private ServerId self() {
     return folder.self().id();
   }
 
@@ -184,12 +199,12 @@ private ServerId self() {
    * number and blocks: what they hold of the files there is there again.
    *
    * @param cluster as one of its servers describes it
- */
-public void join(ClusterState cluster) {
-ClusterMap map = cluster.map();
-int level = cluster.local().level();
-NextFolder next = NextFolder.of(folder);
-Neighbours.write(next.layout().neighbours(), cluster.local().keyed());
+   */
+  public void join(ClusterState cluster) {
+    ClusterMap map = cluster.map();
+    int level = cluster.local().level();
+    NextFolder next = NextFolder.of(folder);
+    Neighbours.write(next.layout().neighbours(), cluster.local().keyed());
     try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
       JRaftEngine.prepare(next.layout().raft(), MetadataState.open(store, map, level));
       // Its queue of deletions begins anew there.

@@ -95,8 +95,8 @@ public final class KnownKeys implements KeyDirectory {
       case Mutation.Access(AccessChange.RemoveKey _) -> change();
       case Mutation.SeatServer _ -> change(); // the key of the one before it is gone
       case Mutation.Members(MemberChange.Join joined) -> told(joined.key());
-case Mutation.Members(MemberChange.NoteLogs _) -> {}
-case Mutation.Members _ -> change(); // a server that leaves takes keys with it
+      case Mutation.Members(MemberChange.NoteLogs _) -> {}
+      case Mutation.Members _ -> change(); // a server that leaves takes keys with it
       default -> {}
     }
   }

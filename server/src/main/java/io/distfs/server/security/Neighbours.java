@@ -63,11 +63,15 @@ public final class Neighbours {
   }
 
   /** The last known address of a server, or null. */
-public @Nullable HostPort address(ServerId server) {
-return servers.stream().filter(each -> each.server().equals(server)).map(KeyedServer::address).findFirst().orElse(null);
-}
+  public @Nullable HostPort address(ServerId server) {
+    return servers.stream()
+        .filter(each -> each.server().equals(server))
+        .map(KeyedServer::address)
+        .findFirst()
+        .orElse(null);
+  }
 
-/** Those that were heard of last. */
+  /** Those that were heard of last. */
   public List<KeyedServer> servers() {
     return servers;
   }

@@ -28,57 +28,87 @@ import org.jspecify.annotations.Nullable;
  * to commands what {@link Whereabouts} is to a running server. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
- /** The account of an installed server. */
- public static final String SERVER_USER = "distfs";
+  /** The account of an installed server. */
+  public static final String SERVER_USER = "distfs";
 
- /** Includes loading TLS in a JVM that has just started. */
- private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
+  /** Includes loading TLS in a JVM that has just started. */
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
 
- private final Map<ServerId, KeyedServer> known = new ConcurrentHashMap<>();
- private final NettyRpcClient rpc;
+  private final Map<ServerId, KeyedServer> known = new ConcurrentHashMap<>();
+  private final NettyRpcClient rpc;
 
- /** @param cluster the only one to talk to; null for that of the first server reached */
- public PeerClient(FolderLayout layout, @Nullable ClusterId cluster) {
-  learn(Neighbours.load(layout.neighbours()).servers());
-  rpc = new NettyRpcClient(new Identity(Identity.Role.TOOL, cluster, null), ServerTrust.user(SERVER_USER),
-     () -> new ClientTls(NodeKey.load(layout.key()), this::isServer));
- }
-
- private boolean isServer(KeyId key) { return known.values().stream().anyMatch(server -> server.key().equals(key)); }
-
- /** Trusts these servers too. */
- public void learn(List<KeyedServer> servers) { servers.forEach(server -> known.put(server.server(), server)); }
-
- /** The servers with a key that are known so far, the directory's own included. */
- public List<KeyedServer> servers() { return List.copyOf(known.values()); }
-
- /** The cluster as one server sees it, or exceptionally an FsException. */
- public CompletableFuture<ClusterState> state(HostPort server) {
-  return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT).thenApply(ClusterCodec::decodeState);
- }
-
- /** As {@link #state}, blocking; null if the server does not tell. */
- public @Nullable ClusterState stateOrNull(HostPort server) { return state(server).exceptionally(_ -> null).join(); }
-
- /** The leader's view, found through what one server has said; null if no leader responds. */
- public @Nullable ClusterState leaderState(ClusterState first) {
-  if (isOfLeader(first)) { return first; }
-  learn(first.local().keyed());
-  ServerInfo leader = first.leader() == null ? null : first.map().server(first.leader());
-  List<HostPort> candidates = leader == null ? servers().stream().map(KeyedServer::address).toList() : List.of(leader.address());
-  for (HostPort candidate : candidates) {
-   ClusterState state = stateOrNull(candidate);
-   if (state != null && isOfLeader(state)) { return state; }
+  /**
+   * @param cluster the only one to talk to; null for that of the first server reached
+   */
+  public PeerClient(FolderLayout layout, @Nullable ClusterId cluster) {
+    learn(Neighbours.load(layout.neighbours()).servers());
+    rpc =
+        new NettyRpcClient(
+            new Identity(Identity.Role.TOOL, cluster, null),
+            ServerTrust.user(SERVER_USER),
+            () -> new ClientTls(NodeKey.load(layout.key()), this::isServer));
   }
-  return null;
- }
 
- private static boolean isOfLeader(ClusterState state) { return state.answering().equals(state.leader()); }
+  private boolean isServer(KeyId key) {
+    return known.values().stream().anyMatch(server -> server.key().equals(key));
+  }
 
- /** The incarnation that responds as that server at an address, if any does. */
- public OptionalLong incarnation(ServerId server, HostPort address) {
-  return rpc.greet(address).handle((greeting, _) -> greeting == null ? OptionalLong.empty() : greeting.incarnationOf(server)).join();
- }
+  /** Trusts these servers too. */
+  public void learn(List<KeyedServer> servers) {
+    servers.forEach(server -> known.put(server.server(), server));
+  }
 
- @Override public void close() { rpc.close(); }
+  /** The servers with a key that are known so far, the directory's own included. */
+  public List<KeyedServer> servers() {
+    return List.copyOf(known.values());
+  }
+
+  /** The cluster as one server sees it, or exceptionally an FsException. */
+  public CompletableFuture<ClusterState> state(HostPort server) {
+    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
+        .thenApply(ClusterCodec::decodeState);
+  }
+
+  /** As {@link #state}, blocking; null if the server does not tell. */
+  public @Nullable ClusterState stateOrNull(HostPort server) {
+    return state(server).exceptionally(_ -> null).join();
+  }
+
+  /** The leader's view, found through what one server has said; null if no leader responds. */
+  public @Nullable ClusterState leaderState(ClusterState first) {
+    if (isOfLeader(first)) {
+      return first;
+    }
+    learn(first.local().keyed());
+    ServerInfo leader = first.leader() == null ? null : first.map().server(first.leader());
+    List<HostPort> candidates =
+        leader == null
+            ? servers().stream().map(KeyedServer::address).toList()
+            : List.of(leader.address());
+    for (HostPort candidate : candidates) {
+      ClusterState state = stateOrNull(candidate);
+      if (state != null && isOfLeader(state)) {
+        return state;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isOfLeader(ClusterState state) {
+    return state.answering().equals(state.leader());
+  }
+
+  /** The incarnation that responds as that server at an address, if any does. */
+  public OptionalLong incarnation(ServerId server, HostPort address) {
+    return rpc.greet(address)
+        .handle(
+            (greeting, _) ->
+                greeting == null ? OptionalLong.empty() : greeting.incarnationOf(server))
+        .join();
+  }
+
+  @Override
+  public void close() {
+    rpc.close();
+  }
 }

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Whereabouts implements Peers {
   /** Stands in a map for a server whose address went with its key. Never resolves (RFC 6761). */
-private static final HostPort UNKNOWN = new HostPort("key-removed.invalid", HostPort.DEFAULT_PORT);
+  private static final HostPort UNKNOWN =
+      new HostPort("key-removed.invalid", HostPort.DEFAULT_PORT);
 
-private final Own own;
+  private final Own own;
   private final @Nullable HostPort peer;
   private final MetadataState state;
   private final KnownKeys keys;
@@ -86,16 +87,20 @@ private final Own own;
       return known;
     }
     Members.Waiting waiting = state.members().waiting(server); // without a key, so of this machine
-    return waiting == null || waiting.server().address().equals(own.here()) ? null : waiting.server().address();
+    return waiting == null || waiting.server().address().equals(own.here())
+        ? null
+        : waiting.server().address();
   }
 
   /** The cluster map with the addresses that work on this machine. */
-public ClusterMap seenHere() { return view().seenHere(); }
+  public ClusterMap seenHere() {
+    return view().seenHere();
+  }
 
-/** The cluster map with the addresses that other machines use: the one for messages and logs. */
-public ClusterMap announced() {
- return KeyedServer.locate(seenHere(), keyed());
-}
+  /** The cluster map with the addresses that other machines use: the one for messages and logs. */
+  public ClusterMap announced() {
+    return KeyedServer.locate(seenHere(), keyed());
+  }
 
   /** Of all servers that are known. */
   public Collection<HostPort> all() {
@@ -178,7 +183,8 @@ public ClusterMap announced() {
     addresses.replace(own.server(), own.here());
     List<ServerInfo> servers =
         map.servers().stream()
-            .map(server -> server.at(addresses.getOrDefault(server.id(), UNKNOWN))).toList();
+            .map(server -> server.at(addresses.getOrDefault(server.id(), UNKNOWN)))
+            .toList();
     return new View(
         map,
         keyed,
@@ -197,18 +203,26 @@ public ClusterMap announced() {
     Map<ServerId, HostPort> elsewhere = new HashMap<>();
     keyed.forEach(server -> elsewhere.put(server.server(), server.address()));
     Map<ServerId, HostPort> addresses = new HashMap<>(elsewhere);
-    
+
     ServerInfo own = map.server(self);
-HostPort ownElsewhere = elsewhere.get(self);
+    HostPort ownElsewhere = elsewhere.get(self);
     for (ServerInfo server : map.servers()) {
       HostPort there = elsewhere.get(server.id());
       // Servers of one machine differ in their loopback addresses. One that several servers have
-// would lead to whichever of them runs here.
-boolean isUnique = map.servers().stream().filter(other -> other.address().equals(server.address())).count() == 1;
-boolean isBeside = there == null ? isUnique || keyed.isEmpty()
-   : ownElsewhere == null ? isUnique
-   : own != null && !own.address().equals(server.address()) && there.host().equals(ownElsewhere.host()) && machines.getOrDefault(self, "").equals(machines.get(server.id()));
-if (isBeside || server.id().equals(self)) {
+      // would lead to whichever of them runs here.
+      boolean isUnique =
+          map.servers().stream().filter(other -> other.address().equals(server.address())).count()
+              == 1;
+      boolean isBeside =
+          there == null
+              ? isUnique || keyed.isEmpty()
+              : ownElsewhere == null
+                  ? isUnique
+                  : own != null
+                      && !own.address().equals(server.address())
+                      && there.host().equals(ownElsewhere.host())
+                      && machines.getOrDefault(self, "").equals(machines.get(server.id()));
+      if (isBeside || server.id().equals(self)) {
         addresses.put(server.id(), server.address());
       }
     }

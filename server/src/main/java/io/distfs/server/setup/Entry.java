@@ -13,7 +13,6 @@ import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.transport.TokenCall;
 
 /** By what a server is let into a cluster. */
-
 public interface Entry {
   /**
    * Has the cluster take a server's key, and give it a number.
@@ -24,14 +23,14 @@ public interface Entry {
   EnrolReply ask(NodeKey key, String machine, ServerWish wish);
 
   /**
- * The cluster that it leads into.
- *
- * @param key any key; the cluster need not know it
- * @throws FsException EHOSTDOWN if no server responds
- */
-ClusterId cluster(NodeKey key);
+   * The cluster that it leads into.
+   *
+   * @param key any key; the cluster need not know it
+   * @throws FsException EHOSTDOWN if no server responds
+   */
+  ClusterId cluster(NodeKey key);
 
-/**
+  /**
    * A token that somebody has.
    *
    * @throws FsException EINVAL for that of a mount
@@ -43,10 +42,16 @@ ClusterId cluster(NodeKey key);
           "this token is for machines that mount: 'distfs token server' makes one for servers");
     }
     ServerTrust trust = ServerTrust.user(PeerClient.SERVER_USER);
-return new Entry() {
-@Override public EnrolReply ask(NodeKey key, String machine, ServerWish wish) { return TokenCall.show(key, trust, token, EnrolRequest.of(token, machine, wish)); }
+    return new Entry() {
+      @Override
+      public EnrolReply ask(NodeKey key, String machine, ServerWish wish) {
+        return TokenCall.show(key, trust, token, EnrolRequest.of(token, machine, wish));
+      }
 
-@Override public ClusterId cluster(NodeKey key) { return TokenCall.cluster(key, trust, token); }
-};
+      @Override
+      public ClusterId cluster(NodeKey key) {
+        return TokenCall.cluster(key, trust, token);
+      }
+    };
   }
 }

@@ -42,99 +42,128 @@ import org.jspecify.annotations.Nullable;
  * @param here where its server listens for this machine
  */
 record ExistingFilesystem(Path data, HostPort here) {
- private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
 
- /** Metadata and log of an unused filesystem take a fraction of this. */
- private static final long UNUSED_BYTES_MAX = 256L << 20;
+  /** Metadata and log of an unused filesystem take a fraction of this. */
+  private static final long UNUSED_BYTES_MAX = 256L << 20;
 
- /** Whether it began a cluster that no other server is known to have joined. */
- boolean isStandalone() {
-  FolderLayout layout = new FolderLayout(data);
-  ServerId self = DataFolder.identity(data).server();
-  return Formatter.readCluster(layout.cluster()).servers().stream().allMatch(server -> server.id().equals(self))
-    && Neighbours.load(layout.neighbours()).servers().stream().allMatch(server -> server.server().equals(self));
- }
-
- /** Whether it belongs to the cluster that an entry leads into. */
- boolean belongsTo(Entry entry) {
-  Path key = new FolderLayout(data).key();
-  ClusterId wanted = Files.exists(key) ? entry.cluster(NodeKey.load(key))
-     : inScratch(scratch -> entry.cluster(NodeKey.loadOrMake(scratch.key())));
-  return wanted.equals(DataFolder.identity(data).cluster());
- }
-
- /** Where another process runs with this directory's server ID, or null. */
- @Nullable HostPort original() {
-  FolderLayout layout = new FolderLayout(data);
-  Identity identity = DataFolder.identity(data);
-  ServerId self = Objects.requireNonNull(identity.server());
-  HostPort registered = Neighbours.load(layout.neighbours()).address(self);
-  if (registered == null) { return null; }
-  try (PeerClient peers = new PeerClient(layout, identity.cluster())) {
-   OptionalLong there = peers.incarnation(self, registered);
-   return there.isEmpty() || there.equals(peers.incarnation(self, here)) ? null : registered;
+  /** Whether it began a cluster that no other server is known to have joined. */
+  boolean isStandalone() {
+    FolderLayout layout = new FolderLayout(data);
+    ServerId self = DataFolder.identity(data).server();
+    return Formatter.readCluster(layout.cluster()).servers().stream()
+            .allMatch(server -> server.id().equals(self))
+        && Neighbours.load(layout.neighbours()).servers().stream()
+            .allMatch(server -> server.server().equals(self));
   }
- }
 
- /** Refuses what is visibly in use, so that its server is not stopped in vain. */
- void refuseIfInUse() {
-  if (!isStandalone()) { throw refusal("has other servers"); }
-  if (inodesOfRunningServer().orElse(1) > 1) { throw refusal("holds files"); }
- }
-
- private OptionalLong inodesOfRunningServer() {
-  Identity tool = new Identity(Identity.Role.TOOL, DataFolder.identity(data).cluster(), null);
-  try (NettyRpcClient rpc = new NettyRpcClient(tool, ServerTrust.user(PeerClient.SERVER_USER))) {
-   ByteBuffer query = QueryCodec.encode(new Query.StatFilesystem());
-   return AnswerCodec.decode(rpc.ask(here, MessageKind.QUERY, query, REQUEST_LIMIT)) instanceof Answer.Statistics answer
-     ? OptionalLong.of(answer.statistics().inodesUsed()) : OptionalLong.empty();
-  } catch (FsException _) { // it does not run: retireEmpty reads the directory
-   return OptionalLong.empty();
+  /** Whether it belongs to the cluster that an entry leads into. */
+  boolean belongsTo(Entry entry) {
+    Path key = new FolderLayout(data).key();
+    ClusterId wanted =
+        Files.exists(key)
+            ? entry.cluster(NodeKey.load(key))
+            : inScratch(scratch -> entry.cluster(NodeKey.loadOrMake(scratch.key())));
+    return wanted.equals(DataFolder.identity(data).cluster());
   }
- }
 
- /**
-  * Retires the directory if its filesystem has nothing but the root directory.
-  *
-  * @throws FsException EINVAL if it has more, EBUSY if its server runs
-  */
- void retireEmpty() {
-  refuseIfInUse();
-  try (DataFolder folder = DataFolder.open(data)) {
-   if (!folder.isNew() && inScratch(this::inodesInCopy) > 1) { throw refusal("holds files"); }
-   folder.end("this empty filesystem was given up for another cluster: 'distfs-server join' completes that");
-  }
- }
-
- /** In a copy: opening the store as root would leave files that the service cannot read. */
- private long inodesInCopy(FolderLayout scratch) throws IOException {
-  FolderLayout layout = new FolderLayout(data);
-  long bytes = 0;
-  for (Path part : List.of(layout.identity(), layout.cluster(), layout.meta(), layout.raft())) {
-   try (Stream<Path> files = Files.walk(part, FileVisitOption.FOLLOW_LINKS)) {
-    for (Path file : files.toList()) {
-     bytes += Files.size(file);
-     if (bytes > UNUSED_BYTES_MAX) { throw refusal("has been in use"); }
-     Files.copy(file, scratch.root().resolve(data.relativize(file)));
+  /** Where another process runs with this directory's server ID, or null. */
+  @Nullable HostPort original() {
+    FolderLayout layout = new FolderLayout(data);
+    Identity identity = DataFolder.identity(data);
+    ServerId self = Objects.requireNonNull(identity.server());
+    HostPort registered = Neighbours.load(layout.neighbours()).address(self);
+    if (registered == null) {
+      return null;
     }
-   }
+    try (PeerClient peers = new PeerClient(layout, identity.cluster())) {
+      OptionalLong there = peers.incarnation(self, registered);
+      return there.isEmpty() || there.equals(peers.incarnation(self, here)) ? null : registered;
+    }
   }
-  try (DataFolder copy = DataFolder.open(scratch.root())) {
-   return new Recovery(copy, StoreSettings.DEFAULT).inspect(store -> new StateFacts(store).inodes());
+
+  /** Refuses what is visibly in use, so that its server is not stopped in vain. */
+  void refuseIfInUse() {
+    if (!isStandalone()) {
+      throw refusal("has other servers");
+    }
+    if (inodesOfRunningServer().orElse(1) > 1) {
+      throw refusal("holds files");
+    }
   }
- }
 
- private interface ScratchWork<T> { T run(FolderLayout scratch) throws IOException; }
+  private OptionalLong inodesOfRunningServer() {
+    Identity tool = new Identity(Identity.Role.TOOL, DataFolder.identity(data).cluster(), null);
+    try (NettyRpcClient rpc = new NettyRpcClient(tool, ServerTrust.user(PeerClient.SERVER_USER))) {
+      ByteBuffer query = QueryCodec.encode(new Query.StatFilesystem());
+      return AnswerCodec.decode(rpc.ask(here, MessageKind.QUERY, query, REQUEST_LIMIT))
+              instanceof Answer.Statistics answer
+          ? OptionalLong.of(answer.statistics().inodesUsed())
+          : OptionalLong.empty();
+    } catch (FsException _) { // it does not run: retireEmpty reads the directory
+      return OptionalLong.empty();
+    }
+  }
 
- private <T> T inScratch(ScratchWork<T> work) {
-  try {
-   Path scratch = Files.createTempDirectory("distfs-join");
-   try { return work.run(new FolderLayout(scratch)); } finally { DirectoryTree.delete(scratch); }
-  } catch (IOException e) { throw new FsException(Errno.EIO, "examining " + data + ": " + e, e); }
- }
+  /**
+   * Retires the directory if its filesystem has nothing but the root directory.
+   *
+   * @throws FsException EINVAL if it has more, EBUSY if its server runs
+   */
+  void retireEmpty() {
+    refuseIfInUse();
+    try (DataFolder folder = DataFolder.open(data)) {
+      if (!folder.isNew() && inScratch(this::inodesInCopy) > 1) {
+        throw refusal("holds files");
+      }
+      folder.end(
+          "this empty filesystem was given up for another cluster: 'distfs-server join' completes that");
+    }
+  }
 
- private FsException refusal(String reason) {
-  return new FsException(Errno.EINVAL, ("%s is server %s of another cluster than the token's, which %s. To join, copy its files out through a mount, stop this server and move the directory away."
-   + " If the token's cluster was recovered from this one, run 'distfs-server recover --join' instead").formatted(data, DataFolder.identity(data).server(), reason));
- }
+  /** In a copy: opening the store as root would leave files that the service cannot read. */
+  private long inodesInCopy(FolderLayout scratch) throws IOException {
+    FolderLayout layout = new FolderLayout(data);
+    long bytes = 0;
+    for (Path part : List.of(layout.identity(), layout.cluster(), layout.meta(), layout.raft())) {
+      try (Stream<Path> files = Files.walk(part, FileVisitOption.FOLLOW_LINKS)) {
+        for (Path file : files.toList()) {
+          bytes += Files.size(file);
+          if (bytes > UNUSED_BYTES_MAX) {
+            throw refusal("has been in use");
+          }
+          Files.copy(file, scratch.root().resolve(data.relativize(file)));
+        }
+      }
+    }
+    try (DataFolder copy = DataFolder.open(scratch.root())) {
+      return new Recovery(copy, StoreSettings.DEFAULT)
+          .inspect(store -> new StateFacts(store).inodes());
+    }
+  }
+
+  private interface ScratchWork<T> {
+    T run(FolderLayout scratch) throws IOException;
+  }
+
+  private <T> T inScratch(ScratchWork<T> work) {
+    try {
+      Path scratch = Files.createTempDirectory("distfs-join");
+      try {
+        return work.run(new FolderLayout(scratch));
+      } finally {
+        DirectoryTree.delete(scratch);
+      }
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "examining " + data + ": " + e, e);
+    }
+  }
+
+  private FsException refusal(String reason) {
+    return new FsException(
+        Errno.EINVAL,
+        ("%s is server %s of another cluster than the token's, which %s. To join, copy its files out through a mount, stop this server and move the directory away."
+                + " If the token's cluster was recovered from this one, run 'distfs-server recover --join' instead")
+            .formatted(data, DataFolder.identity(data).server(), reason));
+  }
 }

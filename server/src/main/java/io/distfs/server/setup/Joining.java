@@ -55,58 +55,79 @@ public record Joining(
     @Nullable ServerId replaces,
     boolean lost) {
   /**
- * Whether the directory is a member of a cluster of several servers, with nothing for {@link #by}
- * to do. Servers that do not respond are no evidence against that.
- */
-public boolean isMember() {
- return isFormatted() && !existing().isStandalone() && isInGoodStanding();
-}
-
-/**
- * Whether {@link #by} has anything to do. Changes nothing, so the server may still run.
- *
- * @throws FsException EINVAL if the directory holds another filesystem that is in use; EHOSTDOWN
- */
-public boolean isNeeded(Entry entry) {
- if (!isFormatted()) { return true; }
- if (existing().belongsTo(entry)) { return !isInGoodStanding(); }
- existing().refuseIfInUse();
- return true;
-}
-
-/** Whether a token names a server that this directory knows, so that it is of the same filesystem. */
-public boolean knows(Token token) {
- return neighbours().stream().anyMatch(known -> token.servers().stream().anyMatch(server -> server.has(known.key())));
-}
-
-private boolean isFormatted() { return DataFolder.isFormatted(data) && !DataFolder.isEnded(data); }
-
-private ExistingFilesystem existing() { return new ExistingFilesystem(data, here); }
-
-private List<KeyedServer> neighbours() { return Neighbours.load(new FolderLayout(data).neighbours()).servers(); }
-
-/** Whether it is no clone, and the first peer that responds accepts its key and its cluster. */
-private boolean isInGoodStanding() {
- FolderLayout layout = new FolderLayout(data);
- if (!Files.exists(layout.key()) || existing().original() != null) { return false; }
- Identity self = DataFolder.identity(data);
- try (PeerClient peers = new PeerClient(layout, self.cluster())) {
-  for (KeyedServer peer : peers.servers()) {
-   if (peer.server().equals(self.server())) { continue; }
-   try {
-    ClusterState _ = peers.state(peer.address()).join();
-    return true;
-   } catch (CompletionException e) {
-    if (e.getCause() instanceof FsException refusal && (refusal.errno() == Errno.EACCES || refusal.errno() == Errno.ESTALE)) { return false; }
-   }
+   * Whether the directory is a member of a cluster of several servers, with nothing for {@link #by}
+   * to do. Servers that do not respond are no evidence against that.
+   */
+  public boolean isMember() {
+    return isFormatted() && !existing().isStandalone() && isInGoodStanding();
   }
- }
- return true;
-}
 
-/**
- * Asks to be let in, and writes down what the cluster answers. A folder that is a server already
-   * keeps its number and blocks, and gets a new key if its own is not taken any more. An empty filesystem of another cluster, and a clone of a running server, become new servers.
+  /**
+   * Whether {@link #by} has anything to do. Changes nothing, so the server may still run.
+   *
+   * @throws FsException EINVAL if the directory holds another filesystem that is in use; EHOSTDOWN
+   */
+  public boolean isNeeded(Entry entry) {
+    if (!isFormatted()) {
+      return true;
+    }
+    if (existing().belongsTo(entry)) {
+      return !isInGoodStanding();
+    }
+    existing().refuseIfInUse();
+    return true;
+  }
+
+  /**
+   * Whether a token names a server that this directory knows, so that it is of the same filesystem.
+   */
+  public boolean knows(Token token) {
+    return neighbours().stream()
+        .anyMatch(known -> token.servers().stream().anyMatch(server -> server.has(known.key())));
+  }
+
+  private boolean isFormatted() {
+    return DataFolder.isFormatted(data) && !DataFolder.isEnded(data);
+  }
+
+  private ExistingFilesystem existing() {
+    return new ExistingFilesystem(data, here);
+  }
+
+  private List<KeyedServer> neighbours() {
+    return Neighbours.load(new FolderLayout(data).neighbours()).servers();
+  }
+
+  /** Whether it is no clone, and the first peer that responds accepts its key and its cluster. */
+  private boolean isInGoodStanding() {
+    FolderLayout layout = new FolderLayout(data);
+    if (!Files.exists(layout.key()) || existing().original() != null) {
+      return false;
+    }
+    Identity self = DataFolder.identity(data);
+    try (PeerClient peers = new PeerClient(layout, self.cluster())) {
+      for (KeyedServer peer : peers.servers()) {
+        if (peer.server().equals(self.server())) {
+          continue;
+        }
+        try {
+          ClusterState _ = peers.state(peer.address()).join();
+          return true;
+        } catch (CompletionException e) {
+          if (e.getCause() instanceof FsException refusal
+              && (refusal.errno() == Errno.EACCES || refusal.errno() == Errno.ESTALE)) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Asks to be let in, and writes down what the cluster answers. A folder that is a server already
+   * keeps its number and blocks, and gets a new key if its own is not taken any more. An empty
+   * filesystem of another cluster, and a clone of a running server, become new servers.
    *
    * @param aside told where the folder's content lies that it had as a server which is over for
    *     good
@@ -114,8 +135,10 @@ private boolean isInGoodStanding() {
    *     server answers; what the cluster has against it
    */
   public ServerId by(Entry entry, Consumer<Path> aside) {
-    if (isFormatted() && !existing().belongsTo(entry)) { existing().retireEmpty(); }
-if (isFormatted()) {
+    if (isFormatted() && !existing().belongsTo(entry)) {
+      existing().retireEmpty();
+    }
+    if (isFormatted()) {
       try {
         return renew(entry);
       } catch (FsException e) {
@@ -142,10 +165,14 @@ if (isFormatted()) {
     try (DataFolder folder = DataFolder.open(data)) {
       ServerInfo self = folder.self();
       try {
-HostPort original = existing().original(); // under the lock: it cannot be this directory's server
-if (original != null) {
- throw new FsException(Errno.ESTALE, "this directory is a copy of server %s, which runs at %s".formatted(self.id(), original));
-}
+        HostPort original =
+            existing().original(); // under the lock: it cannot be this directory's server
+        if (original != null) {
+          throw new FsException(
+              Errno.ESTALE,
+              "this directory is a copy of server %s, which runs at %s"
+                  .formatted(self.id(), original));
+        }
         ServerId number =
             withKey(
                 folder.layout(),

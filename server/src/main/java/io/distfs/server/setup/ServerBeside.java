@@ -33,19 +33,20 @@ import org.jspecify.annotations.Nullable;
  * @param address where it is asked who it is
  */
 public record ServerBeside(HostPort address) implements Entry {
-  
 
   private static final HostPort USUAL = HostPort.parse("127.0.0.1");
   private static final Duration QUESTION_MAX = Duration.ofSeconds(3);
   private static final Duration ADMISSION_MAX = Duration.ofSeconds(12);
 
   /**
- * The one at the usual port; null if there is none, or not for this account.
- *
- * @param own where the joining server listens, which cannot admit itself
- */
-public static @Nullable ServerBeside find(HostPort own) {
-if (own.equals(USUAL)) { return null; }
+   * The one at the usual port; null if there is none, or not for this account.
+   *
+   * @param own where the joining server listens, which cannot admit itself
+   */
+  public static @Nullable ServerBeside find(HostPort own) {
+    if (own.equals(USUAL)) {
+      return null;
+    }
     try {
       String socket = state(USUAL).local().adminSocket();
       return !socket.isEmpty() && Files.isWritable(Path.of(socket))
@@ -57,15 +58,19 @@ if (own.equals(USUAL)) { return null; }
   }
 
   private static ClusterState state(HostPort server) {
-    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.user(PeerClient.SERVER_USER))) {
+    try (NettyRpcClient rpc =
+        new NettyRpcClient(Identity.tool(), ServerTrust.user(PeerClient.SERVER_USER))) {
       return ClusterCodec.decodeState(
           rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), QUESTION_MAX));
     }
   }
 
-  @Override public ClusterId cluster(NodeKey key) { return state(address).map().cluster(); }
+  @Override
+  public ClusterId cluster(NodeKey key) {
+    return state(address).map().cluster();
+  }
 
-/** Where another server of this machine leads, that one's socket is to be asked. */
+  /** Where another server of this machine leads, that one's socket is to be asked. */
   @Override
   public EnrolReply ask(NodeKey key, String machine, ServerWish wish) {
     ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key.id(), machine, wish));

@@ -47,7 +47,7 @@ public final class Upgrades {
   private final SystemCommands commands;
   private final Supplier<Timestamp> clock;
   private final Supplier<ClusterMap> announced;
-private final Path file;
+  private final Path file;
 
   /** Held while the file is written, a few times in its life. */
   private final ReentrantLock keeping = new ReentrantLock();
@@ -60,7 +60,8 @@ private final Path file;
       MetadataState state,
       ReportBoard board,
       SystemCommands commands,
-      Supplier<Timestamp> clock, Supplier<ClusterMap> announced) {}
+      Supplier<Timestamp> clock,
+      Supplier<ClusterMap> announced) {}
 
   /**
    * Goes on with the plan in the file, if there is one.
@@ -72,7 +73,8 @@ private final Path file;
     this.state = parts.state();
     this.board = parts.board();
     this.commands = parts.commands();
-    this.clock = parts.clock(); this.announced = parts.announced();
+    this.clock = parts.clock();
+    this.announced = parts.announced();
     this.file = file;
     this.plan = Files.exists(file) ? JsonFile.read(file, LevelPlan.class) : null;
   }

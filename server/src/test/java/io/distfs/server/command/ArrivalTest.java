@@ -16,25 +16,47 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code join} prints while the membership changes. */
 class ArrivalTest {
-private static final ServerId SECOND = new ServerId(2);
+  private static final ServerId SECOND = new ServerId(2);
 
-private static ClusterState state(int members, WaitingServer... waiting) {
- List<HostPort> addresses = IntStream.rangeClosed(1, members).mapToObj(i -> new HostPort("host" + i, 7400)).toList();
- ClusterState.Local local = new ClusterState.Local(Level.HIGHEST, null, "", new RepairStatus(0, 0, 0, 0, 0), List.of(), List.of(waiting), List.of());
- return new ClusterState(Formatter.newCluster(addresses, 0, Instant.EPOCH), new ServerId(1), new ServerId(1), List.of(), local);
+  private static ClusterState state(int members, WaitingServer... waiting) {
+    List<HostPort> addresses =
+        IntStream.rangeClosed(1, members).mapToObj(i -> new HostPort("host" + i, 7400)).toList();
+    ClusterState.Local local =
+        new ClusterState.Local(
+            Level.HIGHEST,
+            null,
+            "",
+            new RepairStatus(0, 0, 0, 0, 0),
+            List.of(),
+            List.of(waiting),
+            List.of());
+    return new ClusterState(
+        Formatter.newCluster(addresses, 0, Instant.EPOCH),
+        new ServerId(1),
+        new ServerId(1),
+        List.of(),
+        local);
+  }
+
+  private static WaitingServer waiting(int id, WaitingServer.Reason reason) {
+    return new WaitingServer(new ServerId(id), new HostPort("host" + id, 7400), null, reason);
+  }
+
+  @Test
+  void serversThatJoinTogetherReportOnlyTheResult() {
+    WaitingServer second = waiting(2, WaitingServer.Reason.THIRD_SERVER);
+    assertThat(Arrival.outcome(state(1, second), SECOND, null)).contains("waits for a third");
+    assertThat(
+            Arrival.outcome(state(1, second, waiting(3, WaitingServer.Reason.START)), SECOND, null))
+        .isNull();
+    assertThat(Arrival.outcome(state(2, waiting(3, WaitingServer.Reason.METADATA)), SECOND, null))
+        .isNull();
+    assertThat(Arrival.outcome(state(3), SECOND, null)).isEqualTo(". Files get three copies.");
+  }
+
+  @Test
+  void serverThatIsStillAMemberIsNotCalledReplaced() {
+    assertThat(Arrival.outcome(state(3), SECOND, new ServerId(3))).doesNotContain("in place of");
+    assertThat(Arrival.outcome(state(3), SECOND, new ServerId(9))).contains("in place of server 9");
+  }
 }
-
-private static WaitingServer waiting(int id, WaitingServer.Reason reason) { return new WaitingServer(new ServerId(id), new HostPort("host" + id, 7400), null, reason); }
-
-@Test void serversThatJoinTogetherReportOnlyTheResult() {
- WaitingServer second = waiting(2, WaitingServer.Reason.THIRD_SERVER);
- assertThat(Arrival.outcome(state(1, second), SECOND, null)).contains("waits for a third");
- assertThat(Arrival.outcome(state(1, second, waiting(3, WaitingServer.Reason.START)), SECOND, null)).isNull();
- assertThat(Arrival.outcome(state(2, waiting(3, WaitingServer.Reason.METADATA)), SECOND, null)).isNull();
- assertThat(Arrival.outcome(state(3), SECOND, null)).isEqualTo(". Files get three copies.");
-}
-
-@Test void serverThatIsStillAMemberIsNotCalledReplaced() {
- assertThat(Arrival.outcome(state(3), SECOND, new ServerId(3))).doesNotContain("in place of");
- assertThat(Arrival.outcome(state(3), SECOND, new ServerId(9))).contains("in place of server 9");
-}}

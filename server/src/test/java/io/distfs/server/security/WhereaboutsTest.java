@@ -94,10 +94,12 @@ class WhereaboutsTest {
     assertThat(from(1, servers, keyed, machines)).isEqualTo(places("127.0.0.1:7401", "host:7402"));
   }
 
-@Test void removedKeyNeverLeadsToTheOwnMachine() {
-List<ServerInfo> servers = List.of(server(1, 7400), server(2, 7400), server(3, 7400));
-List<KeyedServer> keyed = List.of(keyed(1, "a:7400"), keyed(2, "b:7400"));
-assertThat(from(1, servers, keyed, Map.of())).isEqualTo(places("127.0.0.1:7400", "b:7400"));
-assertThat(from(3, servers, keyed, Map.of())).isEqualTo(places("a:7400", "b:7400", "127.0.0.1:7400"));
-}
+  @Test
+  void removedKeyNeverLeadsToTheOwnMachine() {
+    List<ServerInfo> servers = List.of(server(1, 7400), server(2, 7400), server(3, 7400));
+    List<KeyedServer> keyed = List.of(keyed(1, "a:7400"), keyed(2, "b:7400"));
+    assertThat(from(1, servers, keyed, Map.of())).isEqualTo(places("127.0.0.1:7400", "b:7400"));
+    assertThat(from(3, servers, keyed, Map.of()))
+        .isEqualTo(places("a:7400", "b:7400", "127.0.0.1:7400"));
+  }
 }

@@ -43,19 +43,26 @@ class OwnAddressTest {
     return new OwnAddress.Candidate(device, InetAddress.ofLiteral(address));
   }
 
-@Test void ipv6AddressHasNoZoneUnlessItIsLinkLocal() {
-assertThat(OwnAddress.choose(List.of(at("eth0", "fd00::11%2")), null)).isEqualTo("fd00::11");
-assertThat(OwnAddress.withoutZone(HostPort.parse("[fd00::11%eth0]")).host()).isEqualTo("fd00::11");
-assertThat(OwnAddress.withoutZone(HostPort.parse("[fe80::11%eth0]")).host()).isEqualTo("fe80::11%eth0");
-}
+  @Test
+  void ipv6AddressHasNoZoneUnlessItIsLinkLocal() {
+    assertThat(OwnAddress.choose(List.of(at("eth0", "fd00::11%2")), null)).isEqualTo("fd00::11");
+    assertThat(OwnAddress.withoutZone(HostPort.parse("[fd00::11%eth0]")).host())
+        .isEqualTo("fd00::11");
+    assertThat(OwnAddress.withoutZone(HostPort.parse("[fe80::11%eth0]")).host())
+        .isEqualTo("fe80::11%eth0");
+  }
 
-@Test void ipv6TablesGiveTheDefaultRouteAndTheTemporaryAddresses() {
-assertThat(OwnAddress.defaultIpv6Device("fd00 40 0 eth0\n0000 00 0   lo\n0000 00 0 eth1\n")).isEqualTo("eth1");
-assertThat(OwnAddress.shortLived("fd01 02 40 00 80 eth0\nfd02 02 40 00 01 eth0\n")).containsExactly("fd02");
-}
+  @Test
+  void ipv6TablesGiveTheDefaultRouteAndTheTemporaryAddresses() {
+    assertThat(OwnAddress.defaultIpv6Device("fd00 40 0 eth0\n0000 00 0   lo\n0000 00 0 eth1\n"))
+        .isEqualTo("eth1");
+    assertThat(OwnAddress.shortLived("fd01 02 40 00 80 eth0\nfd02 02 40 00 01 eth0\n"))
+        .containsExactly("fd02");
+  }
 
-@Test void interfaceThatListenNamesIsAnnounced(@TempDir Path data) {
-HostPort listen = new HostPort("10.77.0.11", 7411);
-assertThat(OwnAddress.detect(data, listen)).isEqualTo(listen);
-}
+  @Test
+  void interfaceThatListenNamesIsAnnounced(@TempDir Path data) {
+    HostPort listen = new HostPort("10.77.0.11", 7411);
+    assertThat(OwnAddress.detect(data, listen)).isEqualTo(listen);
+  }
 }

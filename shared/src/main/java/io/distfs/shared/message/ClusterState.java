@@ -34,7 +34,8 @@ public record ClusterState(
    * servers' own only.
    */
   public ClusterState asOthersReachIt() {
-    return new ClusterState(KeyedServer.locate(map, local.keyed()), answering, leader, reports, local);
+    return new ClusterState(
+        KeyedServer.locate(map, local.keyed()), answering, leader, reports, local);
   }
 
   /**

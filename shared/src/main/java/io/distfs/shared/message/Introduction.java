@@ -21,11 +21,19 @@ public record Introduction(
     String adminSocket,
     boolean isReplaced,
     long logEnd,
-    long logEndThere, long incarnation) {
-/** Without an incarnation. */
-public Introduction(Log log, UUID folder, int level, String adminSocket, boolean isReplaced, long logEnd, long logEndThere) {
-this(log, folder, level, adminSocket, isReplaced, logEnd, logEndThere, 0);
-}
+    long logEndThere,
+    long incarnation) {
+  /** Without an incarnation. */
+  public Introduction(
+      Log log,
+      UUID folder,
+      int level,
+      String adminSocket,
+      boolean isReplaced,
+      long logEnd,
+      long logEndThere) {
+    this(log, folder, level, adminSocket, isReplaced, logEnd, logEndThere, 0);
+  }
 
   /** Of a server without a log. */
   public Introduction(Log log, UUID folder, int level, String adminSocket, boolean isReplaced) {

@@ -15,12 +15,13 @@ import java.util.List;
  * @param key which it proves to them
  */
 public record KeyedServer(ServerId server, HostPort address, KeyId key) {
-/** The map with these servers at the addresses where other machines reach them. */
-public static ClusterMap locate(ClusterMap map, List<KeyedServer> keyed) {
- List<ServerInfo> servers = new ArrayList<>(map.servers());
- for (KeyedServer each : keyed) {
-  servers.replaceAll(server -> server.id().equals(each.server()) ? server.at(each.address()) : server);
- }
- return new ClusterMap(map.cluster(), map.epoch(), map.created(), map.replicas(), servers);
-}
+  /** The map with these servers at the addresses where other machines reach them. */
+  public static ClusterMap locate(ClusterMap map, List<KeyedServer> keyed) {
+    List<ServerInfo> servers = new ArrayList<>(map.servers());
+    for (KeyedServer each : keyed) {
+      servers.replaceAll(
+          server -> server.id().equals(each.server()) ? server.at(each.address()) : server);
+    }
+    return new ClusterMap(map.cluster(), map.epoch(), map.created(), map.replicas(), servers);
+  }
 }

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param introduction what it says of itself; null from servers that know of no introductions
  */
 public record Greeting(Identity identity, @Nullable Introduction introduction) {
-/** The {@link Introduction#incarnation} of the responder; empty unless it is that server. */
-public OptionalLong incarnationOf(ServerId server) {
- return server.equals(identity.server()) ? OptionalLong.of(introduction == null ? 0 : introduction.incarnation()) : OptionalLong.empty();
-}
+  /** The {@link Introduction#incarnation} of the responder; empty unless it is that server. */
+  public OptionalLong incarnationOf(ServerId server) {
+    return server.equals(identity.server())
+        ? OptionalLong.of(introduction == null ? 0 : introduction.incarnation())
+        : OptionalLong.empty();
+  }
 }

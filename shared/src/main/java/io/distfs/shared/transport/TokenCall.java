@@ -35,33 +35,48 @@ public final class TokenCall {
    */
   public static EnrolReply show(NodeKey own, ServerTrust trust, Token token, EnrolRequest request) {
     EnrolRequest ofKey = request.ofKey(own.id()); // a server on this machine sees no key
-    return firstResponse(own, trust, token, (rpc, server) -> EnrolCodec.decodeReply(rpc.ask(server, MessageKind.ENROLL, EnrolCodec.encode(ofKey), ASK_LIMIT)));
-}
+    return firstResponse(
+        own,
+        trust,
+        token,
+        (rpc, server) ->
+            EnrolCodec.decodeReply(
+                rpc.ask(server, MessageKind.ENROLL, EnrolCodec.encode(ofKey), ASK_LIMIT)));
+  }
 
-/**
- * The cluster that issued a token, without using the token.
- *
- * @throws FsException EHOSTDOWN if none of its servers responds
- */
-public static ClusterId cluster(NodeKey own, ServerTrust trust, Token token) {
- return firstResponse(own, trust, token, TokenCall::clusterAt);
-}
+  /**
+   * The cluster that issued a token, without using the token.
+   *
+   * @throws FsException EHOSTDOWN if none of its servers responds
+   */
+  public static ClusterId cluster(NodeKey own, ServerTrust trust, Token token) {
+    return firstResponse(own, trust, token, TokenCall::clusterAt);
+  }
 
-private static ClusterId clusterAt(NettyRpcClient rpc, HostPort server) {
- try {
-  ClusterId cluster = rpc.greet(server).join().identity().cluster();
-  if (cluster == null) { throw new FsException(Errno.EHOSTDOWN, server + " is not in a cluster yet"); }
-  return cluster;
- } catch (CompletionException e) { throw e.getCause() instanceof FsException known ? known : e; }
-}
+  private static ClusterId clusterAt(NettyRpcClient rpc, HostPort server) {
+    try {
+      ClusterId cluster = rpc.greet(server).join().identity().cluster();
+      if (cluster == null) {
+        throw new FsException(Errno.EHOSTDOWN, server + " is not in a cluster yet");
+      }
+      return cluster;
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof FsException known ? known : e;
+    }
+  }
 
-private static <T> T firstResponse(NodeKey own, ServerTrust trust, Token token, BiFunction<NettyRpcClient, HostPort, T> request) {
-List<String> silent = new ArrayList<>();
+  private static <T> T firstResponse(
+      NodeKey own,
+      ServerTrust trust,
+      Token token,
+      BiFunction<NettyRpcClient, HostPort, T> request) {
+    List<String> silent = new ArrayList<>();
     Predicate<KeyId> isNamed = key -> token.servers().stream().anyMatch(server -> server.has(key));
     try (NettyRpcClient rpc =
         new NettyRpcClient(Identity.tool(), trust, null, new ClientTls(own, isNamed))) {
       for (Token.Server server : token.servers()) {
-        try { return request.apply(rpc, server.address());
+        try {
+          return request.apply(rpc, server.address());
         } catch (FsException e) {
           if (!isOfOneServer(e.errno())) {
             throw e; // by the whole cluster

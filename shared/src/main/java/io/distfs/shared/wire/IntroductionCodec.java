@@ -14,7 +14,7 @@ public final class IntroductionCodec {
   private static final int REPLACED = 5;
   private static final int LOG_END = 6;
   private static final int LOG_END_THERE = 7;
-private static final int INCARNATION = 8;
+  private static final int INCARNATION = 8;
 
   private IntroductionCodec() {}
 
@@ -28,7 +28,9 @@ private static final int INCARNATION = 8;
     fields.put(REPLACED, field -> field.flag(introduction.isReplaced()));
     putIndex(fields, LOG_END, introduction.logEnd());
     putIndex(fields, LOG_END_THERE, introduction.logEndThere());
-if (introduction.incarnation() != 0) { fields.put(INCARNATION, field -> field.u63("incarnation", introduction.incarnation())); }
+    if (introduction.incarnation() != 0) {
+      fields.put(INCARNATION, field -> field.u63("incarnation", introduction.incarnation()));
+    }
     return Decoding.encode(fields, (writer, value) -> value.write(writer));
   }
 
@@ -62,13 +64,14 @@ if (introduction.incarnation() != 0) { fields.put(INCARNATION, field -> field.u6
     String socket = fields.get("admin socket", ADMIN_SOCKET, field -> field.text("admin socket"));
     Boolean replaced = fields.get("replaced", REPLACED, field -> field.flag("replaced"));
     Long incarnation = fields.get("incarnation", INCARNATION, field -> field.u63("incarnation"));
-return new Introduction(
+    return new Introduction(
         Introduction.Log.of(log),
         folder,
         level == null ? 0 : level,
         socket == null ? "" : socket,
         replaced != null && replaced,
         index(fields, LOG_END),
-        index(fields, LOG_END_THERE), incarnation == null ? 0 : incarnation);
+        index(fields, LOG_END_THERE),
+        incarnation == null ? 0 : incarnation);
   }
 }

@@ -21,13 +21,17 @@ public final class ClusterCheck {
    * just started catch up first.
    */
   public static void assertClean(TestCluster cluster) {
-    await().atMost(CATCH_UP_MAX).untilAsserted(() -> verify(cluster));
+    assertClean(cluster.addresses());
   }
 
-  private static void verify(TestCluster cluster) {
+  /** As {@link #assertClean(TestCluster)}, for a list as {@code --servers} takes it. */
+  public static void assertClean(String servers) {
+    await().atMost(CATCH_UP_MAX).untilAsserted(() -> verify(servers));
+  }
+
+  private static void verify(String servers) {
     Shell.Output output =
-        Shell.run(
-            LIMIT, List.of(Checkout.bin("distfs"), "verify", "--servers", cluster.addresses()));
+        Shell.run(LIMIT, List.of(Checkout.bin("distfs"), "verify", "--servers", servers));
     assertThat(output.status()).as("distfs verify said: %s", output.text()).isZero();
   }
 }

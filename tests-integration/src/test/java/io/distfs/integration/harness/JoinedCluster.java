@@ -56,39 +56,61 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** The first server. */
   public Server begin(int host) {
-    Server server = made(host, "init");
+    return begin(install(host));
+  }
+
+  /** Runs {@code init} for an installed server, and starts it. */
+  public Server begin(Server server) {
+    Shell.ok(setup(server, "init", "--no-start"));
     server.process().start();
     return server;
   }
 
   /** One more server, by a token that another one makes; in an empty folder on any machine. */
   public Server join(Server other, int host, String... more) {
-    List<String> words =
-        new ArrayList<>(List.of("join", "--token-file", token(other, "server").toString()));
+    return join(other, install(host), more);
+  }
+
+  /** Runs {@code join} for an installed server, and starts it. */
+  public Server join(Server other, Server server, String... more) {
+    List<String> words = new ArrayList<>(List.of("join", "--no-start", "--wait", "1m"));
+    words.addAll(List.of("--token-file", token(other, "server").toString()));
     words.addAll(List.of(more));
-    Server server = made(host, words.toArray(String[]::new));
+    Shell.ok(setup(server, words.toArray(String[]::new)));
     server.process().start();
     return server;
   }
 
-  private Server made(int host, String... command) {
+  /** Writes the configuration of a server that has neither run {@code init} nor {@code join}. */
+  public Server install(int host) {
+    return install(host, folder.resolve("server" + all.size()), "4GiB", List.of());
+  }
+
+  /**
+   * As {@link #install(int)}, in a directory of the caller's.
+   *
+   * @param prefix the command that the server runs under, usually empty
+   */
+  public Server install(int host, Path directory, String capacity, List<String> prefix) {
     Host machine = hosts.host(host);
-    ServerProcess process =
-        new ServerProcess(
-            folder.resolve("server" + all.size()),
-            new HostPort("0.0.0.0", HostPort.DEFAULT_PORT),
-            "4GiB",
-            machine.command(List.of()));
-    Server server = new Server(machine, process);
+    HostPort listen = new HostPort("0.0.0.0", HostPort.DEFAULT_PORT);
+    Server server =
+        new Server(
+            machine, new ServerProcess(directory, listen, capacity, machine.command(prefix)));
     all.add(server);
-    List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-server")));
-    words.addAll(List.of(command));
-    words.addAll(List.of("--no-start", "--config", process.config().toString()));
-    Shell.ok(machine.command(words));
     return server;
   }
 
-  private Path token(Server server, String role) {
+  /** A {@code distfs-server} subcommand on a server's host, with its configuration. */
+  public static List<String> setup(Server server, String... subcommand) {
+    List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-server")));
+    words.addAll(List.of(subcommand));
+    words.addAll(List.of("--config", server.process().config().toString()));
+    return server.host().command(words);
+  }
+
+  /** A file with a new token for the role "server" or "mount"; waits for a leader. */
+  public Path token(Server server, String role) {
     List<String> command = command(server.host(), "token", role, "--servers", HERE);
     Shell.Output made =
         await()

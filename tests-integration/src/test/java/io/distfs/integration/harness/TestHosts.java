@@ -12,10 +12,13 @@ public final class TestHosts implements AutoCloseable {
   private static final String NETWORK = "10.77.0.";
   private static final int FIRST = 11;
   private static final int FIRST_ADDED = 100;
+  private static final int OF_TEST = 10;
   private static final String SWITCH = "switch";
 
   private final String name;
   private final List<Host> hosts = new ArrayList<>();
+
+  private boolean isSelfConnected;
 
   private TestHosts(String name) {
     this.name = name;
@@ -87,6 +90,27 @@ public final class TestHosts implements AutoCloseable {
     return more;
   }
 
+  /**
+   * Connects the caller's own network namespace to the switch. Only for a program run by {@link
+   * OwnMachine}.
+   *
+   * @return the caller's address
+   */
+  public String connectSelf() {
+    String address = NETWORK + OF_TEST;
+    Shell.bash(
+        """
+        ip link set lo up
+        ip link add uplink type veth peer name tester netns '%1$s'
+        ip -n '%1$s' link set tester master wires up
+        ip addr add %2$s/24 dev uplink
+        ip link set uplink up
+        """
+            .formatted(name + SWITCH, address));
+    isSelfConnected = true;
+    return address;
+  }
+
   /** The machine of that index, from 0. */
   public Host host(int index) {
     return hosts.get(index);
@@ -94,6 +118,9 @@ public final class TestHosts implements AutoCloseable {
 
   @Override
   public void close() {
+    if (isSelfConnected) { // at once: the kernel removes a namespace's devices only later
+      Shell.bash("ip link del uplink");
+    }
     Shell.bash(
         "for each in $(ip netns list | cut -d' ' -f1 | grep '^%s'); do ip netns del \"$each\"; done"
             .formatted(name));

@@ -1,21 +1,21 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.machine.Enrolment;
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
-import io.distfs.integration.harness.TestCluster;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
-import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import java.io.IOException;
@@ -23,7 +23,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +36,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Servers with a disk and an address each, and the means to harm them. Used by one thread. */
+/**
+ * Servers made by init and join, with a disk and a host each, and the means to harm them. Used by
+ * one thread.
+ */
 final class Ensemble implements AutoCloseable {
   private static final int DEVICE_MEBIBYTES = 800;
   private static final String CAPACITY = "200MiB";
@@ -55,8 +58,8 @@ final class Ensemble implements AutoCloseable {
   private final Wires wires;
   private final boolean keepPromises;
   private final List<LoopDevice> devices = new ArrayList<>();
-  private final TestCluster cluster;
-  private final ClusterMap map;
+  private final JoinedCluster cluster;
+  private final List<JoinedCluster.Server> members = new ArrayList<>();
   private final Set<Integer> ill = new TreeSet<>();
   private boolean isStarted;
   private final Map<Integer, ServerProcess> clones = new TreeMap<>();
@@ -72,16 +75,15 @@ final class Ensemble implements AutoCloseable {
   Ensemble(Path folder, int servers, List<String> prefix, boolean keepPromises) {
     this.keepPromises = keepPromises;
     wires = new Wires(servers);
-    map = Formatter.newCluster(wires.addresses(), 0, Instant.now());
+    cluster = new JoinedCluster(folder, wires.hosts());
     try {
       for (int server = 1; server <= servers; server++) {
         devices.add(LoopDevice.xfs(folder.resolve("disk" + server), DEVICE_MEBIBYTES));
+        members.add(cluster.install(server - 1, device(server).mountPoint(), CAPACITY, prefix));
       }
-      List<Path> folders = devices.stream().map(LoopDevice::mountPoint).toList();
-      cluster = TestCluster.of(folders, wires.addresses(), CAPACITY, prefix);
-      format();
     } catch (RuntimeException | Error e) {
       devices.forEach(LoopDevice::close);
+      wires.close();
       throw e;
     }
   }
@@ -92,9 +94,14 @@ final class Ensemble implements AutoCloseable {
       return;
     }
     isStarted = true;
-    cluster.startAll();
+    JoinedCluster.Server first = cluster.begin(members.getFirst());
+    members.stream().skip(1).forEach(member -> cluster.join(first, member));
+    Enrolment.ensure(
+        Place.machine(addresses()),
+        addresses(),
+        () -> Shell.ok(List.of("cat", cluster.token(first, "mount").toString())));
     var _ = manager.scheduleWithFixedDelay(this::lookAfter, 1, 1, TimeUnit.SECONDS);
-    cluster.awaitLeader();
+    awaitAllBack();
     settle();
   }
 
@@ -104,13 +111,11 @@ final class Ensemble implements AutoCloseable {
   }
 
   void awaitLeader() {
-    cluster.awaitLeader();
-  }
-
-  /** Without a process for each, which takes long on a busy machine. */
-  private void format() {
-    for (ServerInfo server : map.servers()) {
-      Formatter.format(process(server.id().value()).data(), map, server.id());
+    try (AdminClient admin = new AdminClient(addresses())) {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(FsException.class)
+          .until(() -> !admin.clusterState().reports().isEmpty());
     }
   }
 
@@ -119,7 +124,7 @@ final class Ensemble implements AutoCloseable {
   }
 
   List<ServerProcess> servers() {
-    return cluster.servers();
+    return members.stream().map(JoinedCluster.Server::process).toList();
   }
 
   synchronized void begin(Fault fault) {
@@ -167,7 +172,7 @@ final class Ensemble implements AutoCloseable {
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, false);
       case FULL_DISK -> remove(filler(server));
       case CLONE -> endClone(server);
-      case NEW_DISK -> formatAnew(server);
+      case NEW_DISK -> replace(server);
       case OLD_FOLDER -> {
         if (keepPromises) {
           // Only now is every log beyond the copy: one that lagged then would call it old too soon.
@@ -184,7 +189,7 @@ final class Ensemble implements AutoCloseable {
             throw new AssertionError("a server runs with an older copy of its folder");
           }
           remove(process(server).data());
-          formatAnew(server);
+          replace(server);
         }
       }
     }
@@ -200,16 +205,19 @@ final class Ensemble implements AutoCloseable {
 
   private Introduction saidOf(int server) {
     HostPort other = addresses().get(server % devices.size());
+    Path data = process(server).data();
+    ClientTls tls = new ClientTls(NodeKey.load(new FolderLayout(data).key()), _ -> true);
     try (NettyRpcClient rpc =
-        new NettyRpcClient(
-            Identity.server(map.cluster(), new ServerId(server)), ServerTrust.own())) {
+        new NettyRpcClient(DataFolder.identity(data), ServerTrust.own(), null, tls)) {
       return Objects.requireNonNull(rpc.greet(other).join().introduction());
     }
   }
 
-  private void formatAnew(int server) {
-    Formatter.format(process(server).data(), map, new ServerId(server));
-    process(server).start();
+  /**
+   * Joins with an empty data directory; the address tells the leader which server that replaces.
+   */
+  private void replace(int server) {
+    cluster.join(members.get(server % members.size()), members.get(server - 1));
   }
 
   /** Starts those that have ended by themselves, as systemd does. */
@@ -222,7 +230,7 @@ final class Ensemble implements AutoCloseable {
   }
 
   private ServerProcess process(int server) {
-    return cluster.servers().get(server - 1);
+    return members.get(server - 1).process();
   }
 
   private LoopDevice device(int server) {
@@ -266,7 +274,7 @@ final class Ensemble implements AutoCloseable {
             .formatted(to.getParent(), from));
   }
 
-  /** An original that is still starting might lose the race for their address. */
+  /** A clone takes over from an original that does not respond yet. */
   private void awaitListening(int server) {
     HostPort address = addresses().get(server - 1);
     Awaitility.await()
@@ -283,12 +291,12 @@ final class Ensemble implements AutoCloseable {
     awaitListening(server);
     copy(process(server).data(), aside(server).resolve("data"));
     ServerProcess clone =
-        new ServerProcess(aside(server), addresses().get(server - 1), CAPACITY, List.of());
+        cluster.install(members.size() + server - 1, aside(server), CAPACITY, List.of()).process();
     clone.start();
     clones.put(server, clone);
   }
 
-  /** It finds its address taken. */
+  /** It finds its original running. */
   private void endClone(int server) {
     ServerProcess clone = Objects.requireNonNull(clones.remove(server));
     boolean ended = clone.endsWithin(LIMIT);
@@ -351,20 +359,16 @@ final class Ensemble implements AutoCloseable {
    * its copies.
    */
   void awaitSound() {
-    ClusterCheck.assertClean(cluster);
-    String servers = cluster.addresses();
+    String servers = addresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
+    ClusterCheck.assertClean(servers);
     Shell.ok(List.of(Checkout.bin("distfs"), "status", "--wait", "--servers", servers));
   }
 
   @Override
   public void close() {
     manager.close();
-    clones.values().forEach(ServerProcess::kill);
-    for (int server = 1; server <= devices.size(); server++) {
-      if (process(server).isStarted()) {
-        process(server).kill(); // one that was stopped by a signal, too
-      }
-    }
+    cluster.close();
     devices.forEach(LoopDevice::close);
+    wires.close();
   }
 }

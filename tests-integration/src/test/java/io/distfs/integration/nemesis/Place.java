@@ -1,6 +1,7 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.client.access.AccessTimePolicy;
+import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
 import io.distfs.client.vfs.Vfs;
@@ -54,6 +55,11 @@ record Place(List<HostPort> servers, InodeId folder) {
             AccessTimePolicy.NONE,
             false,
             ClientSettings.SERVER_USER_DEFAULT);
-    return DistfsClient.connect(settings, SILENCE_MAX, _ -> {});
+    return DistfsClient.connect(settings.withMachine(machine(servers)), SILENCE_MAX, _ -> {});
+  }
+
+  /** The clients' host, with the key that the {@code distfs} command uses too. */
+  static Machine machine(List<HostPort> servers) {
+    return new Machine(Machine.usualKey(), servers, ClientSettings.SERVER_USER_DEFAULT);
   }
 }

@@ -166,10 +166,12 @@ final class Round {
     Files.writeString(kept.resolve("history"), record.history() + "\n");
     int number = 1;
     for (ServerProcess server : ensemble.servers()) {
-      Files.copy(
-          server.log(),
-          kept.resolve("server" + number++ + ".log"),
-          StandardCopyOption.REPLACE_EXISTING);
+      if (Files.exists(server.log())) { // not if it never joined
+        Files.copy(
+            server.log(),
+            kept.resolve("server" + number++ + ".log"),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 }

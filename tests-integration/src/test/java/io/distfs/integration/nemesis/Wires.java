@@ -1,66 +1,83 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TestHosts;
 import io.distfs.shared.cluster.HostPort;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The network between servers and clients, all on loopback and told apart by their addresses, in a
- * network namespace that nobody else uses. Not thread-safe.
+ * The network of a cluster under test: a host for each server, a spare host for each server's
+ * clone, and this process as the clients' host. Needs network and mount namespaces of its own. Not
+ * thread-safe.
  */
-final class Wires {
-  /** The clients, which the system gives the first address. */
+final class Wires implements AutoCloseable {
+  /** The clients' node; servers count from 1. */
   static final int CLIENTS = 0;
 
-  private static final int PORT = 7400;
+  private static final String TABLE =
+      """
+      add table ip nemesis
+      add chain ip nemesis drops { type filter hook input priority 0; }
+      flush chain ip nemesis drops
+      """;
 
   private final int servers;
-  private final Set<Wire> cut = new TreeSet<>();
+  private final TestHosts hosts;
+  private final String clients;
+  private final Set<Wire> cut = new HashSet<>();
 
-  /** One way. */
-  private record Wire(int from, int to) implements Comparable<Wire> {
-    @Override
-    public int compareTo(Wire other) {
-      return from == other.from ? Integer.compare(to, other.to) : Integer.compare(from, other.from);
-    }
-
-    private String rule() {
-      return "add rule ip nemesis drops ip saddr %s ip daddr %s drop"
-          .formatted(host(from), host(to));
-    }
-  }
+  /** One direction. */
+  private record Wire(int from, int to) {}
 
   Wires(int servers) {
     this.servers = servers;
-    Shell.ok(List.of("ip", "link", "set", "lo", "up"));
-    Shell.ok(
-        List.of(
-            "nft",
-            "add table ip nemesis; add chain ip nemesis drops { type filter hook input priority 0;"
-                + " }"));
+    // Namespace names and the clients' key must not reach the machine that runs the tests.
+    Shell.bash(
+        "for each in /run/netns /etc/distfs; do mkdir -p $each; mount -t tmpfs none $each; done");
+    hosts = TestHosts.make(2 * servers);
+    clients = hosts.connectSelf();
+    filter(CLIENTS); // a failed round may have left rules
   }
 
-  /** Where the servers listen. */
+  TestHosts hosts() {
+    return hosts;
+  }
+
+  /** Where the servers are reached. */
   List<HostPort> addresses() {
     return IntStream.rangeClosed(1, servers)
-        .mapToObj(server -> new HostPort(host(server), PORT))
+        .mapToObj(server -> new HostPort(address(server), HostPort.DEFAULT_PORT))
         .toList();
   }
 
-  private static String host(int node) {
-    return "127.0.0." + (node + 1);
+  private String address(int node) {
+    return node == CLIENTS ? clients : hosts.host(node - 1).address();
   }
 
-  /** Nothing gets from one node to another any more, or again. */
+  /** Drops all packets from one node to another, or passes them again. */
   void cut(int from, int to, boolean now) {
     Wire wire = new Wire(from, to);
     if (now ? cut.add(wire) : cut.remove(wire)) {
-      StringBuilder rules = new StringBuilder("flush chain ip nemesis drops\n");
-      cut.forEach(each -> rules.append(each.rule()).append('\n'));
-      Shell.bash("nft -f - <<'END'\n" + rules + "END");
+      filter(to);
     }
+  }
+
+  private void filter(int node) {
+    String rules =
+        cut.stream()
+            .filter(wire -> wire.to() == node)
+            .map(wire -> "add rule ip nemesis drops ip saddr " + address(wire.from()) + " drop\n")
+            .collect(Collectors.joining());
+    List<String> command = List.of("nft", TABLE + rules);
+    Shell.ok(node == CLIENTS ? command : hosts.host(node - 1).command(command));
+  }
+
+  @Override
+  public void close() {
+    hosts.close();
   }
 }
