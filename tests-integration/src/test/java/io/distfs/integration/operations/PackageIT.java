@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.BuiltPackages;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Debian package holds all it should and runs by itself; unpacked here, not installed. */
+@Tag("full")
 class PackageIT {
   private static final long MIB = 1L << 20;
 
