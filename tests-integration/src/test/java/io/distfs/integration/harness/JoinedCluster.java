@@ -103,7 +103,7 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** A {@code distfs-server} subcommand on a server's host, with its configuration. */
   public static List<String> setup(Server server, String... subcommand) {
-    List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-server")));
+    List<String> words = new ArrayList<>(List.of(server.process().bin("distfs-server")));
     words.addAll(List.of(subcommand));
     words.addAll(List.of("--config", server.process().config().toString()));
     return server.host().command(words);
@@ -111,7 +111,7 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** A file with a new token for the role "server" or "mount"; waits for a leader. */
   public Path token(Server server, String role) {
-    List<String> command = command(server.host(), "token", role, "--servers", HERE);
+    List<String> command = command(server, "token", role, "--servers", HERE);
     Shell.Output made =
         await()
             .atMost(LIMIT)
@@ -127,29 +127,31 @@ public final class JoinedCluster implements AutoCloseable {
   public String distfs(Server server, String... words) {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--servers", HERE));
-    return Shell.ok(command(server.host(), all.toArray(String[]::new)));
+    return Shell.ok(command(server, all.toArray(String[]::new)));
   }
 
   /** What {@code distfs status} says there, whether all is well or not. */
   public String status(Server server) {
-    return Shell.run(LIMIT, command(server.host(), "status", "--servers", HERE)).text();
+    return Shell.run(LIMIT, command(server, "status", "--servers", HERE)).text();
   }
 
   /** With a folder for the machine's key: the real one is that of the machine that tests. */
-  private List<String> command(Host host, String... words) {
+  private List<String> command(Server server, String... words) {
+    Host host = server.host();
     Path keys = folder.resolve("etc-" + host.address());
     String script =
         "mkdir -p '%1$s' /etc/distfs && mount --bind '%1$s' /etc/distfs && exec \"$0\" \"$@\""
             .formatted(keys);
     List<String> command =
-        new ArrayList<>(List.of("unshare", "-m", "bash", "-c", script, Checkout.bin("distfs")));
+        new ArrayList<>(
+            List.of("unshare", "-m", "bash", "-c", script, server.process().bin("distfs")));
     command.addAll(List.of(words));
     return host.command(command);
   }
 
   /** Returns when the cluster has so many servers, all there, and every block has its copies. */
   public void awaitWhole(Server asked, int servers) {
-    List<String> status = command(asked.host(), "status", "--wait", "--json", "--servers", HERE);
+    List<String> status = command(asked, "status", "--wait", "--json", "--servers", HERE);
     await()
         .atMost(LIMIT)
         .untilAsserted(
@@ -162,7 +164,7 @@ public final class JoinedCluster implements AutoCloseable {
 
   /** Mounts on a machine of a server, by way of that server alone. */
   public Path mount(Server server) {
-    return mountOn(server.host(), "--servers", HERE);
+    return mountOn(server, server.host(), "--servers", HERE);
   }
 
   /** Mounts on a machine without a server, by the address of one; the first time with a token. */
@@ -170,8 +172,14 @@ public final class JoinedCluster implements AutoCloseable {
     Host machine = hosts.host(host);
     String address = server.host().address();
     return Files.exists(key(machine))
-        ? mountOn(machine, "--servers", address)
-        : mountOn(machine, "--servers", address, "--token-file", token(server, "mount").toString());
+        ? mountOn(server, machine, "--servers", address)
+        : mountOn(
+            server,
+            machine,
+            "--servers",
+            address,
+            "--token-file",
+            token(server, "mount").toString());
   }
 
   /** The key file of a machine's mounts. */
@@ -179,14 +187,15 @@ public final class JoinedCluster implements AutoCloseable {
     return folder.resolve("mount-" + host.address() + ".p12");
   }
 
-  private Path mountOn(Host host, String... options) {
+  private Path mountOn(Server server, Host host, String... options) {
     Path point = folder.resolve("mount" + mounts.size());
     try {
       Files.createDirectory(point);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    List<String> words = new ArrayList<>(List.of(Checkout.bin("distfs-mount"), point.toString()));
+    List<String> words =
+        new ArrayList<>(List.of(server.process().bin("distfs-mount"), point.toString()));
     words.addAll(List.of("-o", "key=" + key(host), "--log-file", point + ".log"));
     Path pidFile = Path.of(point + ".pid");
     words.addAll(List.of("--pid-file", pidFile.toString()));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code distfs-server} process, started and ended by the test. Not thread-safe. */
@@ -22,6 +23,7 @@ public final class ServerProcess {
   private final HostPort address;
   private final List<String> prefix;
   private @Nullable Process process;
+  private UnaryOperator<String> launchers = Checkout::bin;
 
   /** A server in a folder, whose data is to lie below it; writes its configuration. */
   public ServerProcess(Path folder, HostPort address, String capacity, List<String> prefix) {
@@ -37,6 +39,16 @@ public final class ServerProcess {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Installs another version on its machine, such as a {@link ReleasedBuild}; nothing restarts. */
+  public void install(UnaryOperator<String> launchers) {
+    this.launchers = launchers;
+  }
+
+  /** A launcher of the version installed on its machine. */
+  public String bin(String name) {
+    return launchers.apply(name);
   }
 
   /** Its data folder. */
@@ -76,7 +88,7 @@ public final class ServerProcess {
   /** Starts it; returns at once. */
   public void start() {
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(List.of(Checkout.bin("distfs-server"), "--config", config().toString()));
+    command.addAll(List.of(bin("distfs-server"), "--config", config().toString()));
     try {
       process =
           new ProcessBuilder(command)
