@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Files of 4 KiB in 40 directories: create, stat, list, read, rename, unlink. */
+/** Files of 4 KiB in 40 directories: create, stat, list, read, overwrite, rename, unlink. */
 final class SmallFilesWorkload {
   private static final int FILE_BYTES = 4096;
   private static final int DIRECTORIES = 40;
@@ -42,8 +42,13 @@ final class SmallFilesWorkload {
   void create(String name, int threads, boolean sync, Report report)
       throws InterruptedException, ExecutionException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
-    timed(name, threads, file -> createFile(file, content.duplicate(), sync), report);
+    timed(name, threads, file -> writeFile(file, StandardOpenOption.CREATE_NEW, content.duplicate(), sync), report);
   }
+
+  void overwrite(String name, Report report) throws InterruptedException, ExecutionException {
+ ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
+ timed(name, 1, file -> writeFile(file, StandardOpenOption.TRUNCATE_EXISTING, content.duplicate(), false), report);
+}
 
   void stat(String name, Report report) throws InterruptedException, ExecutionException {
     timed(
@@ -130,9 +135,9 @@ final class SmallFilesWorkload {
     return file.resolveSibling(file.getFileName() + ".r");
   }
 
-  private static void createFile(Path file, ByteBuffer content, boolean sync) throws IOException {
+  private static void writeFile(Path file, StandardOpenOption mode, ByteBuffer content, boolean sync) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        FileChannel.open(file, mode, StandardOpenOption.WRITE)) {
       while (content.hasRemaining()) {
         channel.write(content);
       }
