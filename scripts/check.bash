@@ -29,7 +29,7 @@ existing_folder() {
 
 # Refuses a mount point that is not ours to use. A stale mount of our own is no hindrance.
 refuse_mount_point() {
-  local mounted hint='run as root, or name a folder of yours: ./quickstart MOUNTPOINT'
+  local mounted hint='run as root, or name a directory that you own: ./quickstart MOUNTPOINT'
   mounted=$(mounted_on "$mount_point")
   if [[ -n $mounted ]]; then
     is_distfs_mount "$mount_point" || die "$mount_point is in use: ${mounted/ / from } is mounted there"
@@ -38,7 +38,7 @@ refuse_mount_point() {
   elif [[ ! -e $mount_point ]]; then
     [[ -w $(existing_folder "$mount_point") ]] || die "$mount_point cannot be made: $hint"
   else
-    [[ -d $mount_point ]] || die "$mount_point is not a folder"
+    [[ -d $mount_point ]] || die "$mount_point is not a directory"
     [[ -w $mount_point ]] || die "$mount_point may not be written: $hint"
     [[ -z $(ls -A "$mount_point") ]] || die "$mount_point is not empty"
   fi
@@ -48,10 +48,10 @@ refuse_missing_rights() {
   local folder capabilities
   for folder in "$data" "$state_home"; do
     [[ -w $(existing_folder "$folder") ]] ||
-      die "$folder cannot be made or written; choose a folder of yours with --data"
+      die "$folder cannot be made or written; choose a directory that you own with --data"
   done
   is_built || [[ -w $(existing_folder "$root/target") ]] ||
-    die "$root is not built, and you may not write there: build it as its owner, or clone it to a folder of yours"
+    die "$root is not built, and you may not write there: build it as its owner, or clone it to a directory that you own"
   if ((EUID == 0)); then
     capabilities=$(sed -n 's/^CapEff:[[:space:]]*//p' /proc/self/status)
     ((0x$capabilities >> MOUNT_CAPABILITY & 1)) ||

@@ -46,6 +46,8 @@ see_also() {
 .BR umount.fuse.distfs (8),
 .BR distfs-mount.yaml (5),
 .BR distfs-server.yaml (5)
+.PP
+The manual starts at /usr/share/doc/distfs/README.md.
 EOF
 }
 

@@ -19,7 +19,7 @@ format_server() {
   [[ ! -d $folder ]] || return 0
   # Made by its first start: a new server in its place would lack its copies, and the others' names.
   [[ ! -e $folder.yaml ]] ||
-    die "$folder is missing, with what server $n holds: put it back, or begin anew with --stop --wipe"
+    die "$folder is missing, with what server $n holds: put it back, or start over with --stop --wipe"
   count=$(server_count)
   rm -rf "$folder.new"
   write_server_config "$n" "$folder.new" "$folder.new.yaml"
@@ -68,7 +68,7 @@ await_server() {
       tail -n 20 "$log" >&2
       die "server $n ended while starting; its log is $log"
     }
-    ((SECONDS < deadline)) || die "server $n does not answer after $READY_SECONDS_MAX s; its log is $log"
+    ((SECONDS < deadline)) || die "server $n does not respond after $READY_SECONDS_MAX s; its log is $log"
     sleep 0.05
   done
 }
@@ -90,7 +90,7 @@ start_mount() {
   local deadline=$((SECONDS + READY_SECONDS_MAX))
   until df_works "$mount_point" && is_distfs_mount "$mount_point"; do
     ((SECONDS < deadline)) ||
-      die "df $mount_point does not answer after $READY_SECONDS_MAX s; the log is $data/log/mount.log"
+      die "df $mount_point does not respond after $READY_SECONDS_MAX s; the log is $data/log/mount.log"
     sleep 0.1
   done
 }
@@ -115,7 +115,7 @@ refuse_another_shape() {
   local wanted_mode=$mode wanted_port=$port wanted_mount_point=$mount_point
   if ! read_state; then
     [[ ! -e $data || -z $(ls -A "$data") ]] ||
-      die "$data is not empty and not of quickstart: choose another folder with --data"
+      die "$data is not empty and not of quickstart: choose another directory with --data"
     mode=${mode:-embedded}
     port=${port:-$PORT_DEFAULT}
     mount_point=${mount_point:-$MOUNT_POINT_DEFAULT}
@@ -123,9 +123,9 @@ refuse_another_shape() {
   fi
   wanted_mount_point=${wanted_mount_point:-$mount_point}
   [[ $mode == "${wanted_mode:-$mode}" ]] ||
-    die "$data holds data of mode $mode, not $wanted_mode: choose another folder with --data, or --stop --wipe"
+    die "$data holds data of mode $mode, not $wanted_mode: choose another directory with --data, or --stop --wipe"
   [[ ${wanted_port:-$port} == "$port" ]] ||
-    die "$data was formatted for port $port, not $wanted_port: choose another folder with --data, or --stop --wipe"
+    die "$data was formatted for port $port, not $wanted_port: choose another directory with --data, or --stop --wipe"
   if live_pid mount >/dev/null && [[ $mount_point != "$wanted_mount_point" ]]; then
     die "$data is already mounted on $mount_point: ./quickstart --stop first"
   fi

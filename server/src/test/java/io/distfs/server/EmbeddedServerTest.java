@@ -162,9 +162,9 @@ class EmbeddedServerTest {
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ENOENT))
         .hasMessageContaining(data.resolve(lost).toString())
-        .hasMessageContaining("put the folder back")
+        .hasMessageContaining("put the directory back")
         .message()
-        .containsAnyOf("join --replace 1", "Replacing a server");
+        .containsAnyOf("join --replace 1", "join --replace N");
     assertThat(data.resolve(lost)).doesNotExist();
     Files.move(elsewhere, data.resolve(lost));
     start();

@@ -142,9 +142,9 @@ class FoldersThatMustNotVoteTest {
     failure = new CompletableFuture<>();
     running.add(start(copy, THIRD));
     assertThat(failure.get(SOON.toSeconds(), TimeUnit.SECONDS))
-        .hasMessageContaining("the folder is an older copy");
+        .hasMessageContaining("the data directory is an older copy");
     stopThird();
-    assertEnded(copy, "the folder is an older copy");
+    assertEnded(copy, "the data directory is an older copy");
     running.add(start(data, THIRD));
     assertThat(running.getLast().self().id()).isEqualTo(THIRD);
   }

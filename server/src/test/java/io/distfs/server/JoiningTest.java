@@ -126,7 +126,7 @@ class JoiningTest {
 
     Joining another = joining(4, FreePort.next(), new ServerId(3));
     assertThatThrownBy(() -> another.by(Entry.by(token), former::add))
-        .hasMessageContaining("server 3 answers: stop it before it is replaced");
+        .hasMessageContaining("server 3 is still running: stop it before it is replaced");
     lost.close();
     assertThat(another.by(Entry.by(token), former::add)).isEqualTo(new ServerId(4));
     assertThatThrownBy(
@@ -312,7 +312,7 @@ class JoiningTest {
     HostPort second = FreePort.next();
     assertThatThrownBy(
             () -> joining(2, second, null).by(Entry.by(token(Token.Role.MOUNT)), former::add))
-        .hasMessageContaining("'distfs token server' makes one for servers");
+        .hasMessageContaining("'distfs token server' creates one for servers");
     HostPort closed = FreePort.next();
     Joining elsewhere = new Joining(data(2), second, second, closed, null, false);
     assertThatThrownBy(() -> elsewhere.by(Entry.by(token(Token.Role.SERVER)), former::add))

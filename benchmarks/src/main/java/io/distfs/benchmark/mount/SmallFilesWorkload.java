@@ -42,13 +42,21 @@ final class SmallFilesWorkload {
   void create(String name, int threads, boolean sync, Report report)
       throws InterruptedException, ExecutionException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
-    timed(name, threads, file -> writeFile(file, StandardOpenOption.CREATE_NEW, content.duplicate(), sync), report);
+    timed(
+        name,
+        threads,
+        file -> writeFile(file, StandardOpenOption.CREATE_NEW, content.duplicate(), sync),
+        report);
   }
 
   void overwrite(String name, Report report) throws InterruptedException, ExecutionException {
- ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
- timed(name, 1, file -> writeFile(file, StandardOpenOption.TRUNCATE_EXISTING, content.duplicate(), false), report);
-}
+    ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
+    timed(
+        name,
+        1,
+        file -> writeFile(file, StandardOpenOption.TRUNCATE_EXISTING, content.duplicate(), false),
+        report);
+  }
 
   void stat(String name, Report report) throws InterruptedException, ExecutionException {
     timed(
@@ -135,9 +143,9 @@ final class SmallFilesWorkload {
     return file.resolveSibling(file.getFileName() + ".r");
   }
 
-  private static void writeFile(Path file, StandardOpenOption mode, ByteBuffer content, boolean sync) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, mode, StandardOpenOption.WRITE)) {
+  private static void writeFile(
+      Path file, StandardOpenOption mode, ByteBuffer content, boolean sync) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, mode, StandardOpenOption.WRITE)) {
       while (content.hasRemaining()) {
         channel.write(content);
       }

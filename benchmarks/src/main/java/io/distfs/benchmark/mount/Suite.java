@@ -129,10 +129,10 @@ public final class Suite {
     warmUp.smallFiles(CREATE_THREADS);
     files.create("create_4k_8t", CREATE_THREADS, false, report);
     files.unlink("unlink_8t", false, CREATE_THREADS, report);
- files.create("create_4k_fsync", 1, true, report);
- makeCold();
- files.overwrite("overwrite_4k_cold", report);
- files.unlink("unlink_overwritten", false, 1, report);
+    files.create("create_4k_fsync", 1, true, report);
+    makeCold();
+    files.overwrite("overwrite_4k_cold", report);
+    files.unlink("unlink_overwritten", false, 1, report);
     files.removeDirectories();
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
-    description = "Shows whether the cluster is well; exit status 1 if it is not.")
+    description = "Show the cluster's health; exit with status 1 if it is degraded.")
 final class StatusCommand implements Callable<Integer> {
   /** A server that starts after a crash may read its disks for minutes. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(10);
@@ -30,9 +30,8 @@ final class StatusCommand implements Callable<Integer> {
   @Option(
       names = "--wait",
       description =
-          "Waits until the cluster is well, every block has its copies, and every server has what"
-              + " was committed when this began: then the next one can be stopped. At most 10"
-              + " minutes.")
+          "Wait up to 10 minutes until it is safe to stop a server: all servers are healthy"
+              + " and caught up, and no block is under-replicated.")
   private boolean wait;
 
   @Override

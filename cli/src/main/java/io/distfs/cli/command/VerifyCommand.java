@@ -23,9 +23,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    description =
-        "Lets every server check its whole metadata structure, and compares them; exit status 1 if"
-            + " something is wrong, 3 if they could not be compared. Files may change meanwhile.")
+    description = {
+      "Check and compare the metadata of all servers, online.",
+      "Exits with status 1 on damage, and 3 if the servers could not be compared."
+    })
 final class VerifyCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
 

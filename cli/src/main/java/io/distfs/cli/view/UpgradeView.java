@@ -36,14 +36,14 @@ public record UpgradeView(ClusterState state, LevelPlan plan, ZoneId zone) {
             : "All " + state.map().servers().size() + " servers run ";
     String version = ClusterView.versions(state);
     if (plan.level() <= state.local().level()) {
-      return servers + version + ", and all its functions are there.\n";
+      return servers + version + ", and all its features are enabled.\n";
     }
     String time = TIME.format(Instant.ofEpochSecond(plan.beginsSeconds()).atZone(zone));
     return servers
         + version
-        + ". Its new functions begin on "
+        + ". Its new features will be enabled on "
         + time
-        + ", or now with --now; until then you can go back to the version before.\n";
+        + ", or at once with --now; until then you can roll back.\n";
   }
 
   /** For programs. */

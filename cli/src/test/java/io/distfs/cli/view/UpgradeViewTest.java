@@ -48,14 +48,15 @@ final class UpgradeViewTest {
   void planSaysWhenTheNewFunctionsBegin() {
     UpgradeView view = view(1, new LevelPlan(2, 1_700_000_000), NEW, NEW);
     assertThat(view.text())
-        .startsWith("All 2 servers run 0.3. Its new functions begin on 14 November at 22:13");
+        .startsWith(
+            "All 2 servers run 0.3. Its new features will be enabled on 14 November at 22:13");
     assertThat(view.laggards()).isEmpty();
   }
 
   @Test
   void nothingNewIsSaidToBeSo() {
     assertThat(view(2, new LevelPlan(2, 0), NEW, NEW).text())
-        .isEqualTo("All 2 servers run 0.3, and all its functions are there.\n");
+        .isEqualTo("All 2 servers run 0.3, and all its features are enabled.\n");
   }
 
   @Test

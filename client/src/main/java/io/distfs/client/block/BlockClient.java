@@ -165,7 +165,8 @@ public final class BlockClient implements AutoCloseable {
             return writes;
           }
           if (ended == writesEnded.get()) {
-            throw new FsException(Errno.ETIMEDOUT, WRITES_MAX + " blocks on their way, none ended");
+            throw new FsException(
+                Errno.ETIMEDOUT, WRITES_MAX + " blocks in flight, and none has completed");
           }
           end = Deadline.in(clock, deadline);
           ended = writesEnded.get();

@@ -105,7 +105,12 @@ final class BlockReader {
       if (end.passed()) {
         throw new FsException(
             Errno.EIO,
-            "no server of " + block.servers() + " gave block " + block.block() + ": " + round.last,
+            "none of servers "
+                + block.servers()
+                + " returned block "
+                + block.block()
+                + ": "
+                + round.last,
             new FsException(Errno.EHOSTDOWN, round.away + " replicas are unreachable"));
       }
       Waiting.pause(end.leftAtMost(ROUND_PAUSE));
@@ -180,7 +185,8 @@ final class BlockReader {
       }
       if (got == block.length()
           && new Crc32c().ofChecksums(Checksums.wrap(have)) != block.checksum()) {
-        throw new FsException(Errno.EIO, "server " + server + " has other content than committed");
+        throw new FsException(
+            Errno.EIO, "server " + server + " does not match its committed checksum");
       }
       good = true;
       return new BlockRange(begin, payload);

@@ -115,7 +115,8 @@ final class BlockWriter {
               reply.forced(),
               map.replicas());
         }
-        failure = new FsException(Errno.EIO, "forced by " + reply.forced() + ", not by the others");
+        failure =
+            new FsException(Errno.EIO, "fsynced by " + reply.forced() + ", not by the others");
       } catch (FsException e) {
         failure = e;
         blame(job, new BlockPiece.Failure(chain.getFirst(), e.errno()), full, refused);
@@ -131,7 +132,7 @@ final class BlockWriter {
       abandon(session, block, chain);
       if (isToBeCut(map, job, full) || map.servers().size() - full.size() < majority(map)) {
         throw new FsException(
-            Errno.ENOSPC, "servers " + full + " have no room for " + job.bytes() + " bytes");
+            Errno.ENOSPC, "servers " + full + " have no space for " + job.bytes() + " bytes");
       }
       if (deadline.passed() || !session.alive()) {
         throw new FsException(

@@ -49,7 +49,7 @@ public final class Waiting {
           long now = System.nanoTime();
           if (stoodStill || now - end < STOOD_STILL_NANOS) {
             throw new FsException(
-                Errno.ETIMEDOUT, what + ": no answer within " + limit.toMillis() + " ms", e);
+                Errno.ETIMEDOUT, what + ": no response within " + limit.toMillis() + " ms", e);
           }
           stoodStill = true;
           end = now + STOOD_STILL_NANOS;
@@ -113,7 +113,7 @@ public final class Waiting {
       throw failure(e);
     } catch (TimeoutException e) {
       throw new FsException(
-          Errno.ETIMEDOUT, what + ": no answer within " + limit.toMillis() + " ms", e);
+          Errno.ETIMEDOUT, what + ": no response within " + limit.toMillis() + " ms", e);
     }
   }
 

@@ -194,7 +194,10 @@ final class FileChanges {
               unknown ? Deadline.in(parts.clock(), parts.settings().deadline()) : space.begin();
         }
         if (!space.goesOn(deadline)) {
-          throw unknown ? new FsException(Errno.ENOSPC, "what is free is being written to", e) : e;
+          throw unknown
+              ? new FsException(
+                  Errno.ENOSPC, "the remaining space is promised to writes in flight", e)
+              : e;
         }
       }
     }
@@ -205,7 +208,7 @@ final class FileChanges {
     if (Waiting.toLock(lock, parts.metadata().patience())) {
       return lock;
     }
-    throw new FsException(Errno.ETIMEDOUT, "file is held by other changes for too long");
+    throw new FsException(Errno.ETIMEDOUT, "timed out waiting for other changes to the file");
   }
 
   private Attributes send(

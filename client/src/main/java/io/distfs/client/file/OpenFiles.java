@@ -77,7 +77,7 @@ public final class OpenFiles {
     OpenInode file = inodes.acquire(inode);
     try {
       if (!parts.metadata().keeps(inode)) {
-        throw new FsException(Errno.ESTALE, "inode " + inode + " has no name, and is not kept");
+        throw new FsException(Errno.ESTALE, "inode " + inode + " is unlinked and no longer held");
       }
       boolean _ = inodes.validate(inode, 1); // as one that was open all the time
       if (truncates) {
@@ -136,7 +136,7 @@ public final class OpenFiles {
       // somebody replaces it at the speed of memory.
       boolean isKept = parts.behind().leases().areRequired() && stamp == stamp();
       if (!inodes.validate(inode, isKept ? 1 : askLinks(inode))) {
-        throw new FsException(Errno.ESTALE, "inode " + inode + " has no name any more");
+        throw new FsException(Errno.ESTALE, "inode " + inode + " is unlinked");
       }
     } finally {
       CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, parts.background())
@@ -247,7 +247,7 @@ public final class OpenFiles {
           "inode " + attributes.inode() + " is a " + attributes.type());
     }
     if (!inodes.validate(file.inode(), attributes.nlink())) {
-      throw new FsException(Errno.ESTALE, "inode " + file.inode() + " has no name any more");
+      throw new FsException(Errno.ESTALE, "inode " + file.inode() + " is unlinked");
     }
     return new OpenDescriptor(
         file, parts.settings().readaheadBytesMax(), parts.behind().losses().watch());

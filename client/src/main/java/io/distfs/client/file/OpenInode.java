@@ -96,7 +96,7 @@ final class OpenInode implements WriteBehind.Gathering {
     long asked = parts.clock().nanos();
     Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
     if (!(answer instanceof Answer.Map found)) {
-      throw new FsException(Errno.EPROTO, "unexpected answer about a file map: " + answer);
+      throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
     }
     content.told(known -> known.learned(found.map(), from));
     askedNanos = asked; // of one version all that is known is right, or all is old

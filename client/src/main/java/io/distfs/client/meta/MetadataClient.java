@@ -196,7 +196,7 @@ public final class MetadataClient implements AutoCloseable {
   public ClusterMap map() {
     ClusterMap map = leaders.map();
     if (map == null) {
-      throw new FsException(Errno.EHOSTDOWN, "no server has answered yet");
+      throw new FsException(Errno.EHOSTDOWN, "no server has responded yet");
     }
     return map;
   }
@@ -250,7 +250,8 @@ public final class MetadataClient implements AutoCloseable {
     if (answer instanceof Answer.Bytes bytes) {
       return bytes.bytes();
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer: " + answer.getClass().getSimpleName());
+    throw new FsException(
+        Errno.EPROTO, "unexpected response: " + answer.getClass().getSimpleName());
   }
 
   /** The answer to a question; in an outage at once an error. Errnos of the server are thrown. */

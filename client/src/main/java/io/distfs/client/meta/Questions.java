@@ -67,7 +67,7 @@ final class Questions {
       if (end.passed()) {
         throw new FsException(
             Errno.ETIMEDOUT,
-            describe(query) + ": no answer within " + deadline.toMillis() + " ms",
+            describe(query) + ": no response within " + deadline.toMillis() + " ms",
             failure);
       }
       Waiting.pause(end.leftAtMost(Duration.ofMillis(backoffMillis)));
@@ -96,7 +96,7 @@ final class Questions {
     if (failure instanceof FsException || failure instanceof NotLeaderException) {
       LOG.debug("{} was asked ahead in vain", query, failure);
     } else {
-      LOG.error("{} was asked ahead, and failed", query, failure);
+      LOG.error("prefetch of {} failed", query, failure);
     }
   }
 

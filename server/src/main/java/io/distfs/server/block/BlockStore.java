@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Durability: a block is there after a crash if its commit completed; one whose commit did not
  * may be there, and is then either whole or refused by verification. A delete is durable by the
  * next force of its file: after a crash a deleted block may be there again, whole. Formats: {@code
- * docs/DISK.md}.
+ * docs/internals/disk.md}.
  */
 public final class BlockStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);

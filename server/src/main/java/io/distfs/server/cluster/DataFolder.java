@@ -67,7 +67,7 @@ public final class DataFolder implements AutoCloseable {
     if (!Files.exists(layout.identity())) {
       throw new FsException(
           Errno.ENOENT,
-          "data folder "
+          "data directory "
               + root.toAbsolutePath()
               + " is not formatted: mount its disk if it has one. If this server's disk is lost, run 'distfs-server join --replace N' with its server ID; for a new filesystem, run 'distfs-server init' or 'distfs-server format --config ...' once");
     }
@@ -92,7 +92,7 @@ public final class DataFolder implements AutoCloseable {
       throw e;
     } catch (IOException e) {
       lock.close();
-      throw IoErrors.mapped("looking at " + root.toAbsolutePath(), e);
+      throw IoErrors.mapped("reading " + root.toAbsolutePath(), e);
     }
   }
 
@@ -101,7 +101,7 @@ public final class DataFolder implements AutoCloseable {
       try {
         FolderAccess.requireOwner(root);
       } catch (IOException e) {
-        throw IoErrors.mapped("looking at " + root.toAbsolutePath(), e);
+        throw IoErrors.mapped("reading " + root.toAbsolutePath(), e);
       }
     }
   }
@@ -164,7 +164,7 @@ public final class DataFolder implements AutoCloseable {
     try {
       FolderAccess.leaveToOwner(layout.root());
     } catch (IOException e) {
-      throw IoErrors.mapped("looking at " + layout.root().toAbsolutePath(), e);
+      throw IoErrors.mapped("reading " + layout.root().toAbsolutePath(), e);
     }
   }
 
@@ -187,11 +187,10 @@ public final class DataFolder implements AutoCloseable {
     throw new FsException(
         Errno.ENOENT,
         layout.root().toAbsolutePath()
-            + " holds blocks, but meta/ and raft/ are missing or empty, which say whose they are:"
-            + " put both back as they were. If they are lost, and the other servers of the cluster"
-            + " run, move this directory away and run 'distfs-server join --replace N'. It gets everything from them again:"
-            + " see 'Replacing a server' in docs/SERVER.md, and touch no other server before"
-            + " 'distfs status' says that every block has its copies");
+            + " holds blocks, but meta/ and raft/ are missing or empty: put both back as they"
+            + " were. If that is impossible and the other servers have a quorum, move the data"
+            + " directory's contents away and run 'distfs-server join --replace N': see"
+            + " docs/operations/recovery.md");
   }
 
   /** Refuses a server that may have voted and has lost its memory of it. */
@@ -200,11 +199,10 @@ public final class DataFolder implements AutoCloseable {
     if (lost != null) {
       throw new FsException(
           Errno.ENOENT,
-          ("%s is missing or empty, and this server has taken part in its cluster: put the folder"
-                  + " back as it was. If it is lost, and a majority of the other servers run,"
-                  + " move %s away, with all that is in it, and 'distfs-server join --replace %s'"
-                  + " makes this server anew. If no other is left, 'distfs-server recover' goes on"
-                  + " without it")
+          ("%s is missing or empty, and this server has taken part in its cluster: put the"
+                  + " directory back as it was. If that is impossible and the other servers have a"
+                  + " quorum, move the contents of %s away and run 'distfs-server join --replace %s'."
+                  + " Without a quorum, use 'distfs-server recover': see docs/operations/recovery.md")
               .formatted(lost.toAbsolutePath(), layout.root().toAbsolutePath(), self));
     }
   }
@@ -243,7 +241,7 @@ public final class DataFolder implements AutoCloseable {
     try {
       return !Files.exists(layout.began()) && !hasEntries(layout.raft(), "*");
     } catch (IOException e) {
-      throw IoErrors.mapped("looking at " + layout.root().toAbsolutePath(), e);
+      throw IoErrors.mapped("reading " + layout.root().toAbsolutePath(), e);
     }
   }
 

@@ -41,7 +41,7 @@ public final class NextFolder {
       Files.createDirectory(next.draft.root());
       return next;
     } catch (IOException e) {
-      throw IoErrors.mapped("making " + next.draft.root(), e);
+      throw IoErrors.mapped("creating " + next.draft.root(), e);
     }
   }
 
@@ -100,7 +100,7 @@ public final class NextFolder {
       DirectoryTree.delete(draft(layout));
     } catch (IOException e) {
       throw new FsException(
-          Errno.EIO, next + " cannot take the place of what is in the data folder: " + e, e);
+          Errno.EIO, next + " cannot replace the contents of the data directory: " + e, e);
     }
   }
 

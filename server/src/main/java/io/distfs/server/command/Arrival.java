@@ -76,7 +76,7 @@ final class Arrival {
           "server %s runs, but no leader has reached it at %s: see 'distfs status' and the server's log"
               .formatted(self, settings.address()));
     }
-    return answers + ". 'distfs servers' says how it comes into the cluster.";
+    return answers + ". 'distfs servers' shows the progress of the join.";
   }
 
   /**
@@ -132,7 +132,8 @@ final class Arrival {
     if (waiting != null
         && waiting.reason() == WaitingServer.Reason.THIRD_SERVER
         && all.size() == 1) {
-      return ". It waits for a third: of two, both would always have to run ('distfs servers pair').";
+      return ". It waits for a third server, because two would both be needed for quorum"
+          + " ('distfs servers pair' accepts that).";
     }
     RepairStatus repair = state.local().repair();
     boolean isChanging =
@@ -163,7 +164,7 @@ final class Arrival {
     }
     String get =
         switch (copies) {
-          case 1 -> "Files have one copy until three servers are there";
+          case 1 -> "Files have one copy until three servers have joined";
           case 2 -> "Files get two copies";
           case 3 -> "Files get three copies";
           default -> "Files get " + copies + " copies";

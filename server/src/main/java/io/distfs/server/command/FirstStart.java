@@ -49,7 +49,7 @@ final class FirstStart {
                 "the filesystem in %s is gone: mount its disk. If the disk is lost and other servers of the cluster run, 'distfs-server join --replace N' with this server's ID restores it. Only for a new, empty filesystem, remove %s",
                 data, note));
       }
-      LOG.info("{} holds no filesystem: making a new one of one server", data);
+      LOG.info("{} holds no filesystem: creating a single-server one", data);
       format(settings);
     }
     if (!known.contains(data)) { // after the format: a crash between them must not forbid it
@@ -69,7 +69,7 @@ final class FirstStart {
     try {
       JsonFile.write(note, known);
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "noting the data folder in " + note + ": " + e, e);
+      throw new FsException(Errno.EIO, "recording the data directory in " + note + ": " + e, e);
     }
   }
 }

@@ -59,8 +59,8 @@ final class GivenToken {
     if (typed == null) {
       throw new FsException(
           Errno.EINVAL,
-          "a token is needed: 'distfs token server' on a server of the cluster makes one, and"
-              + " --token-file FILE takes it");
+          "a token is needed: run 'distfs token server' on a server of the cluster, and"
+              + " pass it with --token-file FILE");
     }
     return typed;
   }

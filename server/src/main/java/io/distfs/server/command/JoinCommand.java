@@ -85,8 +85,8 @@ final class JoinCommand implements Callable<Integer> {
     }
     if (joins && lost) {
       say(
-          "Files of which only the replaced server had a copy are lost: 'distfs verify' names"
-              + " them.");
+          "Data whose only replica was on the replaced server is lost; 'distfs verify'"
+              + " lists the files.");
     }
     if (!machine.isNotToStart()) {
       Unit.run(joins || made.isChanged());

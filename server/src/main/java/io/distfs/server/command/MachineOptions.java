@@ -44,7 +44,7 @@ final class MachineOptions {
   record Machine(Path config, boolean isChanged, ServerSettings settings) {
     /** What to do where no service runs the server. */
     String toRun() {
-      return "The server at %s is made. Run it: distfs-server --config %s"
+      return "The server at %s is set up. Run it: distfs-server --config %s"
           .formatted(settings.address(), config);
     }
   }
@@ -105,7 +105,7 @@ final class MachineOptions {
     if (settings.here().equals(settings.listen())) {
       throw new FsException(
           Errno.EINVAL,
-          "%s: only this machine reaches 'listen: %s'; make it 'listen: %s:%d'"
+          ("%s: 'listen: %s' is unreachable from other machines; change it to 'listen:" + " %s:%d'")
               .formatted(
                   given.source(ServerKeys.LISTEN),
                   settings.listen(),

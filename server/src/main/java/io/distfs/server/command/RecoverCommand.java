@@ -66,7 +66,7 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ServerSettings settings = ServerKeys.settings(ServerKeys.load(config));
     if (join != null && asNewCluster) {
-      throw new FsException(Errno.EINVAL, "--join or --as-new-cluster: give one of them");
+      throw new FsException(Errno.EINVAL, "--join cannot be combined with --as-new-cluster");
     }
     DataFolder.Purpose purpose =
         join == null ? DataFolder.Purpose.RECOVER : DataFolder.Purpose.JOIN;
@@ -79,8 +79,8 @@ final class RecoverCommand implements Callable<Integer> {
       } else {
         print("Server %s has %s.", folder.self().id(), text(recovery.reach()));
         print(
-            "Run this on each server that is left, and go on with --as-new-cluster where the term"
-                + " is greatest, and of those the entry.");
+            "Run this on each surviving server, then add --as-new-cluster on the one with"
+                + " the highest term and, among equals, the highest entry.");
       }
       return ExitCodes.OK;
     }
@@ -94,10 +94,10 @@ final class RecoverCommand implements Callable<Integer> {
     for (ServerInfo silent : OtherServers.requireMinority(folder, recovery.members())) {
       print("Server %s at %s does not respond.", silent.id(), silent.address());
     }
-    requireConsent("The others must never be servers of the old cluster again.");
+    requireConsent("The other servers must never run the old cluster again.");
     ClusterMap map = recovery.asNewCluster();
     print(
-        "Server %s is a cluster of its own now, %s. Start it, and mount anew.",
+        "Server %s now forms the new cluster %s. Start it, and remount all clients.",
         self.id(), map.cluster());
     if (map.servers().size() > 1) {
       print(
@@ -109,12 +109,10 @@ final class RecoverCommand implements Callable<Integer> {
   private void join(Recovery recovery, DataFolder folder, HostPort server) {
     ServerInfo self = folder.self();
     ClusterState state = OtherServers.successor(folder, server);
-    requireConsent(
-        "Changes that only this server has are lost. Its blocks stay, for the files there.");
+    requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);
     print(
-        "Server %s is one of cluster %s now: start it. From then on the cluster needs a majority"
-            + " that counts this one.",
+        "Server %s has joined cluster %s. Start it; it then counts towards the" + " quorum.",
         self.id(), state.map().cluster());
   }
 
@@ -139,7 +137,7 @@ final class RecoverCommand implements Callable<Integer> {
       throw new FsException(
           Errno.EINVAL, "this cannot be undone, and there is no terminal to ask on: add --yes");
     }
-    String answer = console.readLine("%s This cannot be undone. Type 'yes' to go on: ", what);
+    String answer = console.readLine("%s This cannot be undone. Type 'yes' to continue: ", what);
     if (answer == null || !answer.strip().equalsIgnoreCase("yes")) {
       throw new FsException(Errno.EINVAL, "nothing was changed");
     }

@@ -19,30 +19,41 @@ import picocli.CommandLine.Option;
 /** {@code distfs-server --config FILE}: runs the server until it is told to stop. */
 @Command(
     name = "distfs-server",
-    description = "Runs a DistFS server on its data folder.",
+    description = "Run a DistFS server.",
     mixinStandardHelpOptions = true,
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+      "0:Success, or stopped by SIGTERM or SIGINT.",
+      "1:Internal error; the log has the stack trace.",
+      "2:Invalid command line or configuration.",
+      "3:The data directory is unformatted, in use, read-only or another cluster's.",
+      "4:An address cannot be bound, resolved or reached.",
+      "5:Disk or system failure.",
+      "6:Shutdown took over 15 s; acknowledged data is safe.",
+      "7:The data directory is retired; run 'distfs-server join'.",
+      "143:Stopped by SIGTERM during startup."
+    },
     subcommands = {InitCommand.class, JoinCommand.class, FormatCommand.class, RecoverCommand.class})
 final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The server's configuration, see conf/server.yaml.")
+      description = "Configuration file; see distfs-server.yaml(5).")
   private @Nullable Path config;
 
   @Option(
       names = "--make-once",
       paramLabel = "FILE",
       description =
-          "Make a filesystem of one server if the data folder has none. Made folders are noted in"
-              + " FILE: one that is empty later is an error, for its disk is not mounted.")
+          "Create a single-server filesystem on the first start, and record that in FILE."
+              + " An empty data directory is an error from then on, because its disk may not be"
+              + " mounted.")
   private @Nullable Path note;
 
   @Option(
       names = "--peer",
       paramLabel = "HOST:PORT",
-      description =
-          "Where another server of the cluster is now: needed once, where all have new addresses at"
-              + " the same time.")
+      description = "New address of another server; needed once if all addresses change together.")
   private @Nullable String peer;
 
   @Override

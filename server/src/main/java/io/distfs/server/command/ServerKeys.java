@@ -31,84 +31,84 @@ final class ServerKeys {
       ConfigKey.required(
           "data",
           ConfigType.PATH,
-          "The folder with everything this server keeps: blocks, metadata, its identity.");
+          "Data directory for blocks, metadata and the server's identity.");
 
   static final ConfigKey<HostPort> LISTEN =
       ConfigKey.of(
           "listen",
           ConfigType.ADDRESS,
           "127.0.0.1:" + HostPort.DEFAULT_PORT,
-          "Where this server listens; at 0.0.0.0:7400 other machines reach it, which then need a"
-              + " key: see 'distfs-server init'.");
+          "Listen address; 'distfs-server init' sets 0.0.0.0:7400 to admit other machines,"
+              + " which need a key.");
 
   static final ConfigKey<Optional<HostPort>> ADDRESS =
       ConfigKey.of(
           "address",
           ConfigType.orNone(AUTO, ConfigType.ADDRESS),
           AUTO,
-          "Where the others are told to reach this server, if not as `listen` says: behind NAT, in"
-              + " containers; it may be a name.");
+          "Address or host name to advertise if it differs from 'listen', as behind NAT or"
+              + " in a container.");
 
   static final ConfigKey<OtherUsers> OTHER_USERS =
       ConfigKey.of(
           "other-users",
           ConfigType.choice(OtherUsers.class),
           "refused",
-          "Whether other users of this machine than root and the server's own may connect; whoever"
-              + " may can act as root on every file.");
+          "Whether local users besides root and the server's user may connect (allowed or"
+              + " refused); they get root access to all files.");
 
   static final ConfigKey<Long> CAPACITY =
       ConfigKey.of(
           "capacity",
           ConfigType.orWord(AUTO, 0L, ConfigType.bytes(64 * MIB, 1024 * TIB)),
           AUTO,
-          "How much space blocks may take; auto is the filesystem's size less a reserve for"
-              + " metadata.");
+          "Maximum space for blocks; auto is the size of the underlying filesystem minus a"
+              + " reserve for metadata.");
 
   static final ConfigKey<Long> BLOCK_FILE_SIZE =
       ConfigKey.of(
           "block-file-size",
           ConfigType.orWord(AUTO, 0L, ConfigType.bytes(16 * MIB, 64 * 1024 * MIB)),
           AUTO,
-          "Size of each file that holds blocks, allocated as a whole; auto is 1GiB, more above"
-              + " 8TiB, less on a small disk.");
+          "Size of each preallocated block file; auto is 1GiB, more above 8TiB, less on a"
+              + " small disk.");
 
   static final ConfigKey<Long> METADATA_CACHE =
       ConfigKey.of(
           "metadata-cache",
           ConfigType.bytes(8 * MIB, TIB),
           ByteSize.text(StoreSettings.DEFAULT.cacheBytes()),
-          "Memory outside the Java heap for metadata read from disk; more helps many small files.");
+          "Off-heap metadata read cache; more helps with many small files.");
 
   static final ConfigKey<Long> METADATA_BUFFER =
       ConfigKey.of(
           "metadata-buffer",
           ConfigType.orWord(AUTO, StoreSettings.AUTO, ConfigType.bytes(8 * MIB, 16 * 1024 * MIB)),
           AUTO,
-          "Memory outside the Java heap for changed metadata before it is sorted to disk; auto is"
-              + " 128MiB, less on a disk below 4GiB.");
+          "Off-heap metadata write buffer (memtables); auto is 128MiB, less on a disk below"
+              + " 4GiB.");
 
   static final ConfigKey<Duration> SESSION_TIMEOUT =
       ConfigKey.of(
           "session-timeout",
           ConfigType.duration(Duration.ofSeconds(10), Duration.ofMinutes(10)),
           TimeSpan.text(ServerSettings.SESSION_DEFAULT),
-          "How long a mount that is not heard of keeps its locks and unlinked open files; a new"
-              + " time counts when all servers' files have it.");
+          "How long an unresponsive mount keeps its locks and unlinked open files; takes"
+              + " effect once all servers have the same value.");
 
   static final ConfigKey<Optional<Path>> LOG_FILE =
       ConfigKey.of(
           "log-file",
           ConfigType.pathOr(STDERR),
           STDERR,
-          "Where the log goes: a file, rotated by size, or stderr for whoever started the server.");
+          "Log file, rotated by size, or stderr. Reloaded on SIGHUP.");
 
   static final ConfigKey<Verbosity> LOG_LEVEL =
       ConfigKey.of(
           "log-level",
           ConfigType.choice(Verbosity.class),
           "info",
-          "How much is logged: error, warn, info or debug; read again at SIGHUP, as log-file is.");
+          "Log level: error, warn, info or debug. Reloaded on SIGHUP.");
 
   static final ConfigSchema SCHEMA =
       ConfigSchema.of(

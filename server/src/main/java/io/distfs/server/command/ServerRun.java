@@ -58,10 +58,10 @@ final class ServerRun {
   /** What nobody did wrong in the program needs no stack. */
   static int ended(Throwable cause) {
     if (cause instanceof FsException known && known.errno() == Errno.ESTALE) {
-      LOG.error("the server ends for good: {}", known.detail());
+      LOG.error("this server is retired: {}", known.detail());
       return ExitCodes.ENDED;
     }
-    LOG.error("the server cannot go on", cause);
+    LOG.error("the server cannot continue", cause);
     return ExitCodes.INTERNAL;
   }
 
@@ -77,7 +77,7 @@ final class ServerRun {
     try (server) {
       server.awaitLastChanges();
     } catch (FsException e) {
-      LOG.warn("not known whether mounts have sent all: {}", e.getMessage());
+      LOG.warn("cannot confirm that mounts have flushed: {}", e.getMessage());
     }
     limit.interrupt(); // the JVM may yet write its class archive: slow on a busy machine, not wrong
     LOG.info("stopped");
@@ -92,7 +92,7 @@ final class ServerRun {
     } catch (InterruptedException e) {
       return; // it has stopped
     }
-    LOG.error("could not stop within {}: ending all the same", STOP_MAX);
+    LOG.error("could not stop within {}; exiting anyway", STOP_MAX);
     Runtime.getRuntime().halt(ExitCodes.STOP_TOO_SLOW);
   }
 }

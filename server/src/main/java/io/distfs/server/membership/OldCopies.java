@@ -58,21 +58,22 @@ public final class OldCopies implements NettyRpcClient.Company {
       return null;
     }
     if (there.logEndThere() > 0 && endAtStart == NOT_READ) {
-      return "this server still reads its log";
+      return "this server is still reading its log";
     }
     if (there.logEndThere() > logEnd()) {
       return end(there.logEndThere());
     }
     long known = logEnd(server.identity().server());
     return known > there.logEnd()
-        ? "its log ends at entry %d and went up to %d: its folder is an older copy"
+        ? ("its log ends at entry %d but had reached %d: its data directory is an older" + " copy")
             .formatted(there.logEnd(), known)
         : null;
   }
 
   private String end(long known) {
     String reason =
-        "the log in %s ends at entry %d, and this server had it up to %d: the folder is an older copy, and must not be a server again; replace this server"
+        ("the log in %s ends at entry %d but had reached %d: the data directory is an"
+                + " older copy, and is retired; replace this server with 'distfs-server join'")
             .formatted(folder.layout().root().toAbsolutePath(), logEnd(), known);
     folder.end(reason); // first: the process may end as soon as the failure is told
     onFailure.accept(new FsException(Errno.ESTALE, reason));

@@ -95,7 +95,7 @@ public final class Standing {
       public @Nullable String farewell(ClusterId other) {
         ClusterId now = state.clusterMap().cluster();
         return state.formerClusters().contains(other)
-            ? "cluster %s was recovered as cluster %s, and is over".formatted(other, now)
+            ? "cluster %s was recovered as cluster %s, and is retired".formatted(other, now)
             : null;
       }
     };
@@ -238,12 +238,14 @@ public final class Standing {
   }
 
   private String replaced() {
-    return "server %s has been replaced by another: this folder (%s) must not be a server again"
+    return ("server %s has been replaced, and its data directory (%s) is retired; run"
+            + " 'distfs-server join' to rejoin as a new server")
         .formatted(folder.self().id(), folder.layout().root().toAbsolutePath());
   }
 
   private String recovered(FsException over) {
-    return "%s: this folder (%s) can join it by 'distfs-server recover --join', or be formatted anew"
+    return ("%s: run 'distfs-server recover --join' to add this data directory (%s) to"
+            + " the new cluster")
         .formatted(over.detail(), folder.layout().root().toAbsolutePath());
   }
 

@@ -73,10 +73,9 @@ record RaftFolder(Path root) {
           what.toAbsolutePath()
               + " is missing, but the metadata is at log entry "
               + appliedIndex
-              + ": put the folder back as it was. If it is lost, and the other servers of the"
-              + " cluster run, format this one anew in an empty folder. It gets everything from"
-              + " them again: see 'Replacing a server' in docs/SERVER.md, and touch no other server"
-              + " before 'distfs status' says that every block has its copies");
+              + ": put the directory back as it was. If that is impossible and the other servers"
+              + " have a quorum, move the data directory's contents away and run 'distfs-server"
+              + " join --replace N': see docs/operations/recovery.md");
     }
   }
 }

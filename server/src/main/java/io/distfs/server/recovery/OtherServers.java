@@ -98,7 +98,8 @@ public final class OtherServers {
     try (PeerClient member = new PeerClient(folder.layout(), old)) {
       ClusterState _ = member.state(server).join();
       throw new FsException(
-          Errno.EINVAL, "%s is of the same cluster: start this server as usual".formatted(server));
+          Errno.EINVAL,
+          "%s belongs to the same cluster: start this server as usual".formatted(server));
     } catch (CompletionException e) {
       if (cause(e).errno() == Errno.EPROTO) {
         throw new FsException(

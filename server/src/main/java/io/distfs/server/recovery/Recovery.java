@@ -95,7 +95,8 @@ public final class Recovery {
   private void requireState() {
     if (!Files.isDirectory(layout.meta())) {
       throw new FsException(
-          Errno.ENOENT, layout.meta().toAbsolutePath() + " is missing: this server knows no files");
+          Errno.ENOENT,
+          layout.meta().toAbsolutePath() + " is missing: this server has no metadata");
     }
   }
 

@@ -81,7 +81,8 @@ public final class JoinService {
     if (level > wish.levelHighest()) {
       throw new FsException(
           Errno.EOPNOTSUPP,
-          "the cluster is at level %d, and this program knows levels up to %d: install the version that the other servers run"
+          ("the cluster is at level %d, but this version supports feature levels up to"
+                  + " %d: install the version that the other servers run")
               .formatted(level, wish.levelHighest()));
     }
   }
@@ -105,7 +106,8 @@ public final class JoinService {
               if (!isFolder(greeting, newcomer.wish().folder())) {
                 throw new FsException(
                     Errno.EINVAL,
-                    "whom server %s reaches at %s is another one: give --address, by which the others reach this machine"
+                    ("server %s reaches a different machine at %s: pass this machine's address"
+                            + " with --address")
                         .formatted(parts.whereabouts().self(), address));
               }
               return null;
@@ -152,7 +154,8 @@ public final class JoinService {
               if (error == null && !isFolder(greeting, newcomer)) {
                 throw new FsException(
                     Errno.EBUSY,
-                    "server %s answers: stop it before it is replaced".formatted(replaced));
+                    "server %s is still running: stop it before it is replaced"
+                        .formatted(replaced));
               }
               return null;
             });
@@ -188,7 +191,9 @@ public final class JoinService {
               if (blocks > 0) {
                 throw new FsException(
                     Errno.EBUSY,
-                    "only server %s has a copy of %s: start it again, and wait until 'distfs status' says that every block has its copies. If it is lost, --lost gives up the files concerned, which 'distfs verify' names afterwards"
+                    ("only server %s has a copy of %s: start it again, and wait until 'distfs"
+                            + " status' says that every block has its copies. If it is permanently lost,"
+                            + " --lost gives up that data, and 'distfs verify' then lists the files")
                         .formatted(
                             replaced, blocks == 1 ? "1 block" : "%,d blocks".formatted(blocks)));
               }
@@ -225,10 +230,10 @@ public final class JoinService {
               Errno.EMLINK,
               "there are "
                   + MemberChange.SERVERS_MAX
-                  + " servers, as many as there can be: '--replace N' takes the place of one");
+                  + " servers, which is the maximum; '--replace N' replaces one");
       case EEXIST ->
           throw new FsException(
-              Errno.EEXIST, "the key of this server was removed, or is another's");
+              Errno.EEXIST, "this server's key was removed, or belongs to another machine");
       default -> {
         MemberChange.ShownToken token = newcomer.token();
         throw tokens.refusal(

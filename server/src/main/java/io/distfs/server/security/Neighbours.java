@@ -104,7 +104,7 @@ public final class Neighbours {
     try {
       boolean _ = learn(told);
     } catch (FsException e) { // a full disk stops no server
-      LOG.warn("the cluster's servers have changed, and are not noted: {}", e.detail());
+      LOG.warn("cannot save the changed list of servers: {}", e.detail());
     }
   }
 

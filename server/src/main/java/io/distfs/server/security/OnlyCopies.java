@@ -51,7 +51,8 @@ final class OnlyCopies {
               if (error instanceof TimeoutException) {
                 throw new FsException(
                     Errno.EAGAIN,
-                    "the leader still looks whether only server %s has a copy of anything: try again, or --wait 10m"
+                    ("the leader is still checking whether server %s holds the only replica of a"
+                            + " block: try again, or --wait 10m")
                         .formatted(server));
               }
               counts.remove(server, counted); // the next one is to hear what is so then

@@ -89,10 +89,12 @@ public final class ServerKeys {
 
   private static void tell(ServerId server, @Nullable Outcome outcome, @Nullable Throwable error) {
     if (outcome != null && outcome.errno() == Errno.OK) {
-      LOG.info("the cluster knows the key of server {} now", server);
+      LOG.info("registered the key of server {}", server);
     } else {
       LOG.info(
-          "the key of server {} is not taken yet: {}", server, outcome == null ? error : outcome);
+          "the key of server {} is not yet registered: {}",
+          server,
+          outcome == null ? error : outcome);
     }
   }
 }

@@ -38,8 +38,7 @@ public interface Entry {
   static Entry by(Token token) {
     if (token.role() != Token.Role.SERVER) {
       throw new FsException(
-          Errno.EINVAL,
-          "this token is for machines that mount: 'distfs token server' makes one for servers");
+          Errno.EINVAL, "this token is for mounts; 'distfs token server' creates one for servers");
     }
     ServerTrust trust = ServerTrust.user(PeerClient.SERVER_USER);
     return new Entry() {

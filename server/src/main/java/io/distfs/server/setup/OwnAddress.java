@@ -151,9 +151,7 @@ public final class OwnAddress {
       return choose(candidates(), device == null ? defaultIpv6Device(table(IPV6_ROUTES)) : device);
     } catch (IOException e) {
       throw new FsException(
-          Errno.EINVAL,
-          "this machine's address cannot be found out (" + e + "): give --address",
-          e);
+          Errno.EINVAL, "cannot detect this machine's address (" + e + "): give --address", e);
     }
   }
 

@@ -124,7 +124,7 @@ public final class Upgrades {
     Readiness ready = Readiness.of(announced.get(), board.members());
     if (!ready.silent().isEmpty()) {
       throw new FsException(
-          Errno.EAGAIN, "not all servers answer: " + String.join(", ", ready.silent()));
+          Errno.EAGAIN, "not all servers respond: " + String.join(", ", ready.silent()));
     }
     if (ready.level() <= state.level()) {
       LevelPlan there = new LevelPlan(state.level(), 0);
@@ -150,20 +150,21 @@ public final class Upgrades {
     }
     Readiness ready = Readiness.of(announced.get(), board.members());
     if (ready.allows(due.level())) {
-      LOG.info("all servers know level {}: it begins", due.level());
+      LOG.info("all servers support feature level {}; enabling it", due.level());
       var _ =
           commands
               .propose(new Mutation.RaiseLevel(due.level()))
               .whenComplete(
                   (outcome, error) -> {
                     if (error != null) {
-                      LOG.info("level {} does not begin yet: {}", due.level(), error.toString());
+                      LOG.info(
+                          "feature level {} is not yet enabled: {}", due.level(), error.toString());
                     }
                   });
     } else if (ready.silent().isEmpty()) {
       LOG.warn(
-          "level {} does not begin, as not all servers know it any more ({}): when they do, run"
-              + " 'distfs upgrade' again",
+          "feature level {} was cancelled, because not all servers support it ({}):"
+              + " upgrade them, and run 'distfs upgrade' again",
           due.level(),
           String.join(", ", ready.oldest()));
       keep(null);

@@ -82,7 +82,7 @@ class FormatTest {
     assertThatThrownBy(() -> DataFolder.open(folder))
         .isInstanceOf(FsException.class)
         .hasMessageContaining("put both back")
-        .hasMessageContaining("Replacing a server");
+        .hasMessageContaining("join --replace N");
   }
 
   @Test

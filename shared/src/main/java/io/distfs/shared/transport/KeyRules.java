@@ -71,11 +71,15 @@ final class KeyRules {
       case null ->
           kind != null && STRANGER.contains(kind) && isShort(head)
               ? null
-              : "the cluster does not know this machine's key, which may only show a token";
+              : "the cluster does not know this machine's key; a new token is needed";
       case KeyHolder.Server server ->
-          kind == null || SERVER.contains(kind) ? null : "not with the key of " + whose(holder);
+          kind == null || SERVER.contains(kind)
+              ? null
+              : "not permitted with the key of " + whose(holder);
       case KeyHolder.Mount _ ->
-          kind == null || MOUNT.contains(kind) ? null : "not with the key of " + whose(holder);
+          kind == null || MOUNT.contains(kind)
+              ? null
+              : "not permitted with the key of " + whose(holder);
     };
   }
 

@@ -86,7 +86,7 @@ public final class TokenCall {
       }
     }
     throw new FsException(
-        Errno.EHOSTDOWN, "no server takes the token now: " + String.join("; ", silent));
+        Errno.EHOSTDOWN, "no server accepted the token: " + String.join("; ", silent));
   }
 
   /** Whether one of these servers does not know a key any more; silence says nothing. */

@@ -112,7 +112,10 @@ final class TroublesMain {
     return isRight;
   }
 
-  /** The kernel answers these without its mount, until that runs again: docs/KNOWN_FAILURES.md. */
+  /**
+   * The kernel answers these without its mount, until that runs again:
+   * docs/reference/known-issues.md.
+   */
   private static boolean isOfPages(Event look, Span span) {
     return look.call().equals("read " + VICTIM)
         && look.begunNanos() > span.fromNanos

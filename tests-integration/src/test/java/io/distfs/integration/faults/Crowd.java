@@ -95,7 +95,7 @@ final class Crowd {
         Kind.MOUNT_AS_SERVER,
         () ->
             answer(mount, server, MessageKind.RAFT, ByteBuffer.allocate(0))
-                .contains("not with the key of a mount"));
+                .contains("not permitted with the key of a mount"));
   }
 
   private static NettyRpcClient client(NodeKey key) {

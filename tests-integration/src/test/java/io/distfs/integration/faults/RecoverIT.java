@@ -55,11 +55,11 @@ final class RecoverIT {
         Shell.bash("rm -r " + burnt.data());
 
         assertThat(recover(left, "--as-new-cluster", "--yes"))
-            .contains("Server 1 has the log up to entry", "a cluster of its own now");
+            .contains("Server 1 has the log up to entry", "now forms the new cluster");
         left.start();
         await()
             .atMost(SOON)
-            .until(() -> mount.logTail().contains("is over: unmount, and mount again"));
+            .until(() -> mount.logTail().contains("is retired: unmount, and mount again"));
         mount.kill();
       }
       try (TestMount mount = TestMount.of(cluster, folder)) {

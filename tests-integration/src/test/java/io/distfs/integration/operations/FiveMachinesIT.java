@@ -78,7 +78,7 @@ final class FiveMachinesIT {
   void byHand() {
     String begun = typed("a", "distfs-server init", "");
     assertThat(begun)
-        .contains(answers(1, "a") + ". Files have one copy until three servers are there.")
+        .contains(answers(1, "a") + ". Files have one copy until three servers have joined.")
         .contains("Within an hour, run 'distfs-server join' on each further server");
     assertThat(typed("b", "distfs-server join", token(begun)))
         .contains(answers(2, "b") + ". It waits for a third");
@@ -115,7 +115,7 @@ final class FiveMachinesIT {
                 .formatted(token(run("a", "distfs token mount"))));
     twice("x", "distfs-mount --servers a,b,c --token-file /run/secrets/distfs /mnt/distfs");
     assertThat(run("d", "! distfs-server join --replace 3 --token-file token"))
-        .contains("server 3 answers: stop it before it is replaced");
+        .contains("server 3 is still running: stop it before it is replaced");
     writeAndBurn();
 
     twice("d", "distfs-server join --replace 3 --token-file token --wait 10m");

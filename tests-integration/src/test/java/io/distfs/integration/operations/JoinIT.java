@@ -81,7 +81,7 @@ final class JoinIT {
   @Test
   void machinesBecomeServersByAToken() throws Exception {
     Path token = token("server");
-    assertThat(join(1, token("mount")).text()).contains("'distfs token server' makes one");
+    assertThat(join(1, token("mount")).text()).contains("'distfs token server' creates one");
     for (int i = 1; i < 3; i++) {
       Host host = hosts.host(i);
       for (int again = 0; again < 2; again++) {

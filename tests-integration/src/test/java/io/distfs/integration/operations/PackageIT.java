@@ -3,6 +3,7 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.BuiltPackages;
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.Shell;
@@ -129,6 +130,15 @@ class PackageIT {
                 .formatted(command, begun, root))
         .lines()
         .toList();
+  }
+
+  @Test
+  void manualIsInstalledUnderTheNamesThatMessagesCite() {
+    assertThat(
+            Shell.bash(
+                "cd '%s'; for each in README.md CONTRIBUTING.md LICENSE docs; do diff -r $each '%s'/$each; done"
+                    .formatted(Checkout.file(""), root.resolve("usr/share/doc/distfs"))))
+        .isEmpty();
   }
 
   @Test

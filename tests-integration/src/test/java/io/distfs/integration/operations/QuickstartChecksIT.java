@@ -55,7 +55,7 @@ class QuickstartChecksIT {
   @Test
   void aFileIsNoMountPoint() throws IOException {
     Files.writeString(mountPoint, "");
-    refuses("is not a folder");
+    refuses("is not a directory");
   }
 
   @Test
