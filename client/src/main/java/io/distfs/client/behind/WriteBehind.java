@@ -16,6 +16,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.rules.Prediction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -125,11 +126,7 @@ public final class WriteBehind {
 
   /** The time of a change that meets these: none of theirs goes back. */
   public Timestamp now(Attributes... touched) {
-    Timestamp now = clock.now();
-    for (Attributes one : touched) {
-      now = Timestamp.max(now, one.times().ctime());
-    }
-    return now;
+    return Prediction.time(clock.now(), touched);
   }
 
   /** Returns when something more may be acknowledged. ETIMEDOUT. */

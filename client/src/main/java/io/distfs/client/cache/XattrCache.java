@@ -2,6 +2,7 @@ package io.distfs.client.cache;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import java.util.HashMap;
@@ -46,7 +47,9 @@ public final class XattrCache {
   @GuardedBy("lock")
   private long forgottenNanos;
 
-  private record Entry(Map<ByteString, Optional<ByteString>> values, long askedNanos) {
+  /** If it is complete, the inode has no xattr that is not listed. */
+  private record Entry(
+      Map<ByteString, Optional<ByteString>> values, long askedNanos, boolean isComplete) {
     int bytes() {
       return values.entrySet().stream()
           .mapToInt(value -> bytesOf(value.getKey(), value.getValue()))
@@ -66,12 +69,13 @@ public final class XattrCache {
   public @Nullable Optional<ByteString> get(InodeId inode, ByteString name) {
     lock.lock();
     try {
-      Entry entry = entries.get(inode);
-      if (entry == null || !validity.holds(inode, entry.askedNanos)) {
-        drop(inode);
+      Entry entry = valid(inode);
+      if (entry == null) {
         return null;
       }
-      return entry.values.get(name);
+      return entry.isComplete
+          ? entry.values.getOrDefault(name, Optional.empty())
+          : entry.values.get(name);
     } finally {
       lock.unlock();
     }
@@ -82,16 +86,48 @@ public final class XattrCache {
     lock.lock();
     try {
       boolean large = value.isPresent() && value.get().length() > VALUE_BYTES_MAX;
-      if (large || askedNanos - forgottenNanos < 0) {
+      if (large || askedNanos - forgottenNanos < 0 || !validity.holds(inode, askedNanos)) {
         return;
       }
-      Entry entry = entries.computeIfAbsent(inode, _ -> new Entry(new HashMap<>(), askedNanos));
-      if (entry.values.size() < VALUES_MAX && entry.values.putIfAbsent(name, value) == null) {
+      Entry entry =
+          entries.computeIfAbsent(inode, _ -> new Entry(new HashMap<>(), askedNanos, false));
+      // Without the default ACL no create in a directory can be written behind.
+      boolean fits = entry.values.size() < VALUES_MAX || name.equals(AccessListNames.DEFAULT);
+      if (fits && !entry.isComplete && entry.values.putIfAbsent(name, value) == null) {
         bytes += bytesOf(name, value);
       }
-      while (entries.size() > INODES_MAX || bytes > BYTES_MAX) {
-        drop(entries.firstEntry().getKey());
+      evict();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Caches all xattrs of an inode that this client has just created or changed. */
+  public void putAll(InodeId inode, Map<ByteString, ByteString> xattrs, long sinceNanos) {
+    Entry entry = new Entry(new HashMap<>(), sinceNanos, true);
+    xattrs.forEach((name, value) -> entry.values.put(name, Optional.of(value)));
+    lock.lock();
+    try {
+      drop(inode);
+      entries.put(inode, entry);
+      bytes += entry.bytes();
+      evict();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** All xattrs of an inode; null unless they were cached by {@link #putAll}. */
+  public @Nullable Map<ByteString, ByteString> getAll(InodeId inode) {
+    lock.lock();
+    try {
+      Entry entry = valid(inode);
+      if (entry == null || !entry.isComplete) {
+        return null;
       }
+      Map<ByteString, ByteString> all = new HashMap<>();
+      entry.values.forEach((name, value) -> all.put(name, value.orElseThrow()));
+      return all;
     } finally {
       lock.unlock();
     }
@@ -105,6 +141,23 @@ public final class XattrCache {
       forgottenNanos = clock.nanos();
     } finally {
       lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable Entry valid(InodeId inode) {
+    Entry entry = entries.get(inode);
+    if (entry != null && !validity.holds(inode, entry.askedNanos)) {
+      drop(inode);
+      return null;
+    }
+    return entry;
+  }
+
+  @GuardedBy("lock")
+  private void evict() {
+    while (entries.size() > INODES_MAX || bytes > BYTES_MAX) {
+      drop(entries.firstEntry().getKey());
     }
   }
 

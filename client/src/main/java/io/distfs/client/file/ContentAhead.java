@@ -80,7 +80,7 @@ final class ContentAhead {
       file.flushing(queue -> queue.landed(batch, before.size()));
     }
     file.told(known -> known.committed(after, segments, write.blocks()));
-    if (believed == null || !believed.bare()) {
+    if (believed == null || !parts.attributes().lacksCapability(file.inode())) {
       parts.attributes().invalidate(file.inode()); // only the content is certain
     }
     tell(after, asked);
@@ -112,6 +112,7 @@ final class ContentAhead {
     if (before == null
         || !behind.leases().mayChange(file.inode())
         || !NewAttributes.isCertainCut(before, wish.change())
+        || !parts.attributes().lacksCapability(file.inode())
         || before.size() > InlineSegment.BYTES_MAX
         || before.content().allocatedBytes()
             != before.content().inlineBytes()) { // else some is reserved, maybe

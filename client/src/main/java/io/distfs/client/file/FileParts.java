@@ -46,6 +46,12 @@ public record FileParts(
 
     /** The inode changed in a way not known here. */
     void invalidate(InodeId inode);
+
+    /** Whether the file is known to have no capabilities, which a write would remove. */
+    default boolean lacksCapability(InodeId inode) {
+      Attributes known = known(inode);
+      return known != null && known.bare();
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -56,7 +57,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
 
   private final InodeId inode;
   private final MetadataClient metadata;
-  private final NameSpace space;
+  private final Resolver resolver;
   private final ClientClock clock;
   private final UnaryOperator<Attributes> merge;
   private final ReentrantLock lock = new ReentrantLock();
@@ -102,12 +103,12 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   DirectoryStream(
       InodeId inode,
       MetadataClient metadata,
-      NameSpace space,
+      Resolver resolver,
       ClientClock clock,
       UnaryOperator<Attributes> merge) {
     this.inode = inode;
     this.metadata = metadata;
-    this.space = space;
+    this.resolver = resolver;
     this.clock = clock;
     this.merge = merge;
   }
@@ -131,7 +132,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
     if (at < DOT_DOT_COOKIE) {
       InodeId parent = page.listing.parent();
       Attributes above =
-          parent.equals(inode) ? page.listing.directory() : space.getAttributes(parent);
+          parent.equals(inode) ? page.listing.directory() : resolver.getAttributes(parent);
       if (!sink.accept(DOT_DOT, DOT_DOT_COOKIE, above)) {
         return;
       }
@@ -179,10 +180,10 @@ final class DirectoryStream implements Vfs.OpenDirectory {
    * a new page they never are.
    */
   private @Nullable Attributes attributes(DirectoryEntry entry, boolean isNew) {
-    Attributes known = space.known(entry.inode());
+    Attributes known = resolver.cache().known(entry.inode());
     Attributes listed = entry.attributes();
     if (listed == null) {
-      return known != null ? known : space.getAttributes(entry.inode());
+      return known != null ? known : resolver.getAttributes(entry.inode());
     }
     if (known == null) {
       return isNew ? listed : null;
@@ -203,7 +204,8 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   private @Nullable Page keptFor(long cookie) {
     for (Page page : kept()) {
       Question question = page.question;
-      if (page.reaches(cookie) && space.isBelieved(inode, question.stamp, question.askedNanos)) {
+      if (page.reaches(cookie)
+          && resolver.cache().isCurrent(inode, question.stamp, question.askedNanos)) {
         return page;
       }
     }
@@ -252,7 +254,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
     } else if (before != null) {
       number += before.reaches(cookie) ? 1 : 0; // the rest of it anew, and maybe soon again
       // Who changes what is listed wants little of it.
-      sought = before.question.stamp == space.stamp(inode);
+      sought = before.question.stamp == resolver.cache().stamp(inode);
       if (sought && before.sought) {
         entries = Math.min(before.question.entries * GROWTH, Query.PAGE_MAX);
       }
@@ -261,8 +263,8 @@ final class DirectoryStream implements Vfs.OpenDirectory {
     if (lastCookie == END_UNKNOWN && number >= PAGES_BEFORE_END) {
       lastCookie = LastCookie.search(cookie, this::isFollowed);
     }
-    Question question = new Question(cookie, entries, space.stamp(inode), clock.nanos());
-    Answer.Listing listing = space.list(inode, cookie, entries);
+    Question question = new Question(cookie, entries, resolver.cache().stamp(inode), clock.nanos());
+    Answer.Listing listing = resolver.list(inode, cookie, entries);
     List<DirectoryEntry> listed = List.copyOf(listing.entries());
     if (!listing.end() && listed.isEmpty()) {
       throw new FsException(Errno.EPROTO, "empty page of inode " + inode + " that is not the last");

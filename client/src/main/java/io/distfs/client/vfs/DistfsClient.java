@@ -9,7 +9,6 @@ import io.distfs.client.block.Placement;
 import io.distfs.client.block.RingPlacement;
 import io.distfs.client.cache.BlockCache;
 import io.distfs.client.cache.Validity;
-import io.distfs.client.cache.XattrCache;
 import io.distfs.client.call.Background;
 import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.RpcServerCalls;
@@ -28,9 +27,13 @@ import io.distfs.client.loss.MountLosses;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.DirtyOutcomes;
+import io.distfs.client.namespace.InvalidationQueue;
+import io.distfs.client.namespace.MetadataCache;
+import io.distfs.client.namespace.NamespaceParts;
+import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
@@ -124,7 +127,7 @@ public final class DistfsClient {
     CachedBlocks cached =
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
-    NameSpace space = new NameSpace(metadata, clock, leases, late::learned);
+    MetadataCache cache = new MetadataCache(clock, leases);
     Files files =
         new Files(
             new FileParts(
@@ -133,7 +136,7 @@ public final class DistfsClient {
                 cached,
                 clock,
                 background,
-                space,
+                cache,
                 leases.ofOpenFiles(),
                 behind,
                 new FileParts.Settings(
@@ -149,18 +152,17 @@ public final class DistfsClient {
             new AccessTimes.Outside(
                 background,
                 command -> metadata.session().submitNumbered(command),
-                space::invalidate),
+                cache::invalidate),
             new AccessTimes.Limits(settings.cacheTimeout(), deadline));
     Locks locks = new Locks(metadata, files, background);
-    late.space = space;
-    late.files = files;
+    NamespaceParts namespace =
+        NamespaceParts.assemble(
+            metadata, new Resolver(metadata, cache, clock, leases), files, behind, clock);
+    cache.subscribe(late.frontEnd);
+    InvalidationQueue invalidations = new InvalidationQueue(cache);
+    DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);
     late.frontEnd.openFiles = files::inUse;
-    late.locks = locks;
-    XattrCache xattrs = new XattrCache(clock, leases);
-    DoubtfulChanges doubtful = new DoubtfulChanges(space, xattrs, files, late.frontEnd);
-    DirtyOutcomes outcomes = new DirtyOutcomes(metadata, space, files, doubtful, background);
-    late.doubtful = doubtful;
-    late.outcomes = outcomes;
+    late.wired = new Wired(cache, files, locks, invalidations, outcomes);
     Runnable onClosed =
         () -> {
           outcomes.report();
@@ -200,44 +202,41 @@ public final class DistfsClient {
         metadata,
         files,
         locks,
-        new DistfsVfs.Caches(
-            space, xattrs, access, late.folders, leases, behind, settings.asksAtOpen()),
+        new DistfsVfs.Caches(namespace, access, late.folders, leases, settings.asksAtOpen()),
         new DistfsVfs.ClosingParts(clock, deadline, onClosed),
         late.frontEnd);
   }
 
-  /** The files, which what they are made of speaks to, but only once they are there. */
+  /** The parts that the session and the write-behind queue call back. */
+  private record Wired(
+      MetadataCache cache,
+      Files files,
+      Locks locks,
+      InvalidationQueue invalidations,
+      DirtyOutcomes outcomes) {}
+
+  /** Routes callbacks to parts that are built after their callers, but before connecting. */
   private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
     private final MountLosses losses = new MountLosses();
     private final OpenFolders folders = new OpenFolders(losses);
-    private volatile @Nullable NameSpace space;
-    private volatile @Nullable Files files;
-    private volatile @Nullable Locks locks;
-    private volatile @Nullable DoubtfulChanges doubtful;
-    private volatile @Nullable DirtyOutcomes outcomes;
     private final FrontEnd frontEnd = new FrontEnd();
+    private volatile @Nullable Wired wired;
+
+    private Wired wired() {
+      return Objects.requireNonNull(wired, "callback before the client was assembled");
+    }
 
     @Override
     public void sessionLost(MetaSession session) {
-      Files known = files;
-      if (known != null) {
-        known.sessionLost();
-      }
-      Locks held = locks;
-      if (held != null) {
-        held.sessionLost(session);
-      }
+      wired().files.sessionLost();
+      wired().locks.sessionLost(session);
     }
 
     /** Asked about what has lost its last name: from now on no open relies on what was believed. */
     @Override
     public boolean holds(InodeId inode) {
-      NameSpace names = space;
-      if (names != null) {
-        names.invalidate(inode);
-      }
-      Files known = files;
-      return folders.holds(inode) || (known != null && known.held().holds(inode));
+      wired().cache.invalidate(inode);
+      return folders.holds(inode) || wired().files.held().holds(inode);
     }
 
     @Override
@@ -247,15 +246,12 @@ public final class DistfsClient {
 
     @Override
     public void doubted(Mutation mutation) {
-      DoubtfulChanges known = doubtful;
-      if (known != null) {
-        known.add(mutation);
-      }
+      wired().invalidations.add(mutation);
     }
 
     @Override
     public void awaitBuffers() {
-      Objects.requireNonNull(files).awaitOverdue();
+      wired().files.awaitOverdue();
     }
 
     @Override
@@ -265,14 +261,7 @@ public final class DistfsClient {
 
     @Override
     public void ended(Foreseen change, Outcome outcome) {
-      Objects.requireNonNull(outcomes).ended(change, outcome);
-    }
-
-    void learned(Attributes attributes) {
-      Files known = files;
-      if (known != null) {
-        known.learned(attributes);
-      }
+      wired().outcomes.ended(change, outcome);
     }
   }
 

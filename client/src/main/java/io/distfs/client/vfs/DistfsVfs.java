@@ -1,8 +1,6 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
-import io.distfs.client.behind.WriteBehind;
-import io.distfs.client.cache.XattrCache;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
@@ -10,6 +8,13 @@ import io.distfs.client.file.Files;
 import io.distfs.client.lease.HeldLeases;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.AttributeChanges;
+import io.distfs.client.namespace.MetadataCache;
+import io.distfs.client.namespace.NamespaceParts;
+import io.distfs.client.namespace.NodeChanges;
+import io.distfs.client.namespace.Resolver;
+import io.distfs.client.namespace.XattrNames;
+import io.distfs.client.namespace.XattrValues;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -40,7 +45,8 @@ final class DistfsVfs implements Vfs {
   private final MetadataClient metadata;
   private final Files files;
   private final Locks locks;
-  private final NameSpace space;
+  private final Resolver resolver;
+  private final MetadataCache cache;
   private final HeldLeases leases;
   private final NodeChanges changes;
   private final AttributeChanges inodeChanges;
@@ -67,37 +73,35 @@ final class DistfsVfs implements Vfs {
     this.metadata = metadata;
     this.files = files;
     this.locks = locks;
-    this.space = caches.space();
+    this.resolver = caches.namespace().resolver();
+    this.cache = resolver.cache();
     this.leases = caches.leases();
     this.access = caches.access();
     ClientClock clock = closing.clock();
     this.deadline = closing.deadline();
     this.onClosed = closing.onClosed();
-    this.xattrs = new XattrValues(metadata, space, caches.xattrs(), clock);
-    this.changes = new NodeChanges(metadata, files, space, caches.behind(), clock);
-    this.inodeChanges =
-        new AttributeChanges(metadata, files, space, xattrs, caches.behind(), clock);
-    this.refusedOpens = new RefusedOpens(space, files, clock);
+    this.xattrs = caches.namespace().xattrs();
+    this.changes = caches.namespace().nodes();
+    this.inodeChanges = caches.namespace().attributes();
+    this.refusedOpens = new RefusedOpens(resolver, files, clock);
     this.opener =
         new FileOpener(
             files,
             locks,
             changes,
             refusedOpens,
-            inode -> caches.asksAtOpen() && !leases.isByLease() ? null : space.known(inode));
+            inode -> caches.asksAtOpen() && !leases.isByLease() ? null : cache.known(inode));
     this.opened = new FileCalls(files, locks, access);
-    this.listings = new Listings(metadata, space, caches.folders(), clock, this::merged);
+    this.listings = new Listings(metadata, resolver, caches.folders(), clock, this::merged);
     this.statistics = new StatisticsCache(metadata, clock);
   }
 
   /** What is remembered of inodes beside what open files are, and whether an open relies on it. */
   record Caches(
-      NameSpace space,
-      XattrCache xattrs,
+      NamespaceParts namespace,
       AccessTimes access,
       OpenFolders folders,
       HeldLeases leases,
-      WriteBehind behind,
       boolean asksAtOpen) {}
 
   /** What is needed to end. */
@@ -110,33 +114,33 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public boolean isKnownAbsent(InodeId parent, FileName name) {
-    return space.isFree(parent, name);
+    return cache.isFree(parent, name);
   }
 
   @Override
   public @Nullable Attributes lastKnown(InodeId parent, FileName name) {
-    Attributes last = space.lastKnown(parent, name);
+    Attributes last = cache.lastKnown(parent, name);
     return last == null ? null : merged(last);
   }
 
   @Override
   public boolean mayHaveForgotten(InodeId parent, FileName name) {
-    return space.mayHaveForgotten(parent, name);
+    return cache.mayHaveForgotten(parent, name);
   }
 
   @Override
   public Attributes lookupPath(InodeId base, List<FileName> names) {
-    return merged(space.lookupPath(base, names));
+    return merged(resolver.lookupPath(base, names));
   }
 
   @Override
   public Attributes getAttributes(InodeId inode) {
-    return merged(space.getAttributes(inode));
+    return merged(resolver.getAttributes(inode));
   }
 
   @Override
   public Attributes parentOf(InodeId directory) {
-    return space.getAttributes(space.parentOf(directory));
+    return resolver.getAttributes(resolver.parentOf(directory));
   }
 
   @Override
@@ -151,34 +155,26 @@ final class DistfsVfs implements Vfs {
         handle == null
             ? () -> inodeChanges.setAttributes(inode, change, credentials)
             : () ->
-                files.setAttributes(
+                inodeChanges.setAttributes(
                     handle.descriptor(), change, credentials, opened.lockCheck(handle));
     try {
       return change.atime() == null ? access.merged(set.get()) : access.overriding(inode, set);
     } catch (FsException e) {
       if (e.errno() == Errno.EPERM) {
-        space.invalidate(inode); // whoever let it come here believed in another owner
+        cache.invalidate(inode); // whoever let it come here believed in another owner
       } else if (e.errno() == Errno.ESTALE) {
         refusedOpens.add(inode); // as after an open: the kernel looks the name up again
       }
       throw e;
-    } finally {
-      // A mode is part of an access list; a new owner or size takes capabilities away.
-      if (change.mode() != null
-          || change.uid() != null
-          || change.gid() != null
-          || change.size() != null) {
-        xattrs.forget(inode);
-      }
     }
   }
 
   @Override
   public int getFlags(InodeId inode) {
     if (!leases.isByLease()) {
-      space.invalidate(inode);
+      cache.invalidate(inode);
     }
-    return space.getAttributes(inode).flags();
+    return resolver.getAttributes(inode).flags();
   }
 
   @Override
@@ -189,11 +185,11 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public ByteString readLink(InodeId inode) {
-    Attributes known = space.known(inode);
+    Attributes known = cache.known(inode);
     CompletableFuture<Void> judged =
         known != null
             ? CompletableFuture.completedFuture(null)
-            : access.read(() -> space.getAttributes(inode));
+            : access.read(() -> resolver.getAttributes(inode));
     ByteString target = metadata.queryBytes(new Query.ReadLink(inode));
     if (known != null) {
       Timestamp _ = access.read(known, null);
@@ -219,14 +215,13 @@ final class DistfsVfs implements Vfs {
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials) {
     files.awaitClosed();
-    changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials), credentials);
+    changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials));
   }
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
     files.awaitClosed();
-    changes.remove(
-        parent, name, new Mutation.RemoveDirectory(parent, name, credentials), credentials);
+    changes.remove(parent, name, new Mutation.RemoveDirectory(parent, name, credentials));
   }
 
   @Override
@@ -363,8 +358,8 @@ final class DistfsVfs implements Vfs {
     locks.lock(FileCalls.handle(file).locking(), lock, wait);
     if (lock.mode() != FileLock.Mode.UNLOCK && !leases.isByLease()) {
       // Files beside this one are made and removed under it: a database looks for its journal.
-      space.forgetNames();
-      xattrs.forget(file.inode());
+      cache.invalidateEntries();
+      cache.invalidateXattrs(file.inode());
     }
   }
 
@@ -384,7 +379,7 @@ final class DistfsVfs implements Vfs {
       return Long.MAX_VALUE;
     }
     // They may be from before a change, and the lease from after it.
-    Attributes known = space.known(told.inode());
+    Attributes known = cache.known(told.inode());
     return known == null || known.version() > told.version() ? 0 : leases.believedNanos();
   }
 

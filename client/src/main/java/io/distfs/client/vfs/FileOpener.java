@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.namespace.NodeChanges;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;

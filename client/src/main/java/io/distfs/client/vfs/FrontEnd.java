@@ -2,6 +2,8 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.lease.LeaseKeeper;
+import io.distfs.client.namespace.MetadataCache;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import java.util.List;
 import java.util.Queue;
@@ -14,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Whom the client speaks to unasked, once there is somebody. Thread-safe. */
-final class FrontEnd implements LeaseKeeper.FrontEnd {
+final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   /** What is forgotten of a file may have to wait for servers: others need not wait for that. */
   private static final int FORGOTTEN_AT_ONCE = 64;
 
@@ -29,6 +31,16 @@ final class FrontEnd implements LeaseKeeper.FrontEnd {
     if (listener.takesRecalls()) {
       takeLeases.run();
     }
+  }
+
+  @Override
+  public void invalidated(InodeId directory, FileName name) {
+    invalidations.doubted(directory, name);
+  }
+
+  @Override
+  public void invalidated(InodeId inode, boolean contentToo) {
+    invalidations.doubted(inode, contentToo);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -12,7 +13,7 @@ import java.util.function.UnaryOperator;
 /** Opens folders to list them, and closes them. Thread-safe; blocks its callers. */
 final class Listings {
   private final MetadataClient metadata;
-  private final NameSpace space;
+  private final Resolver resolver;
   private final OpenFolders folders;
   private final ClientClock clock;
   private final UnaryOperator<Attributes> merge;
@@ -24,12 +25,12 @@ final class Listings {
    */
   Listings(
       MetadataClient metadata,
-      NameSpace space,
+      Resolver resolver,
       OpenFolders folders,
       ClientClock clock,
       UnaryOperator<Attributes> merge) {
     this.metadata = metadata;
-    this.space = space;
+    this.resolver = resolver;
     this.folders = folders;
     this.clock = clock;
     this.merge = merge;
@@ -40,7 +41,7 @@ final class Listings {
     folders.open(inode);
     boolean opened = false;
     try {
-      Attributes attributes = space.getAttributes(inode);
+      Attributes attributes = resolver.getAttributes(inode);
       if (attributes.type() != FileType.DIRECTORY) {
         throw new FsException(Errno.ENOTDIR, "inode " + inode + " is a " + attributes.type());
       }
@@ -50,7 +51,7 @@ final class Listings {
         close(inode);
       }
     }
-    return new DirectoryStream(inode, metadata, space, clock, merge);
+    return new DirectoryStream(inode, metadata, resolver, clock, merge);
   }
 
   void close(InodeId inode) {

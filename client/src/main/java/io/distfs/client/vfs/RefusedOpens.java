@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
+import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -23,13 +24,13 @@ final class RefusedOpens {
   /** How often a name is looked up anew because what it led to is gone already. */
   private static final int LOOKUPS_MAX = 5;
 
-  private final NameSpace space;
+  private final Resolver resolver;
   private final Files files;
   private final ClientClock clock;
   private volatile long lastNanos;
 
-  RefusedOpens(NameSpace space, Files files, ClientClock clock) {
-    this.space = space;
+  RefusedOpens(Resolver resolver, Files files, ClientClock clock) {
+    this.resolver = resolver;
     this.files = files;
     this.clock = clock;
     this.lastNanos = clock.nanos() - RECENT_NANOS;
@@ -37,21 +38,21 @@ final class RefusedOpens {
 
   /** An open of the inode was refused: its name is asked for again, and leads to what is there. */
   void add(InodeId inode) {
-    space.invalidate(inode);
+    resolver.cache().invalidate(inode);
     lastNanos = clock.nanos();
   }
 
-  /** As {@link NameSpace#lookup}; what it gives can be opened though it is replaced meanwhile. */
+  /** As {@link Resolver#lookup}; what it gives can be opened though it is replaced meanwhile. */
   Attributes lookup(InodeId parent, FileName name) {
     boolean isRecent = clock.nanos() - lastNanos < RECENT_NANOS;
     for (int i = 1; isRecent && i < LOOKUPS_MAX; i++) {
       long stamp = files.opens().stamp();
-      Attributes found = space.lookup(parent, name);
+      Attributes found = resolver.lookup(parent, name);
       if (found.type() != FileType.REGULAR || hold(found.inode(), stamp)) {
         return found;
       }
     }
-    return space.lookup(parent, name);
+    return resolver.lookup(parent, name);
   }
 
   /** False if the file is gone. */
@@ -63,7 +64,7 @@ final class RefusedOpens {
       if (e.errno() != Errno.ESTALE) {
         throw e;
       }
-      space.invalidate(inode);
+      resolver.cache().invalidate(inode);
       return false;
     }
   }

@@ -4,16 +4,18 @@ import static io.distfs.shared.fs.AccessListNames.ACCESS;
 import static io.distfs.shared.fs.AccessListNames.DEFAULT;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.rules.AccessList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access control lists of inodes: set, removed, kept in step with the mode, inherited; as the
- * kernel's fs/posix_acl.c does it for ext4. They are stored as extended attributes in canonical
- * form; an access list that says no more than the mode is not stored. What they permit is the
- * kernel's to judge. Stateless.
+ * Access control lists of inodes: set, removed, kept in step with the mode; as the kernel's
+ * fs/posix_acl.c does it for ext4. They are stored as extended attributes in canonical form; an
+ * access list that says no more than the mode is not stored. What they permit is the kernel's to
+ * judge. Stateless.
  */
 final class AccessListRule {
   private static final int SET_GID = 02000;
@@ -25,12 +27,12 @@ final class AccessListRule {
   static boolean set(Transition transition, Inode inode, Mutation.SetXattr wish) {
     ByteString name = wish.name();
     Credentials who = wish.credentials();
-    AccessList given = AccessList.parse(wish.value());
+    AccessList given = parse(wish.value());
     checkAllowed(inode, name, given, who);
     if (given == null) {
       return Xattrs.remove(transition, inode, name);
     }
-    AccessList list = given.canonical();
+    AccessList list = canonical(given);
     if (name.equals(DEFAULT)) {
       return Xattrs.put(transition, inode, name, list.encode()) || !wish.leavesSame();
     }
@@ -60,29 +62,9 @@ final class AccessListRule {
     }
   }
 
-  /**
-   * A node is made in a directory: the lists it inherits, which may take permissions from its mode.
-   * False if the directory has no default list, so that the umask is to be applied.
-   */
-  static boolean inherit(Transition transition, Inode node, Inode parent) {
-    AccessList inherited = stored(transition.records(), parent, DEFAULT);
-    if (inherited == null) {
-      return false;
-    }
-    AccessList access = inherited.withPermissions(inherited.permissions() & node.mode);
-    node.mode = (node.mode & ~PERMISSIONS) | access.permissions();
-    if (!access.isMinimal()) {
-      boolean _ = Xattrs.put(transition, node, ACCESS, access.encode());
-    }
-    if (node.isDirectory()) {
-      boolean _ = Xattrs.put(transition, node, DEFAULT, inherited.encode());
-    }
-    return true;
-  }
-
   static @Nullable AccessList stored(Records records, Inode inode, ByteString name) {
     ByteString value = Xattrs.get(records, inode, name);
-    return value == null ? null : AccessList.parse(value);
+    return value == null ? null : parse(value);
   }
 
   private static void checkAllowed(
@@ -90,5 +72,21 @@ final class AccessListRule {
     Refusal.when(inode.isSymlink(), Errno.EOPNOTSUPP);
     Refusal.when(name.equals(DEFAULT) && !inode.isDirectory() && given != null, Errno.EACCES);
     Refusal.when(!who.isRoot() && who.uid() != inode.uid, Errno.EPERM);
+  }
+
+  private static @Nullable AccessList parse(ByteString value) {
+    try {
+      return AccessList.parse(value);
+    } catch (FsException e) {
+      throw new Refusal(e.errno());
+    }
+  }
+
+  private static AccessList canonical(AccessList list) {
+    try {
+      return list.canonical();
+    } catch (FsException e) {
+      throw new Refusal(e.errno());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.ByteString;
@@ -11,6 +12,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.rules.AccessList;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -207,7 +209,7 @@ final class ContentCheck {
       } else if (!access && !inode.isDirectory()) {
         inspection.problem(what + " for what is made in it: it is no directory");
       }
-    } catch (Refusal e) {
+    } catch (FsException e) {
       inspection.problem(what + " is none: " + e.errno());
     }
   }

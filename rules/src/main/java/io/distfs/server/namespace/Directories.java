@@ -4,10 +4,10 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.rules.Protection;
 
 /** Changes of directory entries, and what every one of them does to times and hints. Stateless. */
 final class Directories {
-  private static final int STICKY = 01000;
 
   private Directories() {}
 
@@ -81,11 +81,7 @@ final class Directories {
   static void checkRemoval(Inode directory, Inode victim, Credentials who) {
     FlagRule.requireChangeable(directory);
     FlagRule.requireChangeable(victim);
-    boolean allowed =
-        (directory.mode & STICKY) == 0
-            || who.isRoot()
-            || who.uid() == victim.uid
-            || who.uid() == directory.uid;
+    boolean allowed = Protection.stickyBitAllows(directory.mode, directory.uid, victim.uid, who);
     Refusal.when(!allowed, Errno.EPERM);
   }
 

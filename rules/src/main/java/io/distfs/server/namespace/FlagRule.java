@@ -5,6 +5,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.Protection;
 
 /**
  * chattr(1), and what the flags forbid everybody, the superuser too: EPERM as the kernel's {@code
@@ -15,7 +16,6 @@ import io.distfs.shared.message.Result;
  * whatever the flags say.
  */
 final class FlagRule {
-  private static final int PROTECTING = InodeFlags.IMMUTABLE | InodeFlags.APPEND_ONLY;
 
   private FlagRule() {}
 
@@ -25,7 +25,7 @@ final class FlagRule {
     Refusal.when(!inode.isRegular() && !inode.isDirectory(), Errno.EOPNOTSUPP);
     Credentials who = wish.credentials();
     int changed = inode.flags ^ wish.flags();
-    boolean protects = (changed & PROTECTING) != 0;
+    boolean protects = !Protection.isChangeable(changed);
     Refusal.when(!who.isRoot() && (protects || who.uid() != inode.uid), Errno.EPERM);
     boolean staysImmutable = (inode.flags & wish.flags() & InodeFlags.IMMUTABLE) != 0;
     Refusal.when(staysImmutable && changed != 0, Errno.EPERM);
@@ -37,11 +37,11 @@ final class FlagRule {
 
   /** EPERM for what is immutable or append-only. */
   static void requireChangeable(Inode inode) {
-    Refusal.when((inode.flags & PROTECTING) != 0, Errno.EPERM);
+    Refusal.when(!Protection.isChangeable(inode.flags), Errno.EPERM);
   }
 
   /** EPERM for what is immutable. */
   static void requireAppendable(Inode inode) {
-    Refusal.when((inode.flags & InodeFlags.IMMUTABLE) != 0, Errno.EPERM);
+    Refusal.when(!Protection.isAppendable(inode.flags), Errno.EPERM);
   }
 }

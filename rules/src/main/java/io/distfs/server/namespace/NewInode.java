@@ -1,15 +1,16 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileType;
-import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.rules.AccessList;
+import io.distfs.shared.rules.Inheritance;
 import io.distfs.shared.rules.NewNode;
 
 /** How an inode is born: its owner, group, permissions, access lists and times. Stateless. */
 final class NewInode {
-  private static final int UMASK = 0777;
 
   private NewInode() {}
 
@@ -29,7 +30,7 @@ final class NewInode {
     node.mode =
         wish.type().modeBits()
             | NewNode.permissions(wish.type(), wish.mode(), parent.mode, parent.gid, wish.who());
-    node.flags = parent.flags & InodeFlags.INHERITED;
+    node.flags = NewNode.flags(parent.flags);
     node.uid = wish.who().uid();
     node.gid = NewNode.group(parent.mode, parent.gid, wish.who());
     node.atime = transition.now();
@@ -43,10 +44,11 @@ final class NewInode {
       node.nextCookie = DirectoryEntry.FIRST_COOKIE;
     }
     transition.add(node);
-    boolean link = wish.type() == FileType.SYMLINK;
-    if (!link && !AccessListRule.inherit(transition, node, parent)) {
-      node.mode &= ~(wish.umask() & UMASK);
-    }
+    AccessList parentDefault =
+        AccessListRule.stored(transition.records(), parent, AccessListNames.DEFAULT);
+    Inheritance inherited = Inheritance.of(node.mode, wish.umask(), parentDefault);
+    node.mode = inherited.mode();
+    inherited.xattrs().forEach((name, value) -> Xattrs.put(transition, node, name, value));
     return node;
   }
 }

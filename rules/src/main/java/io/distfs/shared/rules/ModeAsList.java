@@ -1,13 +1,12 @@
 package io.distfs.shared.rules;
 
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.message.Mutation;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ModeAsList {
 
-  // linux/posix_acl_xattr.h: a version, then entries of u16 tag, u16 permissions, u32 id.
-  private static final int VERSION = 2;
-  private static final int[] OWNER_GROUP_OTHER = {0x01, 0x04, 0x20};
-  private static final int LIST_BYTES = 28;
-
-  private static final int CLASS_BITS = 3;
   private static final int SPECIAL = 07000;
   private static final int MODE = 07777;
 
@@ -52,26 +45,17 @@ public final class ModeAsList {
   private static Mutation.@Nullable SetAttributes chmod(
       Attributes known, int mode, Credentials who) {
     AttributeChange change = AttributeChange.ofMode(mode);
-    return NewAttributes.areCertain(known, change, who)
+    return known.bare() && NewAttributes.areCertain(known, change, who)
         ? new Mutation.SetAttributes(known.inode(), change, who)
         : null;
   }
 
   private static @Nullable Integer permissions(ByteString list) {
-    ByteBuffer in = list.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
-    if (list.length() != LIST_BYTES || in.getInt() != VERSION) {
-      return null;
+    try {
+      AccessList parsed = AccessList.parse(list);
+      return parsed != null && parsed.canonical().isMinimal() ? parsed.permissions() : null;
+    } catch (FsException _) {
+      return null; // malformed: the server decides which error takes precedence
     }
-    int bits = 0;
-    for (int tag : OWNER_GROUP_OTHER) {
-      boolean isInPlace = in.getShort() == tag;
-      int granted = Short.toUnsignedInt(in.getShort());
-      int _ = in.getInt(); // the id, which only named entries have
-      if (!isInPlace || granted >> CLASS_BITS != 0) {
-        return null;
-      }
-      bits = bits << CLASS_BITS | granted;
-    }
-    return bits;
   }
 }

@@ -20,7 +20,8 @@ public final class NewAttributes {
 
   /**
    * Whether the servers will carry a change out to the letter: not where set-id bits make a mode
-   * something else than was asked for, nor what only the superuser may.
+   * something else than was asked for, nor what only the superuser may. File capabilities, which a
+   * new owner or size removes, are for the caller to rule out.
    */
   public static boolean areCertain(Attributes known, AttributeChange change, Credentials who) {
     Integer mode = change.mode();
@@ -46,9 +47,11 @@ public final class NewAttributes {
         && !(change.mtime() instanceof TimeChange.At);
   }
 
-  /** Whether it has a name, and neither access lists, flags nor set-id bits decide about it. */
+  /** Whether it has a name, and neither flags nor set-id bits decide about it. */
   private static boolean isPlain(Attributes known) {
-    return known.bare() && known.flags() == 0 && known.nlink() > 0 && (known.mode() & SET_IDS) == 0;
+    return Protection.isChangeable(known.flags())
+        && known.nlink() > 0
+        && (known.mode() & SET_IDS) == 0;
   }
 
   /** The attributes after such a change at that time. */

@@ -3,9 +3,12 @@ package io.distfs.shared.rules;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Result;
+import org.jspecify.annotations.Nullable;
 
 /**
  * With what permissions and group a node is born, as {@code vfs_prepare_mode} and {@code
@@ -23,7 +26,6 @@ public final class NewNode {
   private static final int PERMISSIONS = 07777;
   private static final int DIRECTORY_PERMISSIONS = 01777;
   private static final int SYMLINK_PERMISSIONS = 0777;
-  private static final int UMASK = 0777;
 
   private NewNode() {}
 
@@ -53,40 +55,41 @@ public final class NewNode {
     return (parentMode & SET_GID) != 0 ? parentGid : who.gid();
   }
 
-  /**
-   * What the servers will answer to a command that makes a node, at that time, in a directory
-   * without flags and access lists where its name is free.
-   */
-  public static Result.Node made(Mutation.MakeNode wish, Attributes parent, Timestamp now) {
-    return new Result.Node(node(wish, parent, now), after(wish, parent, now), true);
+  /** The flags that it inherits. */
+  public static int flags(int parentFlags) {
+    return parentFlags & InodeFlags.INHERITED;
   }
 
-  private static Attributes node(Mutation.MakeNode wish, Attributes parent, Timestamp now) {
-    FileType type = FileType.ofMode(wish.mode());
+  /** The effect of a create whose name is free, with the given inode id. */
+  static Effect created(
+      Mutation.MakeNode make,
+      InodeId inode,
+      Attributes parent,
+      @Nullable AccessList parentDefault,
+      Timestamp now) {
+    FileType type = FileType.ofMode(make.mode());
     int permissions =
-        permissions(type, wish.mode(), parent.mode(), parent.gid(), wish.credentials());
-    int umask = type == FileType.SYMLINK ? 0 : wish.umask() & UMASK;
+        permissions(type, make.mode(), parent.mode(), parent.gid(), make.credentials());
+    Inheritance inherited =
+        Inheritance.of(type.modeBits() | permissions, make.umask(), parentDefault);
     boolean isDirectory = type == FileType.DIRECTORY;
-    return new Attributes(
-        wish.inode(),
-        type.modeBits() | (permissions & ~umask),
-        isDirectory ? EMPTY_DIRECTORY_LINKS : 1,
-        wish.credentials().uid(),
-        group(parent.mode(), parent.gid(), wish.credentials()),
-        0,
-        isDirectory ? DIRECTORY_BYTES : wish.target().length(),
-        Attributes.Content.NONE,
-        new Attributes.Times(now, now, now, now),
-        1,
-        true,
-        0);
-  }
-
-  private static Attributes after(Mutation.MakeNode wish, Attributes parent, Timestamp now) {
-    Attributes.Times times = parent.times();
-    boolean isDirectory = FileType.ofMode(wish.mode()) == FileType.DIRECTORY;
-    return parent.next(
-        parent.nlink() + (isDirectory ? 1 : 0),
-        new Attributes.Times(times.atime(), now, now, times.btime()));
+    Attributes node =
+        new Attributes(
+            inode,
+            inherited.mode(),
+            isDirectory ? EMPTY_DIRECTORY_LINKS : 1,
+            make.credentials().uid(),
+            group(parent.mode(), parent.gid(), make.credentials()),
+            0,
+            isDirectory ? DIRECTORY_BYTES : make.target().length(),
+            Attributes.Content.NONE,
+            new Attributes.Times(now, now, now, now),
+            1,
+            inherited.xattrs().isEmpty(),
+            flags(parent.flags()));
+    return Effect.of(
+        new Effect.Created(parent.inode(), node, inherited.xattrs()),
+        new Effect.EntryAdded(new Footprint.Entry(parent.inode(), make.name()), node),
+        new Effect.ParentChanged(TakenName.directory(parent, isDirectory ? -1 : 0, now)));
   }
 }

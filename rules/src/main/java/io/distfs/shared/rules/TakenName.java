@@ -5,26 +5,18 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 
-/**
- * What becomes of inodes when names are taken from them or lead elsewhere, where neither flags nor
- * access lists decide. Stateless.
- */
+/** What becomes of inodes when names are taken from them or lead elsewhere. Stateless. */
 public final class TakenName {
   /** Greatest number of links of what is no directory, as in ext4. */
   public static final int LINKS_MAX = 65_000;
-
-  private static final int STICKY = 01000;
 
   private TakenName() {}
 
   /** Whether somebody who may write to a directory may take this inode's name in it. */
   public static boolean isAllowed(Attributes directory, Attributes victim, Credentials who) {
-    return directory.flags() == 0
-        && victim.flags() == 0
-        && ((directory.mode() & STICKY) == 0
-            || who.isRoot()
-            || who.uid() == victim.uid()
-            || who.uid() == directory.uid());
+    return Protection.isChangeable(directory.flags())
+        && Protection.isChangeable(victim.flags())
+        && Protection.stickyBitAllows(directory.mode(), directory.uid(), victim.uid(), who);
   }
 
   /** An inode that has lost a name: an empty directory has none left. */
@@ -43,7 +35,7 @@ public final class TakenName {
   /** Whether an inode certainly gets one more name where that is free. */
   public static boolean isLinkable(Attributes known) {
     return known.type() != FileType.DIRECTORY
-        && known.flags() == 0
+        && Protection.isChangeable(known.flags())
         && known.nlink() > 0
         && known.nlink() < LINKS_MAX;
   }

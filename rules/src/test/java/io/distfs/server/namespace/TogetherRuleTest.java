@@ -22,12 +22,13 @@ import io.distfs.shared.message.Mutation.Together;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.Effect;
 import io.distfs.shared.rules.NewAttributes;
 import io.distfs.shared.rules.NewContent;
-import io.distfs.shared.rules.NewNode;
 import io.distfs.shared.rules.TakenName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -150,7 +151,12 @@ class TogetherRuleTest {
             List.of(FileType.REGULAR, FileType.DIRECTORY, FileType.SYMLINK).get(random.nextInt(3));
         Mutation.MakeNode wish =
             scenario.make(parent.inode(), "n" + i, type, random.nextInt(010000));
-        Result.Node told = NewNode.made(wish, parent, now);
+        Effect predicted =
+            Objects.requireNonNull(
+                    new StateView(scenario.store()).prediction().ofCreation(wish, now))
+                .apply(wish.inode());
+        Result.Node told =
+            new Result.Node(predicted.subject(), predicted.attributes().getLast(), true);
         Outcome outcome = parts(scenario.ok(together(List.of(), wish))).getFirst();
         assertThat(outcome.result()).as("seed %d: %s", seed, wish).isEqualTo(told);
         nodes.add(wish.inode());

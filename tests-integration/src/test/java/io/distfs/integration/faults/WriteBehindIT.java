@@ -3,10 +3,12 @@ package io.distfs.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.admin.AdminClient;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
+import io.distfs.shared.cluster.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +62,28 @@ final class WriteBehindIT {
     assertThat(numbers(directory)).hasSize(count);
     for (int i = 0; i < count; i++) {
       assertThat(directory.resolve("f" + i)).hasContent(text(i));
+    }
+  }
+
+  @Test
+  void createsAreBatchedUnderFlagsXattrsAndDefaultAcls() throws IOException {
+    HostPort server = HostPort.parse(cluster.addresses());
+    try (TestMount mount = TestMount.of(cluster, folder.resolve("batched"));
+        AdminClient admin = new AdminClient(List.of(server))) {
+      for (String command :
+          List.of("test -d", "chattr +d", "setfattr -n user.a -v b", "setfacl -d -m u:7:rwx")) {
+        Path directory = Files.createTempDirectory(mount.point(), "batched");
+        Shell.bash(command + " " + directory);
+        long before = admin.verify(server).appliedIndex();
+
+        make(directory, 0, FILES);
+        Shell.bash("sync " + directory);
+
+        long entries = admin.verify(server).appliedIndex() - before;
+        System.out.printf("%s: %d creates took %d log entries%n", command, FILES, entries);
+        assertThat(entries).as(command).isBetween(1L, FILES / 4L);
+        assertWhole(directory, FILES);
+      }
     }
   }
 

@@ -1,6 +1,5 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
-import io.distfs.client.cache.XattrCache;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -11,42 +10,45 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.wire.LayoutAttribute;
 import io.distfs.shared.wire.WireLimits;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Values of extended attributes, out of the cache where they are known. Thread-safe. */
-final class XattrValues {
+public final class XattrValues {
   private final MetadataClient metadata;
-  private final NameSpace space;
-  private final XattrCache cache;
+  private final MetadataCache cache;
   private final ClientClock clock;
 
-  XattrValues(MetadataClient metadata, NameSpace space, XattrCache cache, ClientClock clock) {
+  XattrValues(MetadataClient metadata, MetadataCache cache, ClientClock clock) {
     this.metadata = metadata;
-    this.space = space;
     this.cache = cache;
     this.clock = clock;
   }
 
   /** E2BIG unless an attribute may have this value. */
-  static void requireFitting(ByteString value) {
+  public static void requireFitting(ByteString value) {
     if (value.length() > WireLimits.XATTR_VALUE_BYTES_MAX) {
       throw new FsException(Errno.E2BIG, "attribute value of " + value);
     }
   }
 
   /** The value, empty if there is none. */
-  Optional<ByteString> get(InodeId inode, ByteString name) {
+  public Optional<ByteString> get(InodeId inode, ByteString name) {
     long mappedFrom = LayoutAttribute.offset(name);
     if (mappedFrom >= 0) {
       return Optional.of(layout(inode, mappedFrom));
     }
-    Optional<ByteString> known = cache.get(inode, name);
+    ByteString known = cache.xattr(inode, name);
     if (known != null) {
-      return known;
+      return Optional.of(known);
     }
     // That an inode has none says nothing of a name that no inode can have.
-    return space.isBare(inode) && XattrNames.isPossible(name) ? Optional.empty() : ask(inode, name);
+    return cache.lacksXattr(inode, name) && XattrNames.isPossible(name)
+        ? Optional.empty()
+        : ask(inode, name);
   }
 
   private ByteString layout(InodeId inode, long offset) {
@@ -58,19 +60,17 @@ final class XattrValues {
   }
 
   /** The names of all there are. */
-  List<ByteString> names(InodeId inode) {
-    if (space.isBare(inode)) {
-      return List.of();
+  public List<ByteString> names(InodeId inode) {
+    Map<ByteString, ByteString> all = cache.allXattrs(inode);
+    if (all != null) { // in the order of the server
+      return all.keySet().stream()
+          .sorted(Comparator.comparing(ByteString::toByteArray, Arrays::compareUnsigned))
+          .toList();
     }
     if (metadata.query(new Query.ListXattrs(inode)) instanceof Answer.Names found) {
       return found.names();
     }
     throw new FsException(Errno.EPROTO, "unexpected answer to listxattr of inode " + inode);
-  }
-
-  /** Something about the inode's extended attributes changed. */
-  void forget(InodeId inode) {
-    cache.forget(inode);
   }
 
   private Optional<ByteString> ask(InodeId inode, ByteString name) {
@@ -84,7 +84,7 @@ final class XattrValues {
       }
       value = Optional.empty();
     }
-    cache.learn(inode, name, value, asked);
+    cache.fillXattr(inode, name, value, asked);
     return value;
   }
 }

@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

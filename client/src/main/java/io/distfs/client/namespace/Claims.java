@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
@@ -42,7 +42,7 @@ final class Claims {
 
   private final MetadataClient metadata;
   private final WriteBehind behind;
-  private final NameSpace space;
+  private final Resolver resolver;
   private final ClientClock clock;
   private final AtomicLong row = new AtomicLong();
 
@@ -61,17 +61,17 @@ final class Claims {
     }
   }
 
-  Claims(MetadataClient metadata, WriteBehind behind, NameSpace space, ClientClock clock) {
+  Claims(MetadataClient metadata, WriteBehind behind, Resolver resolver, ClientClock clock) {
     this.metadata = metadata;
     this.behind = behind;
-    this.space = space;
+    this.resolver = resolver;
     this.clock = clock;
     this.restUntilNanos = clock.nanos();
   }
 
   /** A name is about to be taken. ETIMEDOUT. */
   void taking(InodeId parent, FileName name) {
-    Attributes victim = behind.isOn() ? space.named(parent, name) : null;
+    Attributes victim = behind.isOn() ? resolver.cache().target(parent, name) : null;
     if (victim == null) {
       return;
     }
@@ -106,7 +106,7 @@ final class Claims {
   }
 
   private void claim(InodeId parent, Attributes victim, int countMax) {
-    Answer.Listing listing = space.list(parent, 0, Query.PAGE_MAX);
+    Answer.Listing listing = resolver.list(parent, 0, Query.PAGE_MAX);
     if (listing.entries().stream().noneMatch(entry -> entry.inode().equals(victim.inode()))) {
       return;
     }
@@ -115,7 +115,7 @@ final class Claims {
       walked.add(place.above());
     }
     lastClaimed = place;
-    ClaimWalk begun = new ClaimWalk(metadata, behind.leases(), space, walked, countMax);
+    ClaimWalk begun = new ClaimWalk(metadata, behind.leases(), resolver, walked, countMax);
     begun.begin(victim, listing);
     walk = begun;
   }

@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -9,7 +9,7 @@ import io.distfs.shared.wire.WireLimits;
 import java.util.List;
 
 /** Which names extended attributes can have, xattr(7). */
-final class XattrNames {
+public final class XattrNames {
   /** The namespaces there are; but for access lists, the servers refuse all others. */
   private static final List<ByteString> NAMESPACES =
       List.of(ByteString.of("user."), ByteString.of("trusted."), ByteString.of("security."));
@@ -17,14 +17,14 @@ final class XattrNames {
   private XattrNames() {}
 
   /** ERANGE for a name that is too long, or empty. */
-  static void require(ByteString name) {
+  public static void require(ByteString name) {
     if (name.length() < 1 || name.length() > WireLimits.XATTR_NAME_BYTES_MAX) {
       throw new FsException(Errno.ERANGE, "attribute name of " + name);
     }
   }
 
   /** As {@link #require}; EPERM for a name that is not stored but answered. */
-  static void requireChangeable(ByteString name) {
+  public static void requireChangeable(ByteString name) {
     require(name);
     if (LayoutAttribute.offset(name) >= 0) {
       throw new FsException(Errno.EPERM, "where a file lies is no attribute to change");

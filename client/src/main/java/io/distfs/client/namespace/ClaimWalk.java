@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetadataClient;
@@ -37,7 +37,7 @@ final class ClaimWalk {
 
   private final MetadataClient metadata;
   private final WriteLeases leases;
-  private final NameSpace space;
+  private final Resolver resolver;
   private final TreeListings tree;
   private final Set<InodeId> walked;
   private final int countMax;
@@ -73,13 +73,13 @@ final class ClaimWalk {
   ClaimWalk(
       MetadataClient metadata,
       WriteLeases leases,
-      NameSpace space,
+      Resolver resolver,
       Set<InodeId> walked,
       int countMax) {
     this.metadata = metadata;
     this.leases = leases;
-    this.space = space;
-    this.tree = new TreeListings(space, leases);
+    this.resolver = resolver;
+    this.tree = new TreeListings(resolver, leases);
     this.walked = walked;
     this.countMax = countMax;
   }
@@ -154,13 +154,13 @@ final class ClaimWalk {
   }
 
   private void below(InodeId directory) {
-    Answer.Listing listing = space.listed(directory);
+    Answer.Listing listing = resolver.cache().listing(directory, 0);
     if (listing == null && tree.isWorthAsking(directory)) {
       if (gathering().isAwaited || gathering().inodes.size() >= EARLY_MIN) {
         send();
       }
       tree.fetch(directory); // who removes the tree will ask for it anyway
-      listing = space.listed(directory);
+      listing = resolver.cache().listing(directory, 0);
     }
     if (listing != null) {
       boolean _ = through(listing);
@@ -169,12 +169,12 @@ final class ClaimWalk {
 
   /** What holds nothing else goes next, and its rmdir would wait for all before it. */
   private void addAbove(Answer.Listing listing) {
-    Attributes above = space.known(listing.parent());
+    Attributes above = resolver.cache().known(listing.parent());
     if (above == null || wanted.containsKey(above.inode()) || entered.contains(above.inode())) {
       return;
     }
     add(above);
-    Answer.Listing beside = space.listed(above.inode());
+    Answer.Listing beside = resolver.cache().listing(above.inode(), 0);
     if (beside != null && beside.entries().size() == 1 && !above.inode().equals(InodeId.ROOT)) {
       addAbove(beside);
     }
@@ -183,12 +183,12 @@ final class ClaimWalk {
   /** Not where it is unknown and dirty: a listing would wait for all before it. */
   private boolean goesOnIn(InodeId directory) {
     return walked.contains(directory)
-        && (!leases.isAhead(List.of(directory)) || space.listed(directory) != null);
+        && (!leases.isAhead(List.of(directory)) || resolver.cache().listing(directory, 0) != null);
   }
 
   /** The directory above one, with the entries first that follow it. */
   private Answer.Listing beside(Answer.Listing one) {
-    Answer.Listing above = space.list(one.parent(), 0, Query.PAGE_MAX);
+    Answer.Listing above = resolver.list(one.parent(), 0, Query.PAGE_MAX);
     List<DirectoryEntry> entries = new ArrayList<>(above.entries());
     int at = entries.stream().map(DirectoryEntry::inode).toList().indexOf(one.directory().inode());
     Collections.rotate(entries, -(at + 1));

@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.shared.fs.Attributes;
@@ -21,7 +21,7 @@ import java.util.Set;
  * to the thread that walks; blocks it.
  */
 final class TreeListings {
-  private final NameSpace space;
+  private final Resolver resolver;
   private final WriteLeases leases;
 
   /** In the order of the walk; some may be known. */
@@ -30,9 +30,9 @@ final class TreeListings {
   /** Not asked for again: what is long, or brings no lease, would never be known. */
   private final Set<InodeId> answered = new HashSet<>();
 
-  TreeListings(NameSpace space, WriteLeases leases) {
+  TreeListings(Resolver resolver, WriteLeases leases) {
     this.leases = leases;
-    this.space = space;
+    this.resolver = resolver;
   }
 
   /** The directories in this one come next. */
@@ -46,7 +46,7 @@ final class TreeListings {
 
   /** Of one that is unknown: not where the program has overtaken the walk. */
   boolean isWorthAsking(InodeId directory) {
-    Attributes known = space.known(directory);
+    Attributes known = resolver.cache().known(directory);
     return !answered.contains(directory)
         && known != null
         && known.nlink() > 0
@@ -58,12 +58,12 @@ final class TreeListings {
     SequencedSet<InodeId> wanted = new LinkedHashSet<>(List.of(directory));
     while (!expected.isEmpty() && wanted.size() < Query.DIRECTORIES_MAX) {
       InodeId next = expected.remove();
-      if (isWorthAsking(next) && space.listed(next) == null) {
+      if (isWorthAsking(next) && resolver.cache().listing(next, 0) == null) {
         wanted.add(next);
       }
     }
     List<InodeId> asked = List.copyOf(wanted);
-    List<Answer.Listing> listings = space.listSome(asked);
+    List<Answer.Listing> listings = resolver.listSome(asked);
     asked.subList(listings.size(), asked.size()).reversed().forEach(expected::addFirst);
     answered.addAll(asked.subList(0, listings.size()));
     listings.reversed().forEach(this::expect);

@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileName;

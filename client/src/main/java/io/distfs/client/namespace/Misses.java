@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.atomic.AtomicIntegerArray;

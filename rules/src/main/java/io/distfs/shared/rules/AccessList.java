@@ -1,6 +1,7 @@
-package io.distfs.server.namespace;
+package io.distfs.shared.rules;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   8   u32   id, of a named user or group, else 0xFFFFFFFF
  * </pre>
  */
-record AccessList(List<Entry> entries) {
+public record AccessList(List<Entry> entries) {
   private static final int VERSION = 2;
   private static final int HEADER_BYTES = 4;
   private static final int ENTRY_BYTES = 8;
@@ -39,7 +40,7 @@ record AccessList(List<Entry> entries) {
   private static final int UNDEFINED_ID = -1;
   private static final int MINIMAL_ENTRIES = 3;
 
-  AccessList {
+  public AccessList {
     entries = List.copyOf(entries);
   }
 
@@ -48,7 +49,7 @@ record AccessList(List<Entry> entries) {
    *
    * @param id of a named user or group, unsigned
    */
-  record Entry(int tag, int permissions, int id) {
+  public record Entry(int tag, int permissions, int id) {
     private boolean isNamed() {
       return tag == USER || tag == GROUP;
     }
@@ -58,14 +59,14 @@ record AccessList(List<Entry> entries) {
    * What an attribute's value means: null for a list without entries, which stands for none at all.
    * EINVAL for what is no list, EOPNOTSUPP for another version, as posix_acl_from_xattr.
    */
-  static @Nullable AccessList parse(ByteString value) {
+  public static @Nullable AccessList parse(ByteString value) {
     if (value.length() == 0) {
       return null;
     }
-    Refusal.when(value.length() < HEADER_BYTES, Errno.EINVAL);
+    refuseIf(value.length() < HEADER_BYTES, Errno.EINVAL);
     ByteBuffer in = value.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
-    Refusal.when(in.getInt() != VERSION, Errno.EOPNOTSUPP);
-    Refusal.when(in.remaining() % ENTRY_BYTES != 0, Errno.EINVAL);
+    refuseIf(in.getInt() != VERSION, Errno.EOPNOTSUPP);
+    refuseIf(in.remaining() % ENTRY_BYTES != 0, Errno.EINVAL);
     List<Entry> entries = new ArrayList<>(in.remaining() / ENTRY_BYTES);
     while (in.hasRemaining()) {
       entries.add(entry(in.getShort() & 0xFFFF, in.getShort() & 0xFFFF, in.getInt()));
@@ -76,11 +77,11 @@ record AccessList(List<Entry> entries) {
   private static Entry entry(int tag, int permissions, int id) {
     return switch (tag) {
       case USER, GROUP -> {
-        Refusal.when(id == UNDEFINED_ID, Errno.EINVAL);
+        refuseIf(id == UNDEFINED_ID, Errno.EINVAL);
         yield new Entry(tag, permissions, id);
       }
       case USER_OWNER, GROUP_OWNER, MASK, OTHER -> new Entry(tag, permissions, UNDEFINED_ID);
-      default -> throw new Refusal(Errno.EINVAL);
+      default -> throw new FsException(Errno.EINVAL, "ACL entry with unknown tag " + tag);
     };
   }
 
@@ -88,22 +89,22 @@ record AccessList(List<Entry> entries) {
    * The same list in its canonical order. EINVAL unless each class of entries stands in its place,
    * the owner's, group's and others' exactly once, no id twice, and a mask where an id is.
    */
-  AccessList canonical() {
+  public AccessList canonical() {
     Set<Entry> ids = new HashSet<>();
     List<Integer> once = new ArrayList<>();
     int last = 0;
     for (Entry entry : entries) {
-      Refusal.when((entry.permissions & ~ALL) != 0 || entry.tag < last, Errno.EINVAL);
+      refuseIf((entry.permissions & ~ALL) != 0 || entry.tag < last, Errno.EINVAL);
       last = entry.tag;
       if (entry.isNamed()) {
-        Refusal.when(!ids.add(new Entry(entry.tag, 0, entry.id)), Errno.EINVAL);
+        refuseIf(!ids.add(new Entry(entry.tag, 0, entry.id)), Errno.EINVAL);
       } else {
         once.add(entry.tag);
       }
     }
     boolean masked = once.equals(List.of(USER_OWNER, GROUP_OWNER, MASK, OTHER));
     boolean plain = once.equals(List.of(USER_OWNER, GROUP_OWNER, OTHER)) && ids.isEmpty();
-    Refusal.when(!masked && !plain, Errno.EINVAL);
+    refuseIf(!masked && !plain, Errno.EINVAL);
     List<Entry> sorted = new ArrayList<>(entries);
     sorted.sort(
         Comparator.comparingInt(Entry::tag).thenComparing(Entry::id, Integer::compareUnsigned));
@@ -111,12 +112,12 @@ record AccessList(List<Entry> entries) {
   }
 
   /** Whether it says no more than nine permission bits do. */
-  boolean isMinimal() {
+  public boolean isMinimal() {
     return entries.size() == MINIMAL_ENTRIES;
   }
 
   /** The permission bits of its owner, group class (the mask if there is one) and others. */
-  int permissions() {
+  public int permissions() {
     int bits = 0;
     for (Entry entry : entries) {
       int shift = shift(entry);
@@ -126,7 +127,7 @@ record AccessList(List<Entry> entries) {
   }
 
   /** chmod(2): the classes get these permission bits. */
-  AccessList withPermissions(int bits) {
+  public AccessList withPermissions(int bits) {
     List<Entry> changed = new ArrayList<>(entries.size());
     for (Entry entry : entries) {
       int shift = shift(entry);
@@ -135,7 +136,7 @@ record AccessList(List<Entry> entries) {
     return new AccessList(changed);
   }
 
-  ByteString encode() {
+  public ByteString encode() {
     ByteBuffer out =
         ByteBuffer.allocate(HEADER_BYTES + ENTRY_BYTES * entries.size())
             .order(ByteOrder.LITTLE_ENDIAN)
@@ -159,5 +160,11 @@ record AccessList(List<Entry> entries) {
 
   private boolean isMasked() {
     return entries.get(entries.size() - 2).tag == MASK;
+  }
+
+  private static void refuseIf(boolean isMalformed, Errno errno) {
+    if (isMalformed) {
+      throw new FsException(errno, "malformed ACL");
+    }
   }
 }

@@ -1,4 +1,4 @@
-package io.distfs.client.vfs;
+package io.distfs.client.namespace;
 
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.behind.Foreseen;
@@ -29,34 +29,34 @@ import org.slf4j.LoggerFactory;
  * session that the leader has ended, or by a defect: then nothing of them is believed any more, and
  * the log names them. Thread-safe.
  */
-final class DirtyOutcomes {
+public final class DirtyOutcomes {
   private static final Logger LOG = LoggerFactory.getLogger(DirtyOutcomes.class);
 
   /** So many are named at a time. */
   private static final int NAMED_MAX = 1000;
 
   private final MetadataClient metadata;
-  private final NameSpace space;
+  private final MetadataCache cache;
   private final Files files;
-  private final DoubtfulChanges doubtful;
+  private final InvalidationQueue invalidations;
   private final Executor background;
   private final Queue<Foreseen> lost = new ConcurrentLinkedQueue<>();
 
-  DirtyOutcomes(
+  public DirtyOutcomes(
       MetadataClient metadata,
-      NameSpace space,
+      MetadataCache cache,
       Files files,
-      DoubtfulChanges doubtful,
+      InvalidationQueue invalidations,
       Executor background) {
     this.metadata = metadata;
-    this.space = space;
+    this.cache = cache;
     this.files = files;
-    this.doubtful = doubtful;
+    this.invalidations = invalidations;
     this.background = background;
   }
 
   /** See {@link WriteBehind.Owner#ended}. */
-  void ended(Foreseen change, Outcome outcome) {
+  public void ended(Foreseen change, Outcome outcome) {
     if (outcome.errno() != Errno.OK) {
       if (outcome.errno() != Errno.EIO) {
         LOG.error("refused with {}, though it was acknowledged: {}", outcome.errno(), change);
@@ -67,7 +67,7 @@ final class DirtyOutcomes {
     boolean isAsTold = isAsTold(outcome.result(), change.subject());
     for (Attributes one : change.after()) {
       if (!isAsTold) {
-        space.invalidate(one.inode());
+        cache.invalidate(one.inode());
       }
       if (one.nlink() == 0 && !(change.mutation() instanceof Mutation.WriteData)) {
         unlinked(one, outcome.result());
@@ -100,14 +100,13 @@ final class DirtyOutcomes {
   }
 
   private void lose(Foreseen change) {
-    Name.changedBy(change.mutation()).forEach(name -> space.doubt(name.directory(), name.name()));
-    change.after().forEach(one -> space.forget(one.inode()));
+    cache.invalidateLost(change);
     files.lost(change.after(), new FsException(Errno.EIO, "a change did not reach the servers"));
     lost.add(change);
   }
 
   /** Tells the log and the front end what was lost since the last call. */
-  void report() {
+  public void report() {
     List<Foreseen> all = new ArrayList<>();
     for (Foreseen next = lost.poll(); next != null; next = lost.poll()) {
       all.add(next);
@@ -116,9 +115,9 @@ final class DirtyOutcomes {
       return;
     }
     LOG.error("{} acknowledged changes may not have reached the servers", all.size());
-    Function<InodeId, String> paths = space.paths();
+    Function<InodeId, String> paths = cache.paths();
     files.nameLost(all.stream().limit(NAMED_MAX).map(change -> line(change, paths)).toList());
-    background.execute(() -> all.forEach(change -> doubtful.add(change.mutation())));
+    background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
   }
 
   private static String line(Foreseen change, Function<InodeId, String> paths) {

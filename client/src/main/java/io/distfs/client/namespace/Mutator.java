@@ -1,0 +1,186 @@
+package io.distfs.client.namespace;
+
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.file.Files;
+import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.Effect;
+import io.distfs.shared.rules.Prediction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The path of namespace mutations: write behind if the {@link Prediction} is certain, else send and
+ * wait. Either way the {@link Effect} is in the cache before the call returns, and a failure
+ * invalidates the mutation's footprint. Thread-safe; blocks its callers.
+ *
+ * <p>Predicting, queueing and updating the cache are one critical section of {@link WriteBehind},
+ * which waits neither for a server nor for the kernel.
+ */
+final class Mutator {
+  /** Stands for the id of a new inode until one is assigned. */
+  private static final InodeId UNASSIGNED = new InodeId(0);
+
+  private final MetadataClient metadata;
+  private final MetadataCache cache;
+  private final Files files;
+  private final WriteBehind behind;
+  private final ClientClock clock;
+  private final Prediction prediction;
+
+  Mutator(
+      MetadataClient metadata,
+      MetadataCache cache,
+      Files files,
+      WriteBehind behind,
+      ClientClock clock) {
+    this.metadata = metadata;
+    this.cache = cache;
+    this.files = files;
+    this.behind = behind;
+    this.clock = clock;
+    this.prediction = new Prediction(cache, new LeaseView(behind.leases()));
+  }
+
+  /** Makes a change that creates no inode. */
+  Effect change(Mutation mutation) {
+    Effect predicted = tryWriteBehind(mutation);
+    return predicted != null ? predicted : send(mutation);
+  }
+
+  /**
+   * Makes a change that creates an inode.
+   *
+   * @param withId builds the mutation, without side effects
+   * @param onAssigned receives the id before the mutation is queued, under a lock; and another id
+   *     if the session is replaced before anything was created
+   */
+  Effect create(Function<InodeId, Mutation> withId, Consumer<InodeId> onAssigned) {
+    Mutation template = withId.apply(UNASSIGNED);
+    Function<InodeId, Mutation> assign =
+        inode -> {
+          onAssigned.accept(inode);
+          return withId.apply(inode);
+        };
+    Effect predicted = behind.<Effect>ahead(() -> queueCreation(template, assign));
+    return predicted != null ? predicted : commit(template, () -> metadata.make(assign));
+  }
+
+  /** Writes a change behind; null, with nothing changed, if it has to be synchronous. */
+  @Nullable Effect tryWriteBehind(Mutation mutation) {
+    return behind.<Effect>ahead(() -> queueChange(mutation));
+  }
+
+  /** Makes a change synchronously. */
+  Effect send(Mutation mutation) {
+    return commit(mutation, () -> metadata.mutate(mutation));
+  }
+
+  private @Nullable Effect queueChange(Mutation requested) {
+    long now = clock.nanos();
+    Prediction.Predicted predicted = prediction.ofChange(requested, clock.now());
+    if (predicted == null) {
+      return null;
+    }
+    Effect effect = predicted.effect();
+    if (effect.updates().isEmpty()) {
+      return effect;
+    }
+    Foreseen change = new Foreseen(predicted.mutation(), effect.attributes(), now);
+    if (change.mutation() instanceof Mutation.SetAttributes set) {
+      // A pending fallocate would move the times afterwards, and buffered writes must not.
+      if (files.isReserving(set.inode()) || !behind.add(change)) {
+        return null;
+      }
+      files.changedAhead(change.subject(), set.change());
+    } else if (!behind.add(change)) {
+      return null;
+    }
+    return apply(effect, MetadataCache.Source.PREDICTION, now);
+  }
+
+  private @Nullable Effect queueCreation(Mutation template, Function<InodeId, Mutation> assign) {
+    long now = clock.nanos();
+    Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
+    if (predicted == null) {
+      return null;
+    }
+    AtomicReference<@Nullable Effect> made = new AtomicReference<>();
+    Foreseen queued =
+        behind.make(
+            inode -> {
+              Effect effect = predicted.apply(inode);
+              made.set(effect);
+              return new Foreseen(assign.apply(inode), effect.attributes(), now);
+            });
+    return queued == null
+        ? null
+        : apply(Objects.requireNonNull(made.get()), MetadataCache.Source.PREDICTION, now);
+  }
+
+  private Effect commit(Mutation mutation, Supplier<Result> request) {
+    Footprint footprint = Footprint.of(mutation);
+    return behind.waited(
+        affectedInodes(footprint),
+        () -> {
+          long sent = clock.nanos();
+          Result result;
+          try {
+            result = request.get();
+          } catch (RuntimeException e) {
+            cache.invalidate(footprint); // a refusal suggests that the cache was stale
+            throw e;
+          }
+          return apply(Effect.committed(mutation, result), MetadataCache.Source.RESPONSE, sent);
+        });
+  }
+
+  private List<InodeId> affectedInodes(Footprint footprint) {
+    List<InodeId> inodes = new ArrayList<>(footprint.inodes());
+    for (Footprint.Entry entry : footprint.removed()) {
+      InodeId target = cache.lastTarget(entry.directory(), entry.name());
+      if (target != null) {
+        inodes.add(target);
+      }
+    }
+    return inodes;
+  }
+
+  private Effect apply(Effect effect, MetadataCache.Source source, long sentNanos) {
+    cache.apply(effect, source, sentNanos);
+    for (Effect.Update update : effect.updates()) {
+      if (update instanceof Effect.Unlinked(Attributes inode) && inode.nlink() == 0) {
+        if (source == MetadataCache.Source.RESPONSE) { // else DirtyOutcomes, once it is committed
+          metadata.unlinked(inode.inode());
+        }
+        files.removed();
+      }
+    }
+    return effect;
+  }
+
+  private record LeaseView(WriteLeases leases) implements Prediction.Leases {
+    @Override
+    public boolean mayChange(InodeId inode) {
+      return leases.mayChange(inode);
+    }
+
+    @Override
+    public boolean mayUnlink(InodeId inode) {
+      return leases.mayTakeName(inode);
+    }
+  }
+}

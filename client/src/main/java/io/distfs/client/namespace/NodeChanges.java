@@ -1,0 +1,262 @@
+package io.distfs.client.namespace;
+
+import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.cache.NameCache;
+import io.distfs.client.file.Files;
+import io.distfs.client.file.OpenDescriptor;
+import io.distfs.client.file.OpenFiles;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AccessListNames;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.rules.Effect;
+import io.distfs.shared.wire.WireLimits;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates, links, renames and removes: builds each mutation, flushes or prefetches what must
+ * precede it, and passes it to the {@link Mutator}. Thread-safe.
+ */
+public final class NodeChanges {
+  private static final int KEEPS_BOTH = Mutation.Rename.NO_REPLACE | Mutation.Rename.EXCHANGE;
+
+  private final Mutator mutator;
+  private final Resolver resolver;
+  private final XattrValues xattrs;
+  private final Files files;
+  private final WriteBehind behind;
+  private final Claims claims;
+
+  NodeChanges(
+      Mutator mutator,
+      Resolver resolver,
+      XattrValues xattrs,
+      Files files,
+      WriteBehind behind,
+      Claims claims) {
+    this.mutator = mutator;
+    this.resolver = resolver;
+    this.xattrs = xattrs;
+    this.files = files;
+    this.behind = behind;
+    this.claims = claims;
+  }
+
+  /** A file made and open, or with a null descriptor one that existed. */
+  public record Created(Attributes attributes, @Nullable OpenDescriptor descriptor) {}
+
+  /** mknod(2), mkdir(2). */
+  public Attributes makeNode(
+      InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
+    return make(
+        parent,
+        inode ->
+            new Mutation.MakeNode(
+                parent,
+                name,
+                inode,
+                mode.mode(),
+                rdev,
+                ByteString.EMPTY,
+                credentials,
+                true,
+                mode.umask()));
+  }
+
+  /** symlink(2). */
+  public Attributes makeSymlink(
+      InodeId parent, FileName name, ByteString target, Credentials credentials) {
+    if (target.length() > WireLimits.TARGET_BYTES_MAX) {
+      throw new FsException(Errno.ENAMETOOLONG, "link target of " + target);
+    }
+    int mode = FileType.SYMLINK.modeBits() | 0777;
+    return make(
+        parent,
+        inode -> new Mutation.MakeNode(parent, name, inode, mode, 0, target, credentials, true));
+  }
+
+  /**
+   * The file is registered as open before the server hears of it, see {@link OpenFiles#reserve}.
+   */
+  public Created create(
+      InodeId parent, FileName name, NewMode mode, boolean exclusive, Credentials credentials) {
+    int typed = FileType.REGULAR.modeBits() | (mode.mode() & ~FileType.MASK);
+    Reservation reservation = new Reservation();
+    Function<InodeId, Mutation> make =
+        inode ->
+            new Mutation.MakeNode(
+                parent,
+                name,
+                inode,
+                typed,
+                0,
+                ByteString.EMPTY,
+                credentials,
+                exclusive,
+                mode.umask());
+    try {
+      prefetchDefaultAcl(parent);
+      Effect effect = mutator.create(make, reservation::assign);
+      Attributes file = effect.subject();
+      if (effect.creates()) {
+        return new Created(file, files.opens().made(file));
+      }
+      reservation.end();
+      return new Created(file, null);
+    } catch (FsException e) {
+      reservation.end();
+      if (e.errno() == Errno.EEXIST && !exclusive) {
+        // Somebody has just made a link, a folder or the like: the kernel looks again, and follows.
+        throw new FsException(
+            Errno.ESTALE, "'" + name + "' in inode " + parent + " is no file by now", e);
+      }
+      throw e;
+    }
+  }
+
+  /** A file without a name, open. */
+  public OpenDescriptor createUnnamed(
+      InodeId directory, NewMode mode, boolean linkable, Credentials credentials) {
+    Reservation reservation = new Reservation();
+    Function<InodeId, Mutation> make =
+        inode ->
+            new Mutation.MakeUnnamed(
+                directory,
+                inode,
+                mode.mode() & ~FileType.MASK,
+                mode.umask(),
+                credentials,
+                linkable);
+    try {
+      return files.opens().made(mutator.create(make, reservation::assign).subject());
+    } catch (RuntimeException | Error e) {
+      reservation.end();
+      throw e;
+    }
+  }
+
+  /** A file registered as open under the id that its command carries. */
+  private final class Reservation {
+    private final AtomicReference<@Nullable InodeId> reserved = new AtomicReference<>();
+
+    /** Called again, with another id, where a session ended before it made anything. */
+    void assign(InodeId inode) {
+      files.opens().reserve(inode);
+      letGo(reserved.getAndSet(inode));
+    }
+
+    void end() {
+      letGo(reserved.get());
+    }
+
+    private void letGo(@Nullable InodeId inode) {
+      if (inode != null) {
+        files.opens().letGo(inode);
+      }
+    }
+  }
+
+  /** unlink(2) or rmdir(2) of this entry. */
+  public void remove(InodeId parent, FileName name, Mutation removal) {
+    claims.taking(parent, name);
+    Effect _ = mutator.change(removal);
+  }
+
+  /**
+   * What takes another file's place has to be there first: who writes, renames and crashes is left
+   * with the old content or the new, as on ext4. Where close(2) does not wait, so it is for any new
+   * name.
+   */
+  private void flushBefore(Mutation.Rename rename) {
+    if (!files.hasWritten()) {
+      return;
+    }
+    if (behind.isUsed()) {
+      Attributes moved = resolver.lookup(rename.parent(), rename.name());
+      if (moved.type() == FileType.DIRECTORY || (rename.flags() & Mutation.Rename.EXCHANGE) != 0) {
+        files.emptyBuffers(); // which files lie below is not known
+      } else {
+        files.emptyBuffers(List.of(moved.inode()));
+      }
+    }
+    if ((rename.flags() & KEEPS_BOTH) != 0
+        || resolver.cache().entry(rename.newParent(), rename.newName())
+            instanceof NameCache.Known.Absent) {
+      return;
+    }
+    try {
+      files.requireWhole(resolver.lookup(rename.parent(), rename.name()).inode());
+    } catch (FsException e) {
+      // Of a missing file the servers are the judge.
+      if (e.errno() != Errno.ENOENT && replacesAnother(rename)) {
+        throw e;
+      }
+    }
+  }
+
+  private boolean replacesAnother(Mutation.Rename rename) {
+    try {
+      Attributes _ = resolver.lookup(rename.newParent(), rename.newName());
+      return true;
+    } catch (FsException e) {
+      return e.errno() != Errno.ENOENT;
+    }
+  }
+
+  /** renameat2(2). */
+  public void rename(Mutation.Rename rename) {
+    flushBefore(rename);
+    claims.taking(rename.parent(), rename.name());
+    Effect _ =
+        (rename.flags() & Mutation.Rename.WHITEOUT) == 0
+            ? mutator.change(rename)
+            : mutator.create(inode -> withWhiteout(rename, inode), _ -> {});
+  }
+
+  private static Mutation withWhiteout(Mutation.Rename rename, InodeId whiteout) {
+    return new Mutation.RenameWithWhiteout(
+        rename.parent(),
+        rename.name(),
+        rename.newParent(),
+        rename.newName(),
+        whiteout,
+        rename.flags() & ~Mutation.Rename.WHITEOUT,
+        rename.credentials());
+  }
+
+  /** link(2). */
+  public Attributes link(
+      InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
+    Mutation.Link link = new Mutation.Link(inode, newParent, newName, credentials);
+    if (behind.isUsed()) {
+      files.emptyBuffers(List.of(inode)); // as before a rename
+    }
+    return mutator.change(link).subject();
+  }
+
+  private Attributes make(InodeId parent, Function<InodeId, Mutation> withId) {
+    prefetchDefaultAcl(parent);
+    return mutator.create(withId, _ -> {}).subject();
+  }
+
+  /** One query, cached under the directory's lease, lets all further creates be predicted. */
+  private void prefetchDefaultAcl(InodeId directory) {
+    Attributes known = behind.isOn() ? resolver.cache().known(directory) : null;
+    if (known != null
+        && !known.bare()
+        && known.nlink() > 0
+        && behind.leases().mayChange(directory)) {
+      var _ = xattrs.get(directory, AccessListNames.DEFAULT);
+    }
+  }
+}

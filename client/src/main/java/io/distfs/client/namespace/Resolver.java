@@ -1,0 +1,203 @@
+package io.distfs.client.namespace;
+
+import io.distfs.client.cache.NameCache;
+import io.distfs.client.cache.Validity;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Query;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lookups, attributes and listings: from the {@link MetadataCache}, or else from the leader, whose
+ * response fills the cache. Thread-safe; blocks its callers.
+ */
+public final class Resolver {
+  private final MetadataClient metadata;
+  private final MetadataCache cache;
+  private final ClientClock clock;
+  private final Validity validity;
+  private final PagePolicy pages = new PagePolicy();
+  private final Misses misses = new Misses();
+
+  public Resolver(
+      MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity) {
+    this.metadata = metadata;
+    this.cache = cache;
+    this.clock = clock;
+    this.validity = validity;
+  }
+
+  /** The cache that this reads through. */
+  public MetadataCache cache() {
+    return cache;
+  }
+
+  /** The inode a name leads to. ENOENT, ENOTDIR. */
+  public Attributes lookup(InodeId parent, FileName name) {
+    Attributes cached = cached(parent, name);
+    if (cached == null) {
+      return ask(parent, List.of(name));
+    }
+    pages.known(parent, name);
+    return cached;
+  }
+
+  /** The inode at the end of a chain of names. */
+  public Attributes lookupPath(InodeId base, List<FileName> path) {
+    InodeId at = base;
+    Attributes last = null;
+    for (int i = 0; i < path.size(); i++) {
+      last = cached(at, path.get(i));
+      if (last == null) {
+        return askOn(at, path.subList(i, path.size()));
+      }
+      at = last.inode();
+    }
+    return last != null ? last : getAttributes(base);
+  }
+
+  /** Attributes of an inode. ESTALE. */
+  public Attributes getAttributes(InodeId inode) {
+    Attributes known = cache.known(inode);
+    if (known != null) {
+      return known;
+    }
+    return askAttributes(inode, clock.nanos());
+  }
+
+  /** The directory above a directory. ENOTDIR, ESTALE. */
+  public InodeId parentOf(InodeId directory) {
+    return page(new Query.ReadDirectory(directory, 0, 1, false)).parent();
+  }
+
+  /**
+   * So many entries of a directory behind a cookie. Under a lease the first page is a whole one,
+   * and a directory that is all known is not asked for.
+   */
+  public Answer.Listing list(InodeId directory, long cookie, int entries) {
+    Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
+    if (known != null) {
+      return known;
+    }
+    boolean isKept = cookie == 0 && validity.isByLease();
+    int stamp = cache.stamp(directory);
+    long asked = clock.nanos();
+    Answer.Listing listing =
+        page(new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true));
+    cache.fillListing(listing, isKept, stamp, asked);
+    return listing;
+  }
+
+  /** Asks for the first pages of directories under leases; the answer has the first of them. */
+  List<Answer.Listing> listSome(List<InodeId> directories) {
+    int[] stamps = directories.stream().mapToInt(cache::stamp).toArray();
+    long asked = clock.nanos();
+    if (!(metadata.query(new Query.ReadDirectories(directories)) instanceof Answer.Listings all)
+        || all.listings().isEmpty()
+        || all.listings().size() > stamps.length) {
+      throw new FsException(Errno.EPROTO, "unexpected answer to listings of " + directories);
+    }
+    for (int i = 0; i < all.listings().size(); i++) {
+      cache.fillListing(all.listings().get(i), validity.isByLease(), stamps[i], asked);
+    }
+    return all.listings();
+  }
+
+  private Answer.Listing page(Query.ReadDirectory query) {
+    if (metadata.query(query) instanceof Answer.Listing listing) {
+      return listing;
+    }
+    throw new FsException(
+        Errno.EPROTO, "unexpected answer to a listing of inode " + query.directory());
+  }
+
+  private Attributes askAttributes(InodeId inode, long asked) {
+    if (metadata.query(new Query.GetAttributes(inode)) instanceof Answer.Node node) {
+      return cache.fill(node.attributes(), asked);
+    }
+    throw new FsException(Errno.EPROTO, "unexpected answer to getattr of inode " + inode);
+  }
+
+  private @Nullable Attributes cached(InodeId parent, FileName name) {
+    return switch (cache.entry(parent, name)) {
+      case NameCache.Known.Found found -> cache.known(found.inode());
+      case NameCache.Known.Absent _ -> throw absent(parent, name);
+      case NameCache.Known.Unknown _ -> {
+        if (isAbsentFromComplete(parent, name)) {
+          throw absent(parent, name);
+        }
+        yield null;
+      }
+    };
+  }
+
+  private boolean isAbsentFromComplete(InodeId parent, FileName name) {
+    return switch (cache.absence(parent, name)) {
+      case CERTAIN -> true;
+      case UNKNOWN -> false;
+      case OUTDATED -> {
+        long asked = clock.nanos();
+        yield cache.revalidateAbsence(askAttributes(parent, asked), name, asked);
+      }
+    };
+  }
+
+  private Attributes askOn(InodeId base, List<FileName> path) {
+    InodeId at = base;
+    Attributes last = null;
+    for (int i = 0; i < path.size(); i += Query.CHAIN_MAX) {
+      last = ask(at, path.subList(i, Math.min(path.size(), i + Query.CHAIN_MAX)));
+      at = last.inode();
+    }
+    if (last == null) {
+      throw new IllegalArgumentException("no names to look up");
+    }
+    return last;
+  }
+
+  private Attributes ask(InodeId base, List<FileName> path) {
+    long asked = clock.nanos();
+    int baseStamp = cache.stamp(base);
+    int page = path.size() == 1 ? pages.entries(base, path.getFirst()) : 0;
+    if (!(metadata.query(new Query.Lookup(base, path, page)) instanceof Answer.Chain chain)) {
+      throw new FsException(Errno.EPROTO, "unexpected answer to lookup of " + path);
+    }
+    InodeId at = base;
+    for (int i = 0; i < chain.steps().size(); i++) {
+      Attributes step = cache.fill(chain.steps().get(i), asked);
+      // Directories further down were not known before: only the first step can be out of date.
+      int stamp = i == 0 ? baseStamp : cache.stamp(at);
+      cache.fillEntry(at, path.get(i), step.inode(), stamp, asked);
+      at = step.inode();
+    }
+    boolean found = chain.stop() == Errno.OK;
+    if (path.size() == 1) {
+      pages.answered(base, found);
+      cache.fillEntries(base, chain.page(), baseStamp, asked);
+    }
+    if (found) {
+      Attributes last = chain.steps().getLast();
+      Attributes newest = cache.known(last.inode());
+      return newest == null ? last : newest;
+    }
+    FileName missing = path.get(chain.steps().size());
+    if (chain.stop() == Errno.ENOENT && chain.steps().isEmpty()) {
+      cache.fillEntry(base, missing, null, baseStamp, asked);
+      if (validity.isByLease() && validity.holds(base, asked) && misses.areMany(base)) {
+        Answer.Listing _ = list(base, 0, Query.PAGE_MAX); // settles all further misses
+      }
+    }
+    throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
+  }
+
+  private static FsException absent(InodeId parent, FileName name) {
+    return new FsException(Errno.ENOENT, "'" + name + "' in inode " + parent);
+  }
+}
