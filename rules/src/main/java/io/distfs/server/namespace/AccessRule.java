@@ -12,6 +12,8 @@ import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Keys come in, by a token or because the leader knows whose they are, and go. Stateless. */
 final class AccessRule {
@@ -26,7 +28,11 @@ final class AccessRule {
       case AccessChange.RevokeToken wish -> revokeToken(transition, wish);
       case AccessChange.Enroll wish -> enroll(transition, wish);
       case AccessChange.AddServer wish -> addServer(transition, wish);
-      case AccessChange.AddMount wish -> addMount(transition, wish.key(), wish.machine());
+      case AccessChange.AddMount wish -> addMount(transition, wish.key(), wish.machine(), null);
+case AccessChange.SponsorMount wish -> {
+ Refusal.when(!isMember(transition, wish.sponsor()), Errno.EINVAL);
+ yield addMount(transition, wish.key(), wish.machine(), wish.sponsor());
+}
       case AccessChange.RemoveKey wish -> removeKey(transition, wish);
     };
   }
@@ -77,7 +83,7 @@ final class AccessRule {
     if (new AccessReader(transition.transaction()).key(wish.key()) == null) {
       use(transition, wish.token(), wish.secretSha256(), Token.Role.MOUNT);
     }
-    return addMount(transition, wish.key(), wish.machine());
+    return addMount(transition, wish.key(), wish.machine(), null);
   }
 
   /** Somebody comes in by a token, or is refused as {@link AccessChange.Enroll} says. */
@@ -89,26 +95,23 @@ final class AccessRule {
     store(transition, new TokenRow(token.token().used(), token.secretSha256()));
   }
 
-  private static Result addMount(Transition transition, KeyId key, String machine) {
+  private static Result addMount(Transition transition, KeyId key, String machine, @Nullable ServerId sponsor) {
     KnownKey known = new AccessReader(transition.transaction()).key(key);
     if (known != null) {
       Refusal.when(!(known.holder() instanceof KeyHolder.Mount), Errno.EEXIST);
       return new Result.Granted(known.number(), 1);
     }
     int number = nextNumber(transition);
-    return add(transition, KnownKey.ofMount(number, key, machine, transition.now()));
+    return add(transition, KnownKey.ofMount(number, key, machine, transition.now()).sponsoredBy(sponsor));
   }
 
   static Result addServer(Transition transition, AccessChange.AddServer wish) {
     KeyHolder holder = new KeyHolder.Server(wish.server());
     KnownKey known = new AccessReader(transition.transaction()).key(wish.key());
     Refusal.when(known != null && !holder.equals(known.holder()), Errno.EEXIST);
-    Members members = transition.records().members();
-    boolean lives =
-        members.knows(wish.server()) && !members.isOver(wish.server(), transition.cluster());
-    Refusal.when(!lives, Errno.EINVAL);
+    Refusal.when(!isMember(transition, wish.server()), Errno.EINVAL);
     if (known == null) {
-      forget(transition, wish.server()); // it has made a new one: the old one may be stolen
+      dropKeyOf(transition, wish.server()); // it has made a new one: the old one may be stolen
     }
     ClusterMap map = transition.cluster();
     boolean moved = known != null && !wish.address().equals(known.address());
@@ -155,8 +158,37 @@ final class AccessRule {
     return new KnownKey(known.number(), known.key(), null, null, known.machine(), known.since());
   }
 
-  /** The key of a server that is replaced, or has another one now, is nobody's. */
-  static void forget(Transition transition, ServerId server) {
+  private static boolean isMember(Transition transition, ServerId server) {
+ Members members = transition.records().members();
+ return members.knows(server) && !members.isOver(server, transition.cluster());
+}
+
+/**
+ * Drops the key of a server that leaves, and the mount keys that it sponsored. Another server on
+ * the same machine takes those over, so that a disk swap does not cut off the mounts there.
+ */
+static void forget(Transition transition, ServerId server) {
+ List<KnownKey> keys = new AccessReader(transition.transaction()).keys();
+ ServerId heir = serverBeside(transition, keys, server);
+ for (KnownKey known : keys) {
+  if (!server.equals(known.sponsor())) { continue; }
+  if (heir == null) { drop(transition, known.key()); } else { store(transition, known.sponsoredBy(heir)); }
+ }
+ dropKeyOf(transition, server);
+}
+
+private static @Nullable ServerId serverBeside(Transition transition, List<KnownKey> keys, ServerId server) {
+ KeyHolder leaving = new KeyHolder.Server(server);
+ KnownKey own = keys.stream().filter(key -> leaving.equals(key.holder())).findFirst().orElse(null);
+ if (own == null || own.address() == null) { return null; }
+ for (KnownKey other : keys) {
+  if (other.holder() instanceof KeyHolder.Server(ServerId id) && !id.equals(server) && isMember(transition, id)
+     && other.machine().equals(own.machine()) && other.address() != null && other.address().host().equals(own.address().host())) { return id; }
+ }
+ return null;
+}
+
+private static void dropKeyOf(Transition transition, ServerId server) {
     KeyHolder gone = new KeyHolder.Server(server);
     for (KnownKey known : new AccessReader(transition.transaction()).keys()) {
       if (gone.equals(known.holder())) {

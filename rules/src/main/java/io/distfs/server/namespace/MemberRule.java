@@ -108,7 +108,8 @@ final class MemberRule {
     if (!again && token != null) {
       AccessRule.use(transition, token.number(), token.secretSha256(), Token.Role.SERVER);
     }
-    ServerId number =
+    List<Members.Waiting> waitedBefore = transition.records().members().waiting();
+ServerId number =
         known != null
             ? known.id()
             : newcomer(transition, wish.folder(), wish.here(), place(transition, wish));
@@ -116,6 +117,11 @@ final class MemberRule {
         AccessRule.addServer(
             transition,
             new AccessChange.AddServer(wish.key(), number, wish.address(), wish.machine()));
+if (transition.level() >= Level.SPONSORED_KEYS) {
+ // A server that is replaced while it still waits is never seated over.
+ Members now = transition.records().members();
+ waitedBefore.stream().map(each -> each.server().id()).filter(server -> now.waiting(server) == null).forEach(server -> AccessRule.forget(transition, server));
+}
     return granted(number);
   }
 

@@ -1,12 +1,14 @@
 package io.distfs.server.security;
 
 import io.distfs.server.namespace.AccessReader;
+import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.TokenRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.AdminAnswer;
@@ -40,13 +42,15 @@ public final class AdminService {
   /** {@code ADMIN}: to the leader, as {@link LeaderRelay} brings it. */
   public void admin(Request request, Responder responder) {
     request.payload().close();
+// The request came over the admin socket of the server that relays it, or of this one.
+ServerId origin = request.holder() instanceof KeyHolder.Server(ServerId relay) ? relay : parts.whereabouts().self();
     LaterReply.send(
         "an admin request",
-        answer(AdminCodec.decode(request.header())).thenApply(AdminCodec::encodeAnswer),
+        answer(AdminCodec.decode(request.header()), origin).thenApply(AdminCodec::encodeAnswer),
         responder);
   }
 
-  private CompletableFuture<AdminAnswer> answer(AdminRequest request) {
+  private CompletableFuture<AdminAnswer> answer(AdminRequest request, ServerId origin) {
     return switch (request) {
       case AdminRequest.MakeToken make -> makeToken(make);
       case AdminRequest.RevokeToken revoke ->
@@ -63,7 +67,7 @@ public final class AdminService {
       case AdminRequest.RemoveKey remove -> removeKey(remove.number());
       case AdminRequest.AddMount add ->
           parts
-              .propose(new AccessChange.AddMount(add.key(), MachineName.tidy(add.machine())))
+              .propose(mountKey(add, origin))
               .thenApply(
                   outcome -> {
                     require(outcome, "this is the key of a server");
@@ -77,7 +81,12 @@ public final class AdminService {
     };
   }
 
-  private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
+  private AccessChange mountKey(AdminRequest.AddMount add, ServerId origin) {
+String machine = MachineName.tidy(add.machine());
+return parts.state().level() < Level.SPONSORED_KEYS ? new AccessChange.AddMount(add.key(), machine) : new AccessChange.SponsorMount(add.key(), machine, origin);
+}
+
+private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
     try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
       return CompletableFuture.completedFuture(question.apply(new AccessReader(snapshot)));
     }

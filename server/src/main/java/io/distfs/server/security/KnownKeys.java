@@ -11,6 +11,7 @@ import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
@@ -91,12 +92,13 @@ public final class KnownKeys implements KeyDirectory {
     switch (mutation) {
       case Mutation.Access(AccessChange.Enroll enroll) -> enrolled(enroll.key());
       case Mutation.Access(AccessChange.AddMount added) -> enrolled(added.key());
-      case Mutation.Access(AccessChange.AddServer added) -> told(added.key());
+      case Mutation.Access(AccessChange.SponsorMount added) -> enrolled(added.key());
+case Mutation.Access(AccessChange.AddServer added) -> told(added.key());
       case Mutation.Access(AccessChange.RemoveKey _) -> change();
       case Mutation.SeatServer _ -> change(); // the key of the one before it is gone
       case Mutation.Members(MemberChange.Join joined) -> told(joined.key());
-      case Mutation.Members(MemberChange.NoteLogs _) -> {}
-      case Mutation.Members _ -> change(); // a server that leaves takes keys with it
+      case Mutation.Members(MemberChange.Remove _) -> change();
+case Mutation.Heal(HealingChange.Retire _) -> change();
       default -> {}
     }
   }

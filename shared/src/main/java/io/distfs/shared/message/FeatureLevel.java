@@ -32,8 +32,11 @@ public abstract class FeatureLevel {
   /** Replicas are restored, moved and trimmed; servers are marked out, drained and removed. */
   public static final int SELF_HEALING = 8;
 
-  /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = SELF_HEALING;
+  /** Mount keys that a server registered for its own machine leave the cluster with that server. */
+public static final int SPONSORED_KEYS = 9;
+
+/** The highest this program knows. It knows all below, too. */
+  public static final int HIGHEST = SPONSORED_KEYS;
 
   protected FeatureLevel() {}
 }

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
+import io.distfs.shared.key.NodeKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,19 +40,25 @@ final class BurntMachinesIT {
   }
 
   private void burn(int machines) throws Exception {
-    try (TestHosts hosts = TestHosts.make(4);
+    try (TestHosts hosts = TestHosts.make(5);
         JoinedCluster cluster = new JoinedCluster(folder, hosts)) {
       Server first = cluster.begin(0);
-      Path mount = cluster.mount(first); // before there is another machine
+      Path local = cluster.mount(first); // before there is another machine
       Deque<Server> servers = new ArrayDeque<>(List.of(first));
       servers.add(cluster.join(first, 1));
       servers.add(cluster.join(first, 2));
-      Map<Path, Map<String, Integer>> written = new LinkedHashMap<>();
+      Path mount = cluster.mount(first, 4);
+String localKey = NodeKey.load(cluster.key(first.host())).id().toString();
+assertThat(cluster.distfs(first, "keys", "--json")).contains(localKey);
+Map<Path, Map<String, Integer>> written = new LinkedHashMap<>();
       for (int round = 0; round < machines; round++) {
         cluster.awaitWhole(servers.getFirst(), 3);
         Server lost = servers.remove();
         Path files = Files.createDirectory(mount.resolve("round" + round));
-        written.put(files, writeWhileItBurns(files, lost));
+        // The mount beside the first server outlives that, but not its replacement.
+Path through = round == 0 ? local.resolve(files.getFileName()) : files;
+written.put(files, writeWhileItBurns(through, lost));
+if (round == 0) { Shell.ok(List.of("umount", local.toString())); }
         String place = Integer.toString(lost.number());
         servers.add(cluster.join(servers.getFirst(), (round + 3) % 4, "--replace", place));
       }
@@ -58,8 +66,10 @@ final class BurntMachinesIT {
       for (Map.Entry<Path, Map<String, Integer>> files : written.entrySet()) {
         AckedFiles.assertAllThere(files.getKey(), files.getValue());
       }
-      String verified = cluster.distfs(servers.getFirst(), "verify");
+      assertThat(cluster.distfs(servers.getFirst(), "keys", "--json")).doesNotContain(localKey);
+String verified = cluster.distfs(servers.getFirst(), "verify");
       assertThat(verified.lines().filter(line -> line.contains("clean"))).hasSize(3);
+assertThat(verified).doesNotContain("127.0.0.1");
     }
   }
 
