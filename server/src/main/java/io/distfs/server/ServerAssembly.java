@@ -24,7 +24,6 @@ import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
-import io.distfs.server.setup.AddressWatch;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.ProductVersion;
@@ -298,10 +297,7 @@ public final class ServerAssembly implements AutoCloseable {
     metadata.schedule(closing, chores);
     chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
     members.schedule(chores);
-    chores.every(
-        AddressWatch.PERIOD,
-        "checking this server's address",
-        new AddressWatch(settings.address(), () -> raft.leader() != null));
+    NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
 
     // From here on requests come in.

@@ -18,19 +18,22 @@ import java.util.concurrent.TimeUnit;
 final class CutClient implements RpcClient {
   private final RpcClient inner;
   private volatile boolean cut;
+private volatile int payloadBytesMax = Integer.MAX_VALUE;
 
   CutClient(RpcClient inner) {
     this.inner = inner;
   }
 
-  void cut(boolean now) {
+  void dropAbove(int payloadBytes) { payloadBytesMax = payloadBytes; }
+
+void cut(boolean now) {
     cut = now;
   }
 
   @Override
   public CompletableFuture<Reply> call(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline) {
-    if (cut) {
+    if (cut || message.payload().bytes() > payloadBytesMax) {
       message.payload().close();
       return lost(deadline);
     }

@@ -73,7 +73,9 @@ final class Member implements AutoCloseable {
     client.cut(now);
   }
 
-  ServerId id() {
+  CutClient client() { return client; }
+
+ServerId id() {
     return id;
   }
 

@@ -4,14 +4,17 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -270,4 +273,17 @@ class ThreeMembersTest {
     group.awaitSame(group.leader(majority), List.of(old));
     assertThat(old.state().words()).contains("before", "after").doesNotContain("stranded", "late");
   }
+
+@Test void leaderThatCannotSendLargeFramesMakesWayForAnother() throws Exception {
+Member stuck = group.leader();
+List<Member> others = group.others(stuck);
+stuck.client().dropAbove(1_500);
+String large = "x".repeat(3_000);
+CompletableFuture<Object> lost = stuck.propose(large);
+Map<ServerId, HostPort> followers = others.stream().collect(Collectors.toMap(Member::id, _ -> FreePort.next()));
+LeaderWatchdog watchdog = new LeaderWatchdog(stuck.engine(), stuck.client(), () -> followers);
+for (int check = 0; check <= StallDetector.CHECKS_MAX; check++) { watchdog.run(); }
+group.add(others, large);
+assertThat(lost).failsWithin(Group.ELECTION_MAX);
+}
 }
