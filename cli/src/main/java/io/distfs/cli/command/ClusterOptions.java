@@ -1,10 +1,14 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.Mounts;
+import io.distfs.client.machine.Machine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.json.JsonText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +19,13 @@ import picocli.CommandLine.Spec;
 
 /** Which cluster to ask, and how to print: the options all subcommands share. */
 final class ClusterOptions {
+private static final int CONNECT_MILLIS_MAX = 1_000;
+
   @Option(
       names = "--servers",
       paramLabel = "HOST:PORT,...",
       description =
-          "Servers to contact (default: those of this machine's mount, or 127.0.0.1:7400).")
+          "Servers to contact (default: those of this machine's mount, else 127.0.0.1:7400, else the cluster it has a key for).")
   private List<String> servers = new ArrayList<>();
 
   @Spec(Spec.Target.MIXEE)
@@ -52,7 +58,20 @@ final class ClusterOptions {
         .holding(Path.of(""))
         .or(() -> mounts.all().stream().findFirst())
         .map(mount -> HostPort.parseAll(mount.source()))
-        .orElseGet(() -> List.of(HostPort.parse("127.0.0.1")));
+        .orElseGet(ClusterOptions::withoutMount);
+}
+
+private static List<HostPort> withoutMount() {
+HostPort local = HostPort.parse("127.0.0.1");
+List<HostPort> learned = Machine.onlyCluster(Machine.usualKey());
+return learned.isEmpty() || isListening(local) ? List.of(local) : learned;
+}
+
+private static boolean isListening(HostPort local) {
+try (Socket socket = new Socket()) {
+ socket.connect(new InetSocketAddress(InetAddress.ofLiteral(local.host()), local.port()), CONNECT_MILLIS_MAX);
+ return true;
+} catch (IOException _) { return false; }
   }
 
   /** Whether servers were named on the command line. */

@@ -3,11 +3,15 @@ package io.distfs.client.machine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
+import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.TokenCall;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Has a cluster take this machine's key, by a token that somebody shows. Stateless. */
@@ -24,18 +28,26 @@ public final class Enrolment {
    *     none of the token's servers answers
    */
   public static void ensure(Machine machine, List<HostPort> servers, Supplier<String> token) {
-    if (!machine.comesInHere() && (machine.known().isEmpty() || isStranger(machine, servers))) {
+    if (!machine.comesInHere() && (machine.known().isEmpty() || needsToken(machine, servers))) {
       show(machine, Token.parse(token.get()));
     }
   }
 
-  /** Whether one on another machine says so: those here look at no key. */
-  private static boolean isStranger(Machine machine, List<HostPort> servers) {
-    return TokenCall.isNeeded(
-        machine.tls(), servers.stream().filter(server -> !ServersHere.isHere(server)).toList());
-  }
 
-  private static void show(Machine machine, Token token) {
+  /** Whether remote servers refuse this machine's key, or it has no reason to trust theirs. */
+private static boolean needsToken(Machine machine, List<HostPort> servers) {
+ List<HostPort> remote = servers.stream().filter(server -> !ServersHere.isHere(server)).toList();
+ ClientTls tls = machine.tls();
+ Set<KeyId> met = ConcurrentHashMap.newKeySet();
+ ClientTls recording = new ClientTls(tls.own(), key -> { met.add(key); return tls.isServer().test(key); });
+ if (TokenCall.isNeeded(recording, remote)) { return true; }
+ if (met.isEmpty()) {
+  return TokenCall.isNeeded(tls, machine.withLearned(remote).stream().filter(server -> !remote.contains(server)).toList());
+ }
+ return met.stream().noneMatch(machine.known()::isServer) && !machine.hasDiscoveredServer();
+}
+
+private static void show(Machine machine, Token token) {
     if (token.role() != Token.Role.MOUNT) {
       throw new FsException(
           Errno.EINVAL, "this token is for a server; 'distfs token mount' creates one for mounts");

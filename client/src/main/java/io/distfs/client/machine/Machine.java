@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +51,16 @@ public final class Machine {
       "run 'distfs token mount' on a server, and pass the token to 'distfs-mount"
           + " --token-file'";
 
-  private final Path file;
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\..*|::1");
+
+private final Path file;
   private final KnownServers known;
   private final List<HostPort> servers;
   private final String serverUser;
+private final ServerDiscovery discovery;
+
+/** Those of {@link #servers} that can stand for a cluster; a loopback port may serve any. */
+private final List<HostPort> seeds;
 
   /** Held while a server is asked, for some seconds at most. */
   private final ReentrantLock comingIn = new ReentrantLock();
@@ -89,6 +97,8 @@ public final class Machine {
     this.known = KnownServers.load(serversBeside(file));
     this.servers = List.copyOf(servers);
     this.serverUser = serverUser;
+this.seeds = servers.stream().filter(server -> !LOOPBACK.matcher(server.host()).matches()).toList();
+this.discovery = new ServerDiscovery(known, this::key);
   }
 
   /** Where a key lies unless told otherwise: the machine's for root, else one's own. */
@@ -104,7 +114,24 @@ public final class Machine {
     return key.resolveSibling(name.replaceFirst("\\.p12$", "") + "-servers.json");
   }
 
-  /** What this machine proves; made where there is none. */
+  /** The given addresses of a cluster, followed by those that this machine has learned since. */
+public List<HostPort> withLearned(List<HostPort> given) {
+ List<HostPort> learned = known.addressesFor(given);
+ // No key is checked on this machine, so an address of it does not identify a cluster.
+ return given.containsAll(learned) || given.stream().allMatch(ServersHere::isHere) ? List.copyOf(given)
+   : Stream.concat(given.stream(), learned.stream().filter(server -> !ServersHere.isHere(server))).distinct().toList();
+}
+
+/** The servers of the only cluster that a key is registered with; empty if none or several. */
+public static List<HostPort> onlyCluster(Path key) {
+ List<List<HostPort>> clusters = KnownServers.load(serversBeside(key)).addresses().stream().filter(each -> !each.isEmpty()).toList();
+ return clusters.size() == 1 ? clusters.getFirst() : List.of();
+}
+
+/** Whether a server that was refused for its unknown key is trusted now. Waits for the known servers' word. */
+public boolean hasDiscoveredServer() { return discovery.inquiry().join(); }
+
+/** What this machine proves; made where there is none. */
   NodeKey key() {
     NodeKey there = key;
     if (there == null) {
@@ -137,7 +164,7 @@ public final class Machine {
           "a key is needed for a remote server; run 'distfs token mount' on a server,"
               + " and pass the token to 'distfs-mount --token-file'");
     }
-    return new ClientTls(key(), known::isServer);
+    return new ClientTls(key(), discovery::isServer);
   }
 
   /** Whether a server of this machine vouches for it; who may not enter its folder gets a no. */
@@ -179,7 +206,7 @@ public final class Machine {
    * then the one beside it may be the one that is gone.
    */
   public ClusterState heard(ClusterState state) {
-    known.follow(state.map().cluster(), state.local().keyed());
+    known.follow(state.map().cluster(), state.local().keyed(), seeds);
     if (!state.local().keyed().isEmpty() && preparing.compareAndSet(false, true)) {
       boolean isNeeded = state.map().servers().size() > 1;
       Thread _ = Thread.ofVirtual().name("distfs-coming-in").start(() -> prepare(isNeeded));

@@ -33,6 +33,7 @@ import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
@@ -79,7 +80,12 @@ public final class DistfsClient {
         metadata -> metadata.connect(silenceMax, onWait));
   }
 
-  private static ServerCalls calls(ClientSettings settings) {
+  private static List<HostPort> seeds(ClientSettings settings) {
+Machine machine = settings.machine();
+return machine == null ? settings.servers() : machine.withLearned(settings.servers());
+}
+
+private static ServerCalls calls(ClientSettings settings) {
     Machine machine = settings.machine();
     ServerTrust trust = ServerTrust.user(settings.serverUser());
     return machine == null
@@ -115,7 +121,7 @@ public final class DistfsClient {
             calls,
             asked == null ? calls : asked,
             clock,
-            new MetadataClient.Settings(settings.servers(), deadline, settings.name()),
+            new MetadataClient.Settings(seeds(settings), deadline, settings.name()),
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {
