@@ -7,7 +7,7 @@
 # Listen address; 'distfs-server init' sets 0.0.0.0:7400 to admit other machines, which need a key.
 #listen: 127.0.0.1:7400
 
-# Address or host name to advertise if it differs from 'listen', as behind NAT or in a container.
+# Address or host name announced to other machines, for example behind NAT. auto is the address in 'listen', or for 0.0.0.0 this machine's address at each start.
 #address: auto
 
 # Whether local users besides root and the server's user may connect (allowed or refused); they get root access to all files.

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 /** Which cluster to ask, and how to print: the options all subcommands share. */
 final class ClusterOptions {
-private static final int CONNECT_MILLIS_MAX = 1_000;
+  private static final int CONNECT_MILLIS_MAX = 1_000;
 
   @Option(
       names = "--servers",
@@ -59,19 +59,23 @@ private static final int CONNECT_MILLIS_MAX = 1_000;
         .or(() -> mounts.all().stream().findFirst())
         .map(mount -> HostPort.parseAll(mount.source()))
         .orElseGet(ClusterOptions::withoutMount);
-}
+  }
 
-private static List<HostPort> withoutMount() {
-HostPort local = HostPort.parse("127.0.0.1");
-List<HostPort> learned = Machine.onlyCluster(Machine.usualKey());
-return learned.isEmpty() || isListening(local) ? List.of(local) : learned;
-}
+  private static List<HostPort> withoutMount() {
+    HostPort local = HostPort.parse("127.0.0.1");
+    List<HostPort> learned = Machine.onlyCluster(Machine.usualKey());
+    return learned.isEmpty() || isListening(local) ? List.of(local) : learned;
+  }
 
-private static boolean isListening(HostPort local) {
-try (Socket socket = new Socket()) {
- socket.connect(new InetSocketAddress(InetAddress.ofLiteral(local.host()), local.port()), CONNECT_MILLIS_MAX);
- return true;
-} catch (IOException _) { return false; }
+  private static boolean isListening(HostPort local) {
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(InetAddress.ofLiteral(local.host()), local.port()),
+          CONNECT_MILLIS_MAX);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** Whether servers were named on the command line. */

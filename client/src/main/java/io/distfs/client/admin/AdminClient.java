@@ -67,19 +67,19 @@ public final class AdminClient implements AutoCloseable {
   private static final Duration BEHIND_PAUSE = Duration.ofMillis(50);
 
   /** The transport's longest backoff after a refused connection. */
-private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
+  private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
 
-private final List<HostPort> servers;
+  private final List<HostPort> servers;
   private final RpcClient rpc;
 
   private final Machine machine;
 
   /** A client of the cluster these servers belong to. */
   public AdminClient(List<HostPort> servers) {
-    
+
     this.machine = new Machine(Machine.usualKey(), servers, ClientSettings.SERVER_USER_DEFAULT);
     this.servers = machine.withLearned(servers);
-this.rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), machine::tls);
+    this.rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), machine::tls);
   }
 
   /**
@@ -96,13 +96,18 @@ this.rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), machine:
    * @throws FsException EHOSTDOWN if none answers
    */
   public ClusterState clusterState() {
-try { return askAll(); } catch (FsException e) {
- if (e.errno() != Errno.EHOSTDOWN || !machine.hasDiscoveredServer()) { throw e; }
- LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
- return askAll();
-}}
+    try {
+      return askAll();
+    } catch (FsException e) {
+      if (e.errno() != Errno.EHOSTDOWN || !machine.hasDiscoveredServer()) {
+        throw e;
+      }
+      LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
+      return askAll();
+    }
+  }
 
-private ClusterState askAll() {
+  private ClusterState askAll() {
     prepareFor(servers);
     // All at once: one that hangs holds up nobody who leads, and many no longer than one.
     CompletableFuture<ClusterState> leading = new CompletableFuture<>();

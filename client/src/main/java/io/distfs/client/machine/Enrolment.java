@@ -33,21 +33,30 @@ public final class Enrolment {
     }
   }
 
-
   /** Whether remote servers refuse this machine's key, or it has no reason to trust theirs. */
-private static boolean needsToken(Machine machine, List<HostPort> servers) {
- List<HostPort> remote = servers.stream().filter(server -> !ServersHere.isHere(server)).toList();
- ClientTls tls = machine.tls();
- Set<KeyId> met = ConcurrentHashMap.newKeySet();
- ClientTls recording = new ClientTls(tls.own(), key -> { met.add(key); return tls.isServer().test(key); });
- if (TokenCall.isNeeded(recording, remote)) { return true; }
- if (met.isEmpty()) {
-  return TokenCall.isNeeded(tls, machine.withLearned(remote).stream().filter(server -> !remote.contains(server)).toList());
- }
- return met.stream().noneMatch(machine.known()::isServer) && !machine.hasDiscoveredServer();
-}
+  private static boolean needsToken(Machine machine, List<HostPort> servers) {
+    List<HostPort> remote = servers.stream().filter(server -> !ServersHere.isHere(server)).toList();
+    ClientTls tls = machine.tls();
+    Set<KeyId> met = ConcurrentHashMap.newKeySet();
+    ClientTls recording =
+        new ClientTls(
+            tls.own(),
+            key -> {
+              met.add(key);
+              return tls.isServer().test(key);
+            });
+    if (TokenCall.isNeeded(recording, remote)) {
+      return true;
+    }
+    if (met.isEmpty()) {
+      return TokenCall.isNeeded(
+          tls,
+          machine.withLearned(remote).stream().filter(server -> !remote.contains(server)).toList());
+    }
+    return met.stream().noneMatch(machine.known()::isServer) && !machine.hasDiscoveredServer();
+  }
 
-private static void show(Machine machine, Token token) {
+  private static void show(Machine machine, Token token) {
     if (token.role() != Token.Role.MOUNT) {
       throw new FsException(
           Errno.EINVAL, "this token is for a server; 'distfs token mount' creates one for mounts");

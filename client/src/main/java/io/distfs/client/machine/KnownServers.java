@@ -30,17 +30,18 @@ public final class KnownServers {
   private static final Logger LOG = LoggerFactory.getLogger(KnownServers.class);
 
   /** For each cluster; those used longest ago go first. */
-private static final int ALIASES_MAX = 64;
+  private static final int ALIASES_MAX = 64;
 
-private final Path file;
+  private final Path file;
   private volatile Map<String, List<Server>> clusters;
 
   /**
- * A server as the file has it.
- *
- * @param address empty if another cluster has taken it over
- * @param key empty for an alias: a former address of the cluster, or a name that it was mounted by
- */
+   * A server as the file has it.
+   *
+   * @param address empty if another cluster has taken it over
+   * @param key empty for an alias: a former address of the cluster, or a name that it was mounted
+   *     by
+   */
   public record Server(String address, String key) {}
 
   /** The file: servers by their cluster. */
@@ -58,10 +59,10 @@ private final Path file;
    */
   public static KnownServers load(Path file) {
     return new KnownServers(file, read(file));
-}
+  }
 
-private static Map<String, List<Server>> read(Path file) {
-return Files.exists(file) ? JsonFile.read(file, Content.class).clusters() : Map.of();
+  private static Map<String, List<Server>> read(Path file) {
+    return Files.exists(file) ? JsonFile.read(file, Content.class).clusters() : Map.of();
   }
 
   /** Whether this machine knows no server at all. */
@@ -83,14 +84,19 @@ return Files.exists(file) ? JsonFile.read(file, Content.class).clusters() : Map.
    * @throws FsException EIO if it cannot be written; it is known until this process ends all the
    *     same
    */
-  public void learn(ClusterId cluster, List<KeyedServer> servers) { learn(cluster, servers, List.of()); }
+  public void learn(ClusterId cluster, List<KeyedServer> servers) {
+    learn(cluster, servers, List.of());
+  }
 
-private synchronized void learn(ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
-if (servers.isEmpty() || updated(clusters, cluster, servers, seeds).equals(clusters)) { return; }
-Map<String, List<Server>> saved = new LinkedHashMap<>(clusters);
-saved.putAll(read(file)); // other mounts of this machine write it too
-Map<String, List<Server>> all = updated(saved, cluster, servers, seeds);
-clusters = all;
+  private synchronized void learn(
+      ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
+    if (servers.isEmpty() || updated(clusters, cluster, servers, seeds).equals(clusters)) {
+      return;
+    }
+    Map<String, List<Server>> saved = new LinkedHashMap<>(clusters);
+    saved.putAll(read(file)); // other mounts of this machine write it too
+    Map<String, List<Server>> all = updated(saved, cluster, servers, seeds);
+    clusters = all;
     try {
       JsonFile.write(file, new Content(all));
     } catch (IOException e) {
@@ -104,51 +110,85 @@ clusters = all;
    */
   public void follow(ClusterId cluster, List<KeyedServer> servers) {
     follow(cluster, servers, List.of());
-}
+  }
 
-/** As {@link #follow(ClusterId, List)}, and remembers that these addresses stand for the cluster. */
-void follow(ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
-if (!clusters.containsKey(cluster.toString()) && servers.stream().noneMatch(server -> isServer(server.key()))) {
+  /**
+   * As {@link #follow(ClusterId, List)}, and remembers that these addresses stand for the cluster.
+   */
+  void follow(ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
+    if (!clusters.containsKey(cluster.toString())
+        && servers.stream().noneMatch(server -> isServer(server.key()))) {
       return;
     }
-    try { learn(cluster, servers, seeds);
+    try {
+      learn(cluster, servers, seeds);
     } catch (FsException e) {
       LOG.warn("cannot save the changed list of servers: {}", e.detail());
     }
   }
 
-private static Map<String, List<Server>> updated(Map<String, List<Server>> before, ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
- List<Server> current = servers.stream().map(server -> new Server(server.address().toString(), server.key().toString())).toList();
- Set<String> keys = current.stream().map(Server::key).collect(Collectors.toSet());
- Set<String> aliases = new LinkedHashSet<>(seeds.stream().map(HostPort::toString).toList());
- Set<String> taken = new HashSet<>(aliases);
- current.forEach(server -> taken.add(server.address()));
- Map<String, List<Server>> after = new LinkedHashMap<>();
- before.forEach((id, known) -> {
-  // Recovery gives a cluster a new ID and keeps its keys.
-  if (id.equals(cluster.toString()) || known.stream().anyMatch(server -> keys.contains(server.key()))) {
-   known.forEach(server -> aliases.add(server.address()));
-  } else {
-   after.put(id, known.stream().map(server -> taken.contains(server.address()) ? new Server("", server.key()) : server).toList());
+  private static Map<String, List<Server>> updated(
+      Map<String, List<Server>> before,
+      ClusterId cluster,
+      List<KeyedServer> servers,
+      List<HostPort> seeds) {
+    List<Server> current =
+        servers.stream()
+            .map(server -> new Server(server.address().toString(), server.key().toString()))
+            .toList();
+    Set<String> keys = current.stream().map(Server::key).collect(Collectors.toSet());
+    Set<String> aliases = new LinkedHashSet<>(seeds.stream().map(HostPort::toString).toList());
+    Set<String> taken = new HashSet<>(aliases);
+    current.forEach(server -> taken.add(server.address()));
+    Map<String, List<Server>> after = new LinkedHashMap<>();
+    before.forEach(
+        (id, known) -> {
+          // Recovery gives a cluster a new ID and keeps its keys.
+          if (id.equals(cluster.toString())
+              || known.stream().anyMatch(server -> keys.contains(server.key()))) {
+            known.forEach(server -> aliases.add(server.address()));
+          } else {
+            after.put(
+                id,
+                known.stream()
+                    .map(
+                        server ->
+                            taken.contains(server.address())
+                                ? new Server("", server.key())
+                                : server)
+                    .toList());
+          }
+        });
+    aliases.remove("");
+    current.forEach(server -> aliases.remove(server.address()));
+    after.put(
+        cluster.toString(),
+        Stream.concat(
+                current.stream(),
+                aliases.stream().limit(ALIASES_MAX).map(alias -> new Server(alias, "")))
+            .toList());
+    return after;
   }
- });
- aliases.remove("");
- current.forEach(server -> aliases.remove(server.address()));
- after.put(cluster.toString(), Stream.concat(current.stream(), aliases.stream().limit(ALIASES_MAX).map(alias -> new Server(alias, ""))).toList());
- return after;
-}
 
-/** The current addresses of each known cluster. */
-List<List<HostPort>> addresses() { return clusters.values().stream().map(KnownServers::current).toList(); }
+  /** The current addresses of each known cluster. */
+  List<List<HostPort>> addresses() {
+    return clusters.values().stream().map(KnownServers::current).toList();
+  }
 
-/** The current addresses of the one cluster that these addresses stand for; else none. */
-List<HostPort> addressesFor(List<HostPort> seeds) {
- Set<String> wanted = seeds.stream().map(HostPort::toString).collect(Collectors.toSet());
- List<List<Server>> matches = clusters.values().stream().filter(known -> known.stream().anyMatch(server -> wanted.contains(server.address()))).toList();
- return matches.size() == 1 ? current(matches.getFirst()) : List.of();
-}
+  /** The current addresses of the one cluster that these addresses stand for; else none. */
+  List<HostPort> addressesFor(List<HostPort> seeds) {
+    Set<String> wanted = seeds.stream().map(HostPort::toString).collect(Collectors.toSet());
+    List<List<Server>> matches =
+        clusters.values().stream()
+            .filter(known -> known.stream().anyMatch(server -> wanted.contains(server.address())))
+            .toList();
+    return matches.size() == 1 ? current(matches.getFirst()) : List.of();
+  }
 
-private static List<HostPort> current(List<Server> known) {
- return known.stream().filter(server -> !server.key().isEmpty() && !server.address().isEmpty()).map(server -> HostPort.parse(server.address())).toList();
-}
+  private static List<HostPort> current(List<Server> known) {
+    return known.stream()
+        .filter(server -> !server.key().isEmpty() && !server.address().isEmpty())
+        .map(server -> HostPort.parse(server.address()))
+        .toList();
+  }
 }

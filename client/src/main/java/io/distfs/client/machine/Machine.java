@@ -53,14 +53,14 @@ public final class Machine {
 
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\..*|::1");
 
-private final Path file;
+  private final Path file;
   private final KnownServers known;
   private final List<HostPort> servers;
   private final String serverUser;
-private final ServerDiscovery discovery;
+  private final ServerDiscovery discovery;
 
-/** Those of {@link #servers} that can stand for a cluster; a loopback port may serve any. */
-private final List<HostPort> seeds;
+  /** Those of {@link #servers} that can stand for a cluster; a loopback port may serve any. */
+  private final List<HostPort> seeds;
 
   /** Held while a server is asked, for some seconds at most. */
   private final ReentrantLock comingIn = new ReentrantLock();
@@ -97,8 +97,9 @@ private final List<HostPort> seeds;
     this.known = KnownServers.load(serversBeside(file));
     this.servers = List.copyOf(servers);
     this.serverUser = serverUser;
-this.seeds = servers.stream().filter(server -> !LOOPBACK.matcher(server.host()).matches()).toList();
-this.discovery = new ServerDiscovery(known, this::key);
+    this.seeds =
+        servers.stream().filter(server -> !LOOPBACK.matcher(server.host()).matches()).toList();
+    this.discovery = new ServerDiscovery(known, this::key);
   }
 
   /** Where a key lies unless told otherwise: the machine's for root, else one's own. */
@@ -115,23 +116,35 @@ this.discovery = new ServerDiscovery(known, this::key);
   }
 
   /** The given addresses of a cluster, followed by those that this machine has learned since. */
-public List<HostPort> withLearned(List<HostPort> given) {
- List<HostPort> learned = known.addressesFor(given);
- // No key is checked on this machine, so an address of it does not identify a cluster.
- return given.containsAll(learned) || given.stream().allMatch(ServersHere::isHere) ? List.copyOf(given)
-   : Stream.concat(given.stream(), learned.stream().filter(server -> !ServersHere.isHere(server))).distinct().toList();
-}
+  public List<HostPort> withLearned(List<HostPort> given) {
+    List<HostPort> learned = known.addressesFor(given);
+    // No key is checked on this machine, so an address of it does not identify a cluster.
+    return given.containsAll(learned) || given.stream().allMatch(ServersHere::isHere)
+        ? List.copyOf(given)
+        : Stream.concat(
+                given.stream(), learned.stream().filter(server -> !ServersHere.isHere(server)))
+            .distinct()
+            .toList();
+  }
 
-/** The servers of the only cluster that a key is registered with; empty if none or several. */
-public static List<HostPort> onlyCluster(Path key) {
- List<List<HostPort>> clusters = KnownServers.load(serversBeside(key)).addresses().stream().filter(each -> !each.isEmpty()).toList();
- return clusters.size() == 1 ? clusters.getFirst() : List.of();
-}
+  /** The servers of the only cluster that a key is registered with; empty if none or several. */
+  public static List<HostPort> onlyCluster(Path key) {
+    List<List<HostPort>> clusters =
+        KnownServers.load(serversBeside(key)).addresses().stream()
+            .filter(each -> !each.isEmpty())
+            .toList();
+    return clusters.size() == 1 ? clusters.getFirst() : List.of();
+  }
 
-/** Whether a server that was refused for its unknown key is trusted now. Waits for the known servers' word. */
-public boolean hasDiscoveredServer() { return discovery.inquiry().join(); }
+  /**
+   * Whether a server that was refused for its unknown key is trusted now. Waits for the known
+   * servers' word.
+   */
+  public boolean hasDiscoveredServer() {
+    return discovery.inquiry().join();
+  }
 
-/** What this machine proves; made where there is none. */
+  /** What this machine proves; made where there is none. */
   NodeKey key() {
     NodeKey there = key;
     if (there == null) {

@@ -25,55 +25,78 @@ import org.slf4j.LoggerFactory;
  * have joined while this machine was off. Thread-safe.
  */
 final class ServerDiscovery {
- private static final Logger LOG = LoggerFactory.getLogger(ServerDiscovery.class);
- private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
+  private static final Logger LOG = LoggerFactory.getLogger(ServerDiscovery.class);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
 
- /** A mount reconnects several times a second, also to an address that a foreign server has now. */
- private static final Duration PAUSE = Duration.ofSeconds(10);
+  /**
+   * A mount reconnects several times a second, also to an address that a foreign server has now.
+   */
+  private static final Duration PAUSE = Duration.ofSeconds(10);
 
- private final KnownServers known;
- private final Supplier<NodeKey> own;
+  private final KnownServers known;
+  private final Supplier<NodeKey> own;
 
- @GuardedBy("this") private CompletableFuture<Boolean> inquiry = CompletableFuture.completedFuture(false);
- @GuardedBy("this") private long nextNanos = System.nanoTime();
+  @GuardedBy("this")
+  private CompletableFuture<Boolean> inquiry = CompletableFuture.completedFuture(false);
 
- ServerDiscovery(KnownServers known, Supplier<NodeKey> own) { this.known = known; this.own = own; }
+  @GuardedBy("this")
+  private long nextNanos = System.nanoTime();
 
- /** Whether a key is trusted now. Never blocks; an unknown key starts an inquiry. */
- boolean isServer(KeyId key) {
-  if (known.isServer(key)) { return true; }
-  synchronized (this) {
-   if (inquiry.isDone() && System.nanoTime() - nextNanos >= 0) {
-    nextNanos = System.nanoTime() + PAUSE.toNanos();
-    inquiry = CompletableFuture.supplyAsync(() -> inquire(key), task -> Thread.ofVirtual().name("distfs-discovery").start(task));
-   }
+  ServerDiscovery(KnownServers known, Supplier<NodeKey> own) {
+    this.known = known;
+    this.own = own;
   }
-  return false;
- }
 
- /** The last inquiry: whether a known server has vouched for the key. */
- synchronized CompletableFuture<Boolean> inquiry() { return inquiry; }
-
- private boolean inquire(KeyId key) {
-  for (List<HostPort> cluster : known.addresses()) {
-   try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.own(), () -> new ClientTls(own.get(), known::isServer))) {
-    for (HostPort server : cluster) {
-     if (vouches(rpc, server, key)) { return true; }
+  /** Whether a key is trusted now. Never blocks; an unknown key starts an inquiry. */
+  boolean isServer(KeyId key) {
+    if (known.isServer(key)) {
+      return true;
     }
-   }
+    synchronized (this) {
+      if (inquiry.isDone() && System.nanoTime() - nextNanos >= 0) {
+        nextNanos = System.nanoTime() + PAUSE.toNanos();
+        inquiry =
+            CompletableFuture.supplyAsync(
+                () -> inquire(key),
+                task -> Thread.ofVirtual().name("distfs-discovery").start(task));
+      }
+    }
+    return false;
   }
-  return false;
- }
 
- private boolean vouches(RpcClient rpc, HostPort server, KeyId key) {
-  try {
-   ClusterState state = ClusterCodec.decodeState(rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT));
-   if (state.local().keyed().stream().anyMatch(each -> each.key().equals(key))) {
-    known.follow(state.map().cluster(), state.local().keyed());
-   }
-  } catch (FsException e) {
-   LOG.debug("{} does not list the servers: {}", server, e.detail());
+  /** The last inquiry: whether a known server has vouched for the key. */
+  synchronized CompletableFuture<Boolean> inquiry() {
+    return inquiry;
   }
-  return known.isServer(key);
- }
+
+  private boolean inquire(KeyId key) {
+    for (List<HostPort> cluster : known.addresses()) {
+      try (NettyRpcClient rpc =
+          new NettyRpcClient(
+              Identity.tool(),
+              ServerTrust.own(),
+              () -> new ClientTls(own.get(), known::isServer))) {
+        for (HostPort server : cluster) {
+          if (vouches(rpc, server, key)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean vouches(RpcClient rpc, HostPort server, KeyId key) {
+    try {
+      ClusterState state =
+          ClusterCodec.decodeState(
+              rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT));
+      if (state.local().keyed().stream().anyMatch(each -> each.key().equals(key))) {
+        known.follow(state.map().cluster(), state.local().keyed());
+      }
+    } catch (FsException e) {
+      LOG.debug("{} does not list the servers: {}", server, e.detail());
+    }
+    return known.isServer(key);
+  }
 }

@@ -81,11 +81,11 @@ public final class DistfsClient {
   }
 
   private static List<HostPort> seeds(ClientSettings settings) {
-Machine machine = settings.machine();
-return machine == null ? settings.servers() : machine.withLearned(settings.servers());
-}
+    Machine machine = settings.machine();
+    return machine == null ? settings.servers() : machine.withLearned(settings.servers());
+  }
 
-private static ServerCalls calls(ClientSettings settings) {
+  private static ServerCalls calls(ClientSettings settings) {
     Machine machine = settings.machine();
     ServerTrust trust = ServerTrust.user(settings.serverUser());
     return machine == null

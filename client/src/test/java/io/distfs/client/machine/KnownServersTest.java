@@ -16,37 +16,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnownServersTest {
-private static final ClusterId ONE = new ClusterId(new UUID(1, 1));
-private static final ClusterId OTHER = new ClusterId(new UUID(2, 2));
+  private static final ClusterId ONE = new ClusterId(new UUID(1, 1));
+  private static final ClusterId OTHER = new ClusterId(new UUID(2, 2));
 
-@TempDir private Path folder;
+  @TempDir private Path folder;
 
-private KnownServers load() { return KnownServers.load(folder.resolve("key-servers.json")); }
+  private KnownServers load() {
+    return KnownServers.load(folder.resolve("key-servers.json"));
+  }
 
-private static KeyedServer server(int id, String host) { return new KeyedServer(new ServerId(id), HostPort.parse(host), new KeyId(Token.sha256(ByteString.of("key " + id)))); }
+  private static KeyedServer server(int id, String host) {
+    return new KeyedServer(
+        new ServerId(id),
+        HostPort.parse(host),
+        new KeyId(Token.sha256(ByteString.of("key " + id))));
+  }
 
-@Test void formerAddressesAndNamesLeadToTheCurrentServers() {
- load().learn(ONE, List.of(server(1, "a")));
- load().follow(ONE, List.of(server(1, "a"), server(2, "b")), HostPort.parseAll("storage"));
- load().follow(ONE, List.of(server(3, "c")));
- for (String old : List.of("a", "b", "storage")) { assertThat(load().addressesFor(HostPort.parseAll(old))).isEqualTo(HostPort.parseAll("c")); }
- assertThat(load().addressesFor(HostPort.parseAll("unrelated"))).isEmpty();
- assertThat(load().isServer(server(1, "a").key())).isFalse();
+  @Test
+  void formerAddressesAndNamesLeadToTheCurrentServers() {
+    load().learn(ONE, List.of(server(1, "a")));
+    load().follow(ONE, List.of(server(1, "a"), server(2, "b")), HostPort.parseAll("storage"));
+    load().follow(ONE, List.of(server(3, "c")));
+    for (String old : List.of("a", "b", "storage")) {
+      assertThat(load().addressesFor(HostPort.parseAll(old))).isEqualTo(HostPort.parseAll("c"));
+    }
+    assertThat(load().addressesFor(HostPort.parseAll("unrelated"))).isEmpty();
+    assertThat(load().isServer(server(1, "a").key())).isFalse();
+  }
+
+  @Test
+  void addressThatAnotherClusterTakesOverLeadsThereOnly() {
+    KnownServers earlier = load();
+    load().learn(ONE, List.of(server(1, "a"), server(2, "b")));
+    earlier.learn(OTHER, List.of(server(8, "a"), server(9, "z")));
+    assertThat(load().addressesFor(HostPort.parseAll("a"))).isEqualTo(HostPort.parseAll("a,z"));
+    assertThat(load().addressesFor(HostPort.parseAll("a,b"))).as("ambiguous").isEmpty();
+    assertThat(load().isServer(server(1, "a").key())).isTrue();
+  }
+
+  @Test
+  void recoveredClusterIsFollowedAndAnUnrelatedOneIsNot() {
+    load().learn(ONE, List.of(server(1, "a"), server(2, "b")));
+    load().follow(OTHER, List.of(server(9, "z")));
+    assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,b"));
+    load().follow(OTHER, List.of(server(1, "a"), server(4, "d")));
+    assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,d"));
+  }
 }
-
-@Test void addressThatAnotherClusterTakesOverLeadsThereOnly() {
- KnownServers earlier = load();
- load().learn(ONE, List.of(server(1, "a"), server(2, "b")));
- earlier.learn(OTHER, List.of(server(8, "a"), server(9, "z")));
- assertThat(load().addressesFor(HostPort.parseAll("a"))).isEqualTo(HostPort.parseAll("a,z"));
- assertThat(load().addressesFor(HostPort.parseAll("a,b"))).as("ambiguous").isEmpty();
- assertThat(load().isServer(server(1, "a").key())).isTrue();
-}
-
-@Test void recoveredClusterIsFollowedAndAnUnrelatedOneIsNot() {
- load().learn(ONE, List.of(server(1, "a"), server(2, "b")));
- load().follow(OTHER, List.of(server(9, "z")));
- assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,b"));
- load().follow(OTHER, List.of(server(1, "a"), server(4, "d")));
- assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,d"));
-}}

@@ -29,10 +29,10 @@ final class AccessRule {
       case AccessChange.Enroll wish -> enroll(transition, wish);
       case AccessChange.AddServer wish -> addServer(transition, wish);
       case AccessChange.AddMount wish -> addMount(transition, wish.key(), wish.machine(), null);
-case AccessChange.SponsorMount wish -> {
- Refusal.when(!isMember(transition, wish.sponsor()), Errno.EINVAL);
- yield addMount(transition, wish.key(), wish.machine(), wish.sponsor());
-}
+      case AccessChange.SponsorMount wish -> {
+        Refusal.when(!isMember(transition, wish.sponsor()), Errno.EINVAL);
+        yield addMount(transition, wish.key(), wish.machine(), wish.sponsor());
+      }
       case AccessChange.RemoveKey wish -> removeKey(transition, wish);
     };
   }
@@ -95,14 +95,16 @@ case AccessChange.SponsorMount wish -> {
     store(transition, new TokenRow(token.token().used(), token.secretSha256()));
   }
 
-  private static Result addMount(Transition transition, KeyId key, String machine, @Nullable ServerId sponsor) {
+  private static Result addMount(
+      Transition transition, KeyId key, String machine, @Nullable ServerId sponsor) {
     KnownKey known = new AccessReader(transition.transaction()).key(key);
     if (known != null) {
       Refusal.when(!(known.holder() instanceof KeyHolder.Mount), Errno.EEXIST);
       return new Result.Granted(known.number(), 1);
     }
     int number = nextNumber(transition);
-    return add(transition, KnownKey.ofMount(number, key, machine, transition.now()).sponsoredBy(sponsor));
+    return add(
+        transition, KnownKey.ofMount(number, key, machine, transition.now()).sponsoredBy(sponsor));
   }
 
   static Result addServer(Transition transition, AccessChange.AddServer wish) {
@@ -159,36 +161,52 @@ case AccessChange.SponsorMount wish -> {
   }
 
   private static boolean isMember(Transition transition, ServerId server) {
- Members members = transition.records().members();
- return members.knows(server) && !members.isOver(server, transition.cluster());
-}
+    Members members = transition.records().members();
+    return members.knows(server) && !members.isOver(server, transition.cluster());
+  }
 
-/**
- * Drops the key of a server that leaves, and the mount keys that it sponsored. Another server on
- * the same machine takes those over, so that a disk swap does not cut off the mounts there.
- */
-static void forget(Transition transition, ServerId server) {
- List<KnownKey> keys = new AccessReader(transition.transaction()).keys();
- ServerId heir = serverBeside(transition, keys, server);
- for (KnownKey known : keys) {
-  if (!server.equals(known.sponsor())) { continue; }
-  if (heir == null) { drop(transition, known.key()); } else { store(transition, known.sponsoredBy(heir)); }
- }
- dropKeyOf(transition, server);
-}
+  /**
+   * Drops the key of a server that leaves, and the mount keys that it sponsored. Another server on
+   * the same machine takes those over, so that a disk swap does not cut off the mounts there.
+   */
+  static void forget(Transition transition, ServerId server) {
+    List<KnownKey> keys = new AccessReader(transition.transaction()).keys();
+    ServerId heir = serverBeside(transition, keys, server);
+    for (KnownKey known : keys) {
+      if (!server.equals(known.sponsor())) {
+        continue;
+      }
+      if (heir == null) {
+        drop(transition, known.key());
+      } else {
+        store(transition, known.sponsoredBy(heir));
+      }
+    }
+    dropKeyOf(transition, server);
+  }
 
-private static @Nullable ServerId serverBeside(Transition transition, List<KnownKey> keys, ServerId server) {
- KeyHolder leaving = new KeyHolder.Server(server);
- KnownKey own = keys.stream().filter(key -> leaving.equals(key.holder())).findFirst().orElse(null);
- if (own == null || own.address() == null) { return null; }
- for (KnownKey other : keys) {
-  if (other.holder() instanceof KeyHolder.Server(ServerId id) && !id.equals(server) && isMember(transition, id)
-     && other.machine().equals(own.machine()) && other.address() != null && other.address().host().equals(own.address().host())) { return id; }
- }
- return null;
-}
+  private static @Nullable ServerId serverBeside(
+      Transition transition, List<KnownKey> keys, ServerId server) {
+    KeyHolder leaving = new KeyHolder.Server(server);
+    KnownKey own =
+        keys.stream().filter(key -> leaving.equals(key.holder())).findFirst().orElse(null);
+    if (own == null || own.address() == null) {
+      return null;
+    }
+    for (KnownKey other : keys) {
+      if (other.holder() instanceof KeyHolder.Server(ServerId id)
+          && !id.equals(server)
+          && isMember(transition, id)
+          && other.machine().equals(own.machine())
+          && other.address() != null
+          && other.address().host().equals(own.address().host())) {
+        return id;
+      }
+    }
+    return null;
+  }
 
-private static void dropKeyOf(Transition transition, ServerId server) {
+  private static void dropKeyOf(Transition transition, ServerId server) {
     KeyHolder gone = new KeyHolder.Server(server);
     for (KnownKey known : new AccessReader(transition.transaction()).keys()) {
       if (gone.equals(known.holder())) {

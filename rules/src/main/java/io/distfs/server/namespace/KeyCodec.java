@@ -20,7 +20,7 @@ final class KeyCodec {
   private static final int REMOVED = 0;
   private static final int SERVER = 1;
   private static final int MOUNT = 2;
-private static final int SPONSORED_MOUNT = 3;
+  private static final int SPONSORED_MOUNT = 3;
 
   private KeyCodec() {}
 
@@ -33,7 +33,14 @@ private static final int SPONSORED_MOUNT = 3;
         out.u8(SERVER).u16(server.id().value());
         out.bytes(ByteString.of(address.host())).u16(address.port());
       }
-      case KeyHolder.Mount _ -> { ServerId sponsor = known.sponsor(); if (sponsor == null) { out.u8(MOUNT); } else { out.u8(SPONSORED_MOUNT).u16(sponsor.value()); } }
+      case KeyHolder.Mount _ -> {
+        ServerId sponsor = known.sponsor();
+        if (sponsor == null) {
+          out.u8(MOUNT);
+        } else {
+          out.u8(SPONSORED_MOUNT).u16(sponsor.value());
+        }
+      }
     }
     return out.time(known.since()).rest(ByteString.of(known.machine())).toBytes();
   }
@@ -49,20 +56,20 @@ private static final int SPONSORED_MOUNT = 3;
     ValueReader in = new ValueReader("key", VERSION, value);
     int number = in.i32();
     int kind = in.u8();
-KeyHolder holder = holder(kind, in);
-ServerId sponsor = kind == SPONSORED_MOUNT ? new ServerId(in.u16()) : null;
+    KeyHolder holder = holder(kind, in);
+    ServerId sponsor = kind == SPONSORED_MOUNT ? new ServerId(in.u16()) : null;
     HostPort address = holder instanceof KeyHolder.Server ? ClusterMapCodec.readAddress(in) : null;
     Timestamp since = in.time();
     String machine = new String(in.rest(), StandardCharsets.UTF_8);
     return new KnownKey(number, key, holder, address, machine, since, sponsor);
   }
 
-
-private static @Nullable KeyHolder holder(int kind, ValueReader in) {
-return switch (kind) {
-case REMOVED -> null;
-case SERVER -> new KeyHolder.Server(new ServerId(in.u16()));
-case MOUNT, SPONSORED_MOUNT -> new KeyHolder.Mount();
-default -> throw new CorruptStateException("key of an unknown kind of holder: " + kind);
-};}
+  private static @Nullable KeyHolder holder(int kind, ValueReader in) {
+    return switch (kind) {
+      case REMOVED -> null;
+      case SERVER -> new KeyHolder.Server(new ServerId(in.u16()));
+      case MOUNT, SPONSORED_MOUNT -> new KeyHolder.Mount();
+      default -> throw new CorruptStateException("key of an unknown kind of holder: " + kind);
+    };
+  }
 }

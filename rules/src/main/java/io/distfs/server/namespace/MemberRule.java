@@ -109,7 +109,7 @@ final class MemberRule {
       AccessRule.use(transition, token.number(), token.secretSha256(), Token.Role.SERVER);
     }
     List<Members.Waiting> waitedBefore = transition.records().members().waiting();
-ServerId number =
+    ServerId number =
         known != null
             ? known.id()
             : newcomer(transition, wish.folder(), wish.here(), place(transition, wish));
@@ -117,11 +117,14 @@ ServerId number =
         AccessRule.addServer(
             transition,
             new AccessChange.AddServer(wish.key(), number, wish.address(), wish.machine()));
-if (transition.level() >= Level.SPONSORED_KEYS) {
- // A server that is replaced while it still waits is never seated over.
- Members now = transition.records().members();
- waitedBefore.stream().map(each -> each.server().id()).filter(server -> now.waiting(server) == null).forEach(server -> AccessRule.forget(transition, server));
-}
+    if (transition.level() >= Level.SPONSORED_KEYS) {
+      // A server that is replaced while it still waits is never seated over.
+      Members now = transition.records().members();
+      waitedBefore.stream()
+          .map(each -> each.server().id())
+          .filter(server -> now.waiting(server) == null)
+          .forEach(server -> AccessRule.forget(transition, server));
+    }
     return granted(number);
   }
 

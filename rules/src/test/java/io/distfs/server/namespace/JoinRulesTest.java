@@ -268,43 +268,61 @@ class JoinRulesTest {
     assertThat(members.waiting()).hasSize(1);
   }
 
-private Errno sponsor(int key, ServerId server) { return apply(new Mutation.Access(new AccessChange.SponsorMount(key(key), "m", server))).errno(); }
+  private Errno sponsor(int key, ServerId server) {
+    return apply(new Mutation.Access(new AccessChange.SponsorMount(key(key), "m", server))).errno();
+  }
 
-private List<KeyId> mountKeys() {
- return new AccessReader(store).keys().stream().filter(known -> known.holder() instanceof KeyHolder.Mount).map(KnownKey::key).toList();
-}
+  private List<KeyId> mountKeys() {
+    return new AccessReader(store)
+        .keys().stream()
+            .filter(known -> known.holder() instanceof KeyHolder.Mount)
+            .map(KnownKey::key)
+            .toList();
+  }
 
-@Test void sponsoredMountKeysLeaveWithTheirServer() {
- three();
- apply(new Mutation.RaiseLevel(Level.SPONSORED_KEYS));
- apply(new Mutation.Access(new AccessChange.AddMount(key(100), "m")));
- assertThat(List.of(sponsor(100, THREE), sponsor(102, TWO), sponsor(103, THREE))).containsOnly(Errno.OK);
- assertThat(number(join(12, 22, null))).as("a new key for server 2").isEqualTo(2);
- sponsor(104, new ServerId(number(join(14, 14, THREE)))); // superseded while it waits
- seat(new ServerId(number(join(15, 15, THREE))));
- ServerId cancelled = new ServerId(number(join(16, 16, null)));
- sponsor(106, cancelled);
- apply(new Mutation.Members(new MemberChange.Remove(cancelled)));
- assertThat(mountKeys()).containsExactlyInAnyOrder(key(100), key(102));
- assertThat(sponsor(103, THREE)).isEqualTo(Errno.EINVAL);
-}
+  @Test
+  void sponsoredMountKeysLeaveWithTheirServer() {
+    three();
+    apply(new Mutation.RaiseLevel(Level.SPONSORED_KEYS));
+    apply(new Mutation.Access(new AccessChange.AddMount(key(100), "m")));
+    assertThat(List.of(sponsor(100, THREE), sponsor(102, TWO), sponsor(103, THREE)))
+        .containsOnly(Errno.OK);
+    assertThat(number(join(12, 22, null))).as("a new key for server 2").isEqualTo(2);
+    sponsor(104, new ServerId(number(join(14, 14, THREE)))); // superseded while it waits
+    seat(new ServerId(number(join(15, 15, THREE))));
+    ServerId cancelled = new ServerId(number(join(16, 16, null)));
+    sponsor(106, cancelled);
+    apply(new Mutation.Members(new MemberChange.Remove(cancelled)));
+    assertThat(mountKeys()).containsExactlyInAnyOrder(key(100), key(102));
+    assertThat(sponsor(103, THREE)).isEqualTo(Errno.EINVAL);
+  }
 
-@Test void machineKeepsItsMountKeyOverADiskSwap() {
- three();
- apply(new Mutation.RaiseLevel(Level.SPONSORED_KEYS));
- sponsor(103, THREE);
- MemberChange swap = new MemberChange.Join(null, key(23), new UUID(9, 23), HERE, new HostPort("10.0.0.13", 7400), "machine-13", THREE);
- ServerId swapped = new ServerId(number(apply(new Mutation.Members(swap))));
- seat(swapped);
- assertThat(mountKeys()).containsExactly(key(103));
- seat(new ServerId(number(join(15, 15, swapped))));
- assertThat(mountKeys()).isEmpty();
-}
+  @Test
+  void machineKeepsItsMountKeyOverADiskSwap() {
+    three();
+    apply(new Mutation.RaiseLevel(Level.SPONSORED_KEYS));
+    sponsor(103, THREE);
+    MemberChange swap =
+        new MemberChange.Join(
+            null,
+            key(23),
+            new UUID(9, 23),
+            HERE,
+            new HostPort("10.0.0.13", 7400),
+            "machine-13",
+            THREE);
+    ServerId swapped = new ServerId(number(apply(new Mutation.Members(swap))));
+    seat(swapped);
+    assertThat(mountKeys()).containsExactly(key(103));
+    seat(new ServerId(number(join(15, 15, swapped))));
+    assertThat(mountKeys()).isEmpty();
+  }
 
-@Test void sponsoredKeyKeepsItsStoredForm() {
- KnownKey known = KnownKey.ofMount(5, key(1), "m", new Timestamp(0, 0)).sponsoredBy(THREE);
- String golden = "01" + "00000005" + "03" + "0003" + "000000000000000000000000" + "6d";
- assertThat(HexFormat.of().formatHex(KeyCodec.encode(known))).isEqualTo(golden);
- assertThat(KeyCodec.decode(Keys.key(key(1)), HexFormat.of().parseHex(golden))).isEqualTo(known);
-}
+  @Test
+  void sponsoredKeyKeepsItsStoredForm() {
+    KnownKey known = KnownKey.ofMount(5, key(1), "m", new Timestamp(0, 0)).sponsoredBy(THREE);
+    String golden = "01" + "00000005" + "03" + "0003" + "000000000000000000000000" + "6d";
+    assertThat(HexFormat.of().formatHex(KeyCodec.encode(known))).isEqualTo(golden);
+    assertThat(KeyCodec.decode(Keys.key(key(1)), HexFormat.of().parseHex(golden))).isEqualTo(known);
+  }
 }

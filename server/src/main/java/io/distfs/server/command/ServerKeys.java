@@ -46,8 +46,7 @@ final class ServerKeys {
           "address",
           ConfigType.orNone(AUTO, ConfigType.ADDRESS),
           AUTO,
-          "Address or host name to advertise if it differs from 'listen', as behind NAT or"
-              + " in a container.");
+          "Address or host name announced to other machines, for example behind NAT. auto is the address in 'listen', or for 0.0.0.0 this machine's address at each start.");
 
   static final ConfigKey<OtherUsers> OTHER_USERS =
       ConfigKey.of(

@@ -42,10 +42,11 @@ import org.slf4j.LoggerFactory;
 public final class JRaftEngine implements RaftEngine, Voters {
   private static final Logger LOG = LoggerFactory.getLogger(JRaftEngine.class);
   private static final long HAND_OVER_LOOK_NANOS = 5_000_000;
-  /** Several election timeouts, for the others to elect a leader without this server. */
-private static final Duration ABSTENTION = Duration.ofSeconds(8);
 
-private static final byte[] NO_CONTEXT = new byte[0];
+  /** Several election timeouts, for the others to elect a leader without this server. */
+  private static final Duration ABSTENTION = Duration.ofSeconds(8);
+
+  private static final byte[] NO_CONTEXT = new byte[0];
 
   private final PeerNames names;
   private final ServerId self;
@@ -59,7 +60,7 @@ private static final byte[] NO_CONTEXT = new byte[0];
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private volatile int groupSize;
-private volatile long abstainsUntilNanos = System.nanoTime();
+  private volatile long abstainsUntilNanos = System.nanoTime();
 
   private volatile long logEndAtStart;
 
@@ -162,7 +163,10 @@ private volatile long abstainsUntilNanos = System.nanoTime();
 
   /** As the state says; one that has just begun knows only whom the cluster began with. */
   private HostPort address(Endpoint endpoint) {
-if (System.nanoTime() - abstainsUntilNanos < 0) { throw new FsException(Errno.EAGAIN, "this server has stepped down, and sends nothing for now"); }
+    if (System.nanoTime() - abstainsUntilNanos < 0) {
+      throw new FsException(
+          Errno.EAGAIN, "this server has stepped down, and sends nothing for now");
+    }
     ServerId server = names.server(endpoint);
     HostPort now = server == null ? null : state.address(server);
     ServerInfo first = server == null ? null : born.server(server);
@@ -265,15 +269,19 @@ if (System.nanoTime() - abstainsUntilNanos < 0) { throw new FsException(Errno.EA
     return self.equals(id) && !isLeader() ? null : id;
   }
 
-  long committedIndex() { return node.getLastCommittedIndex(); }
+  long committedIndex() {
+    return node.getLastCommittedIndex();
+  }
 
-/**
- * Gives up leadership by sending nothing for a while. A transfer would wait for a follower to
- * catch up, which is just what fails; and with the longest log this server would win again.
- */
-void stepDown() { abstainsUntilNanos = System.nanoTime() + ABSTENTION.toNanos(); }
+  /**
+   * Gives up leadership by sending nothing for a while. A transfer would wait for a follower to
+   * catch up, which is just what fails; and with the longest log this server would win again.
+   */
+  void stepDown() {
+    abstainsUntilNanos = System.nanoTime() + ABSTENTION.toNanos();
+  }
 
-/** Index of the newest entry in this server's log. */
+  /** Index of the newest entry in this server's log. */
   long logEnd() {
     return node.getLastLogIndex();
   }

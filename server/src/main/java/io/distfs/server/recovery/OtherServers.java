@@ -25,18 +25,21 @@ public final class OtherServers {
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
+  /** A server that is out keeps its vote if fewer would remain. */
+  private static final int VOTERS_MIN = 3;
+
   private OtherServers() {}
 
   /**
    * Returns if too few of the others respond for a quorum.
    *
-   * @param map with the addresses at which this machine reaches the servers
    * @return the servers that do not respond
    * @throws FsException EBUSY if there is a quorum, with this server or without it, or a recovered
    *     cluster
    */
-  public static List<ServerInfo> requireMinority(DataFolder folder, ClusterMap map)
+  public static List<ServerInfo> requireMinority(DataFolder folder, Recovery.Roster roster)
       throws InterruptedException {
+    ClusterMap map = roster.map();
     List<ServerInfo> silent = new ArrayList<>(map.servers());
     silent.removeIf(server -> server.id().equals(folder.self().id()));
     int others = silent.size();
@@ -52,7 +55,10 @@ public final class OtherServers {
               }
             });
         int responding = others - silent.size();
-        if (responding > 0 && 2 * (responding + 1) > map.servers().size()) {
+        long voteless =
+            silent.stream().filter(server -> roster.out().contains(server.id())).count();
+        long voters = Math.max(Math.min(VOTERS_MIN, others + 1), others + 1 - voteless);
+        if (responding > 0 && responding + 1 > voters / 2) {
           throw quorum("%d of the %d other servers respond".formatted(responding, others));
         }
       }

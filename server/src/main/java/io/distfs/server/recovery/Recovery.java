@@ -35,8 +35,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The offline work on one data folder, which the caller holds. Not thread-safe.
@@ -124,16 +126,29 @@ public final class Recovery {
   }
 
   /**
-   * The cluster as of the end of this server's log, with the addresses that work on this machine.
+   * The cluster as of the end of a server's log.
+   *
+   * @param map with the addresses that work on this machine
+   * @param out servers that were unresponsive for long, and may have lost their votes
    */
-  public ClusterMap members() {
+  public record Roster(ClusterMap map, Set<ServerId> out) {}
+
+  /** Reads who the other servers are. */
+  public Roster members() {
     return inspect(
         store -> {
           MetadataState state = MetadataState.open(store, folder.map(), folder.level());
           KnownKeys keys = new KnownKeys(state, Neighbours.load(layout.neighbours()));
           HostPort here = folder.self().address();
-          return new Whereabouts(new Whereabouts.Own(self(), here, here), null, state, keys)
-              .seenHere();
+          ClusterMap map =
+              new Whereabouts(new Whereabouts.Own(self(), here, here), null, state, keys)
+                  .seenHere();
+          return new Roster(
+              map,
+              map.servers().stream()
+                  .map(ServerInfo::id)
+                  .filter(id -> state.serverStates().of(id).out())
+                  .collect(Collectors.toSet()));
         });
   }
 

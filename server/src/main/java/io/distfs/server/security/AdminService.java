@@ -42,8 +42,11 @@ public final class AdminService {
   /** {@code ADMIN}: to the leader, as {@link LeaderRelay} brings it. */
   public void admin(Request request, Responder responder) {
     request.payload().close();
-// The request came over the admin socket of the server that relays it, or of this one.
-ServerId origin = request.holder() instanceof KeyHolder.Server(ServerId relay) ? relay : parts.whereabouts().self();
+    // The request came over the admin socket of the server that relays it, or of this one.
+    ServerId origin =
+        request.holder() instanceof KeyHolder.Server(ServerId relay)
+            ? relay
+            : parts.whereabouts().self();
     LaterReply.send(
         "an admin request",
         answer(AdminCodec.decode(request.header()), origin).thenApply(AdminCodec::encodeAnswer),
@@ -82,11 +85,13 @@ ServerId origin = request.holder() instanceof KeyHolder.Server(ServerId relay) ?
   }
 
   private AccessChange mountKey(AdminRequest.AddMount add, ServerId origin) {
-String machine = MachineName.tidy(add.machine());
-return parts.state().level() < Level.SPONSORED_KEYS ? new AccessChange.AddMount(add.key(), machine) : new AccessChange.SponsorMount(add.key(), machine, origin);
-}
+    String machine = MachineName.tidy(add.machine());
+    return parts.state().level() < Level.SPONSORED_KEYS
+        ? new AccessChange.AddMount(add.key(), machine)
+        : new AccessChange.SponsorMount(add.key(), machine, origin);
+  }
 
-private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
+  private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
     try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
       return CompletableFuture.completedFuture(question.apply(new AccessReader(snapshot)));
     }

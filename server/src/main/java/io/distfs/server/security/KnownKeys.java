@@ -93,12 +93,12 @@ public final class KnownKeys implements KeyDirectory {
       case Mutation.Access(AccessChange.Enroll enroll) -> enrolled(enroll.key());
       case Mutation.Access(AccessChange.AddMount added) -> enrolled(added.key());
       case Mutation.Access(AccessChange.SponsorMount added) -> enrolled(added.key());
-case Mutation.Access(AccessChange.AddServer added) -> told(added.key());
+      case Mutation.Access(AccessChange.AddServer added) -> told(added.key());
       case Mutation.Access(AccessChange.RemoveKey _) -> change();
       case Mutation.SeatServer _ -> change(); // the key of the one before it is gone
       case Mutation.Members(MemberChange.Join joined) -> told(joined.key());
       case Mutation.Members(MemberChange.Remove _) -> change();
-case Mutation.Heal(HealingChange.Retire _) -> change();
+      case Mutation.Heal(HealingChange.Retire _) -> change();
       default -> {}
     }
   }

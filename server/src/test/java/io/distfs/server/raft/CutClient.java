@@ -18,15 +18,17 @@ import java.util.concurrent.TimeUnit;
 final class CutClient implements RpcClient {
   private final RpcClient inner;
   private volatile boolean cut;
-private volatile int payloadBytesMax = Integer.MAX_VALUE;
+  private volatile int payloadBytesMax = Integer.MAX_VALUE;
 
   CutClient(RpcClient inner) {
     this.inner = inner;
   }
 
-  void dropAbove(int payloadBytes) { payloadBytesMax = payloadBytes; }
+  void dropAbove(int payloadBytes) {
+    payloadBytesMax = payloadBytes;
+  }
 
-void cut(boolean now) {
+  void cut(boolean now) {
     cut = now;
   }
 

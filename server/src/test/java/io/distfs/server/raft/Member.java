@@ -73,9 +73,11 @@ final class Member implements AutoCloseable {
     client.cut(now);
   }
 
-  CutClient client() { return client; }
+  CutClient client() {
+    return client;
+  }
 
-ServerId id() {
+  ServerId id() {
     return id;
   }
 

@@ -274,16 +274,20 @@ class ThreeMembersTest {
     assertThat(old.state().words()).contains("before", "after").doesNotContain("stranded", "late");
   }
 
-@Test void leaderThatCannotSendLargeFramesMakesWayForAnother() throws Exception {
-Member stuck = group.leader();
-List<Member> others = group.others(stuck);
-stuck.client().dropAbove(1_500);
-String large = "x".repeat(3_000);
-CompletableFuture<Object> lost = stuck.propose(large);
-Map<ServerId, HostPort> followers = others.stream().collect(Collectors.toMap(Member::id, _ -> FreePort.next()));
-LeaderWatchdog watchdog = new LeaderWatchdog(stuck.engine(), stuck.client(), () -> followers);
-for (int check = 0; check <= StallDetector.CHECKS_MAX; check++) { watchdog.run(); }
-group.add(others, large);
-assertThat(lost).failsWithin(Group.ELECTION_MAX);
-}
+  @Test
+  void leaderThatCannotSendLargeFramesMakesWayForAnother() throws Exception {
+    Member stuck = group.leader();
+    List<Member> others = group.others(stuck);
+    stuck.client().dropAbove(1_500);
+    String large = "x".repeat(3_000);
+    CompletableFuture<Object> lost = stuck.propose(large);
+    Map<ServerId, HostPort> followers =
+        others.stream().collect(Collectors.toMap(Member::id, _ -> FreePort.next()));
+    LeaderWatchdog watchdog = new LeaderWatchdog(stuck.engine(), stuck.client(), () -> followers);
+    for (int check = 0; check <= StallDetector.CHECKS_MAX; check++) {
+      watchdog.run();
+    }
+    group.add(others, large);
+    assertThat(lost).failsWithin(Group.ELECTION_MAX);
+  }
 }

@@ -53,11 +53,11 @@ public sealed interface AccessChange {
   record AddMount(KeyId key, String machine) implements AccessChange {}
 
   /**
- * As {@link AddMount}, for as long as a server of that machine is in the cluster. A key that is
- * registered already stays as it is. EINVAL: no such server.
- */
-record SponsorMount(KeyId key, String machine, ServerId sponsor) implements AccessChange {}
+   * As {@link AddMount}, for as long as a server of that machine is in the cluster. A key that is
+   * registered already stays as it is. EINVAL: no such server.
+   */
+  record SponsorMount(KeyId key, String machine, ServerId sponsor) implements AccessChange {}
 
-/** Takes a key's rights away. None; ENOENT. */
+  /** Takes a key's rights away. None; ENOENT. */
   record RemoveKey(KeyId key) implements AccessChange {}
 }

@@ -33,9 +33,9 @@ public abstract class FeatureLevel {
   public static final int SELF_HEALING = 8;
 
   /** Mount keys that a server registered for its own machine leave the cluster with that server. */
-public static final int SPONSORED_KEYS = 9;
+  public static final int SPONSORED_KEYS = 9;
 
-/** The highest this program knows. It knows all below, too. */
+  /** The highest this program knows. It knows all below, too. */
   public static final int HIGHEST = SPONSORED_KEYS;
 
   protected FeatureLevel() {}

@@ -181,7 +181,7 @@ public record Footprint(
           AccessChange.AddMount _,
           AccessChange.RemoveKey _ ->
           MutationKind.ACCESS;
-case AccessChange.SponsorMount _ -> MutationKind.SPONSOR_KEY;
+      case AccessChange.SponsorMount _ -> MutationKind.SPONSOR_KEY;
     };
   }
 

@@ -23,12 +23,23 @@ public record KnownKey(
     @Nullable KeyHolder holder,
     @Nullable HostPort address,
     String machine,
-    Timestamp since, @Nullable ServerId sponsor) {
-/** A key without a sponsor. */
-public KnownKey(int number, KeyId key, @Nullable KeyHolder holder, @Nullable HostPort address, String machine, Timestamp since) { this(number, key, holder, address, machine, since, null); }
+    Timestamp since,
+    @Nullable ServerId sponsor) {
+  /** A key without a sponsor. */
+  public KnownKey(
+      int number,
+      KeyId key,
+      @Nullable KeyHolder holder,
+      @Nullable HostPort address,
+      String machine,
+      Timestamp since) {
+    this(number, key, holder, address, machine, since, null);
+  }
 
-/** The same key with another sponsor. */
-public KnownKey sponsoredBy(@Nullable ServerId server) { return new KnownKey(number, key, holder, address, machine, since, server); }
+  /** The same key with another sponsor. */
+  public KnownKey sponsoredBy(@Nullable ServerId server) {
+    return new KnownKey(number, key, holder, address, machine, since, server);
+  }
 
   /** The key of a machine that mounts. */
   public static KnownKey ofMount(int number, KeyId key, String machine, Timestamp since) {

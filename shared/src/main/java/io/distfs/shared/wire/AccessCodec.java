@@ -13,7 +13,7 @@ final class AccessCodec {
   private static final int ADD_SERVER = 4;
   private static final int ADD_MOUNT = 5;
   private static final int REMOVE_KEY = 6;
-private static final int SPONSOR_MOUNT = 7;
+  private static final int SPONSOR_MOUNT = 7;
 
   private AccessCodec() {}
 
@@ -46,8 +46,13 @@ private static final int SPONSOR_MOUNT = 7;
         write(writer, add.key());
         writer.text("machine", add.machine());
       }
-      case AccessChange.SponsorMount add -> { writer.u8(SPONSOR_MOUNT); write(writer, add.key()); writer.text("machine", add.machine()); IdCodec.write(writer, add.sponsor()); }
-case AccessChange.RemoveKey remove -> {
+      case AccessChange.SponsorMount add -> {
+        writer.u8(SPONSOR_MOUNT);
+        write(writer, add.key());
+        writer.text("machine", add.machine());
+        IdCodec.write(writer, add.sponsor());
+      }
+      case AccessChange.RemoveKey remove -> {
         writer.u8(REMOVE_KEY);
         write(writer, remove.key());
       }
@@ -69,8 +74,10 @@ case AccessChange.RemoveKey remove -> {
               reader.i32(), readHash(reader), readKey(reader), reader.text("machine"));
       case ADD_SERVER -> readAddServer(reader);
       case ADD_MOUNT -> new AccessChange.AddMount(readKey(reader), reader.text("machine"));
-      case SPONSOR_MOUNT -> new AccessChange.SponsorMount(readKey(reader), reader.text("machine"), IdCodec.readServer(reader));
-case REMOVE_KEY -> new AccessChange.RemoveKey(readKey(reader));
+      case SPONSOR_MOUNT ->
+          new AccessChange.SponsorMount(
+              readKey(reader), reader.text("machine"), IdCodec.readServer(reader));
+      case REMOVE_KEY -> new AccessChange.RemoveKey(readKey(reader));
       default -> throw reader.unknown("change of keys", tag);
     };
   }

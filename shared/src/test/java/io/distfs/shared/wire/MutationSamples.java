@@ -189,8 +189,9 @@ final class MutationSamples {
             new AccessChange.AddServer(KEY, new ServerId(3), new HostPort("c", 7400), "c"),
             "add-mount",
             new AccessChange.AddMount(KEY, "x"),
-            "sponsor-mount", new AccessChange.SponsorMount(KEY, "x", new ServerId(3)),
-"remove-key",
+            "sponsor-mount",
+            new AccessChange.SponsorMount(KEY, "x", new ServerId(3)),
+            "remove-key",
             new AccessChange.RemoveKey(KEY));
     changes.forEach((name, change) -> all.put(name, new Mutation.Access(change)));
     addMemberChanges(all, hash);

@@ -48,17 +48,19 @@ final class BurntMachinesIT {
       servers.add(cluster.join(first, 1));
       servers.add(cluster.join(first, 2));
       Path mount = cluster.mount(first, 4);
-String localKey = NodeKey.load(cluster.key(first.host())).id().toString();
-assertThat(cluster.distfs(first, "keys", "--json")).contains(localKey);
-Map<Path, Map<String, Integer>> written = new LinkedHashMap<>();
+      String localKey = NodeKey.load(cluster.key(first.host())).id().toString();
+      assertThat(cluster.distfs(first, "keys", "--json")).contains(localKey);
+      Map<Path, Map<String, Integer>> written = new LinkedHashMap<>();
       for (int round = 0; round < machines; round++) {
         cluster.awaitWhole(servers.getFirst(), 3);
         Server lost = servers.remove();
         Path files = Files.createDirectory(mount.resolve("round" + round));
         // The mount beside the first server outlives that, but not its replacement.
-Path through = round == 0 ? local.resolve(files.getFileName()) : files;
-written.put(files, writeWhileItBurns(through, lost));
-if (round == 0) { Shell.ok(List.of("umount", local.toString())); }
+        Path through = round == 0 ? local.resolve(files.getFileName()) : files;
+        written.put(files, writeWhileItBurns(through, lost));
+        if (round == 0) {
+          Shell.ok(List.of("umount", local.toString()));
+        }
         String place = Integer.toString(lost.number());
         servers.add(cluster.join(servers.getFirst(), (round + 3) % 4, "--replace", place));
       }
@@ -67,9 +69,9 @@ if (round == 0) { Shell.ok(List.of("umount", local.toString())); }
         AckedFiles.assertAllThere(files.getKey(), files.getValue());
       }
       assertThat(cluster.distfs(servers.getFirst(), "keys", "--json")).doesNotContain(localKey);
-String verified = cluster.distfs(servers.getFirst(), "verify");
+      String verified = cluster.distfs(servers.getFirst(), "verify");
       assertThat(verified.lines().filter(line -> line.contains("clean"))).hasSize(3);
-assertThat(verified).doesNotContain("127.0.0.1");
+      assertThat(verified).doesNotContain("127.0.0.1");
     }
   }
 

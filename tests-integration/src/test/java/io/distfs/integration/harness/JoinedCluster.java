@@ -187,7 +187,8 @@ public final class JoinedCluster implements AutoCloseable {
     return folder.resolve("mount-" + host.address() + ".p12");
   }
 
-  private Path mountOn(Server server, Host host, String... options) {
+  /** Mounts on a host with these options, and with its key. */
+  public Path mountOn(Server server, Host host, String... options) {
     Path point = folder.resolve("mount" + mounts.size());
     try {
       Files.createDirectory(point);

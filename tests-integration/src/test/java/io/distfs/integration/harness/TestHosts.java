@@ -111,6 +111,11 @@ public final class TestHosts implements AutoCloseable {
     return address;
   }
 
+  /** Sets the largest frame that the switch passes to and from a machine. */
+  public void setPortMtu(int index, int bytes) {
+    in(SWITCH, "ip link set host%d mtu %d".formatted(index, bytes));
+  }
+
   /** The machine of that index, from 0. */
   public Host host(int index) {
     return hosts.get(index);
