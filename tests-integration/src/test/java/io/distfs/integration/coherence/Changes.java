@@ -49,14 +49,15 @@ final class Changes {
       truncate(file);
       write(file);
     }
-    replaceLink();
+    writeLarge();
+ replaceLink();
   }
 
   void any() {
     String name = Things.any(Things.NAMES, random);
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(11)) {
       case 0 -> create(name);
       case 1 -> link(name);
       case 2 -> replace(name);
@@ -69,7 +70,8 @@ final class Changes {
         chmod(file);
         truncate(file);
       }
-      default -> replaceLink();
+      case 9 -> writeLarge();
+ default -> replaceLink();
     }
   }
 
@@ -145,7 +147,7 @@ final class Changes {
 
   /** It is to be seen everywhere before the file is closed. */
   private void write(String file) {
-    String text = ("%0" + Things.TEXT_BYTES + "d").formatted(numbers.incrementAndGet());
+    String text = nextText();
     int fd = Descriptors.open(folder + file, O_WRONLY);
     try {
       notes.change("write", Things.text(file), text, () -> Data.pwrite(fd, text, 0));
@@ -153,6 +155,23 @@ final class Changes {
     } finally {
       Descriptors.close(fd);
     }
+  }
+
+  /** The text is to be seen everywhere although close(2) leaves its block in flight. */
+  private void writeLarge() {
+    String text = nextText();
+    int fd = Descriptors.open(folder + Things.LARGE, O_CREAT | O_WRONLY, 0600);
+    try {
+      Data.pwrite(fd, " ", 0); // acquires the write lease
+      String content = " ".repeat(Things.LARGE_TEXT_OFFSET) + text;
+      notes.change("write", Things.text(Things.LARGE), text, () -> Data.pwrite(fd, content, 0));
+    } finally {
+      Descriptors.close(fd);
+    }
+  }
+
+  private String nextText() {
+    return ("%0" + Things.TEXT_BYTES + "d").formatted(numbers.incrementAndGet());
   }
 
   private void link(String name) {

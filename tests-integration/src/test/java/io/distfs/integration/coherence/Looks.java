@@ -39,7 +39,7 @@ final class Looks implements AutoCloseable {
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
     int fd = held.getOrDefault(file, -1);
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(10)) {
       case 0 -> notes.look("stat", name, () -> Things.inode(Attributes.lstat(folder + name).ino()));
       case 1 ->
           notes.look(
@@ -60,7 +60,8 @@ final class Looks implements AutoCloseable {
       case 6 ->
           notes.look("open and read", Things.text(file), () -> opened(folder + file, Looks::text));
       case 7 -> notes.look("read", Things.text(file), () -> text(fd));
-      default -> notes.look("readlink", Things.LINK, () -> Names.readlink(folder + Things.LINK));
+      case 8 -> notes.look("open and read", Things.text(Things.LARGE), () -> opened(folder + Things.LARGE, Looks::largeText));
+ default -> notes.look("readlink", Things.LINK, () -> Names.readlink(folder + Things.LINK));
     }
   }
 
@@ -95,6 +96,10 @@ final class Looks implements AutoCloseable {
 
   private static String text(int fd) {
     return Data.preadText(fd, Things.TEXT_BYTES, 0);
+  }
+
+  private static String largeText(int fd) {
+    return Data.preadText(fd, Things.TEXT_BYTES, Things.LARGE_TEXT_OFFSET);
   }
 
   private static <T> T opened(String path, IntFunction<T> body) {

@@ -14,6 +14,11 @@ final class Things {
   /** Files that stay, and change. */
   static final List<String> FILES = List.of("f", "g");
 
+  /** A file that is rewritten whole, too large for inline data. Its text is at its end. */
+  static final String LARGE = "large";
+
+  static final int LARGE_TEXT_OFFSET = 128 << 10;
+
   /** A symbolic link that is replaced. */
   static final String LINK = "l";
 

@@ -23,7 +23,23 @@ enum Trouble {
   PAUSED_WITHOUT_CONFLICT(23, 0),
   CUT_OFF_WITHOUT_CONFLICT(23, 0),
   UNMOUNTED(0, 0),
+  /** It sends 2 Mbit/s, for longer than the session timeout: nothing may fail or be lost. */
+ THROTTLED(30, 4),
   LEADER_AND_MOUNT_KILLED(4, 23);
+
+  /** Puts the packets of a group ID into a slow traffic class, for some seconds. */
+  private static final String THROTTLE =
+      """
+      tc qdisc add dev lo root handle 1: htb
+      tc class add dev lo parent 1: classid 1:1 htb rate 2mbit
+      nft 'add table inet slow
+      add chain inet slow out { type filter hook output priority 0; }
+      add rule inet slow out meta skgid %d meta priority set 1:1'
+      sleep %d
+      tc -s class show dev lo | grep 'Sent [1-9]'
+      nft delete table inet slow
+      tc qdisc del dev lo root
+      """;
 
   private final int seconds;
   private final int waitSeconds;
@@ -75,7 +91,8 @@ enum Trouble {
           roster.whileOthersRest(() -> outlast(Interruption.PAUSE, mount));
       case CUT_OFF_WITHOUT_CONFLICT ->
           roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
-      case UNMOUNTED -> {
+      case THROTTLED -> Shell.bash(THROTTLE.formatted(Interruption.GROUP, seconds));
+ case UNMOUNTED -> {
         roster.vacateLastMount();
         mount.unmount();
       }

@@ -39,6 +39,12 @@ final class Recorder {
   /** One request of the kernel, so it is there whole or not at all. */
   private static final int PIECE_BYTES = 4096;
 
+  /** Large files go to blocks, which are still in flight when close(2) returns. */
+  private static final int LARGE_ONE_IN = 20;
+
+  private static final int LARGE_PIECES_MIN = 17;
+  private static final int LARGE_PIECES_MAX = 200;
+
   private final Path folder;
   private final RandomGenerator random;
   private final Tree now = new Tree();
@@ -109,16 +115,16 @@ final class Recorder {
 
   /** Whether the tree lacks the effect of a call that has returned. */
   boolean hasLost(Tree found) {
-    return kept(found, returnedNanos.size()) < returnedNanos.size();
+    return kept(found) < returnedNanos.size();
   }
 
   /** The greatest number of calls that explains a tree, or -1. */
-  private int kept(Tree found, int durable) {
+  private int kept(Tree found) {
     Tree tree = new Tree();
-    int kept = tree.explains(found, durable) ? 0 : -1;
+    int kept = tree.explains(found) ? 0 : -1;
     for (int i = 0; i < calls.size(); i++) {
       calls.get(i).accept(tree);
-      kept = tree.explains(found, durable) ? i + 1 : kept;
+      kept = tree.explains(found) ? i + 1 : kept;
     }
     return kept;
   }
@@ -182,17 +188,14 @@ final class Recorder {
     AtomicInteger fd = new AtomicInteger();
     call(() -> fd.set(Descriptors.open(path(name), O_WRONLY | flags, 0600)), opening);
     try {
-      int pieces = random.nextInt(40) == 0 ? 30 : random.nextInt(3);
+      int pieces = random.nextInt(LARGE_ONE_IN) == 0 ? random.nextInt(LARGE_PIECES_MIN, LARGE_PIECES_MAX) : random.nextInt(3);
       for (int i = 0; i < pieces; i++) {
         int number = calls.size();
         String word = "%07d\n".formatted(number);
         int times = PIECE_BYTES / word.length();
         call(
             () -> Data.write(fd.get(), word.repeat(times)),
-            tree -> {
-              tree.get(name).content += word.repeat(times);
-              tree.get(name).written = number;
-            });
+            tree -> tree.get(name).content += word.repeat(times));
       }
       if (random.nextInt(300) == 0) {
         Data.fsync(fd.get());
@@ -227,7 +230,7 @@ final class Recorder {
     long last = returnedNanos.getLast();
     int old = (int) returnedNanos.stream().filter(nanos -> last - nanos > LOST_NANOS_MAX).count();
     int durable = mayLose ? Math.max(synced, old) : calls.size();
-    int kept = kept(found, durable);
+    int kept = kept(found);
     assertThat(kept)
         .as(
             "calls that explain %s, of %d, %d before an fsync: %s",

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 
 /** What a folder holds, by path. Not thread-safe. */
 final class Tree {
-  /** Larger files come to the servers beside the other changes, not in order with them. */
-  static final int SMALL_BYTES_MAX = 64 << 10;
+  
 
   final Map<String, Node> nodes = new TreeMap<>();
 
@@ -21,8 +20,7 @@ final class Tree {
     int mode;
     String content;
 
-    /** Number of the call that wrote to it last. */
-    int written;
+    
 
     Node(int mode, String content) {
       this.mode = mode;
@@ -58,21 +56,13 @@ final class Tree {
     return Objects.requireNonNull(nodes.get(path), path);
   }
 
-  /**
-   * Whether what was found is this.
-   *
-   * @param durable large files written by later calls than so many may be shorter
-   */
-  boolean explains(Tree found, int durable) {
+  /** Whether what was found is exactly this. */
+  boolean explains(Tree found) {
     return nodes.keySet().equals(found.nodes.keySet())
-        && nodes.keySet().stream().allMatch(path -> explains(get(path), found.get(path), durable));
+        && nodes.keySet().stream().allMatch(path -> isSame(get(path), found.get(path)));
   }
 
-  private static boolean explains(Node node, Node found, int durable) {
-    boolean mayBeShorter = node.content.length() > SMALL_BYTES_MAX && node.written >= durable;
-    return node.mode == found.mode
-        && (mayBeShorter
-            ? node.content.startsWith(found.content)
-            : node.content.equals(found.content));
+  private static boolean isSame(Node node, Node found) {
+    return node.mode == found.mode && node.content.equals(found.content);
   }
 }
