@@ -45,6 +45,7 @@ final class Told {
           Query.StatFilesystem _,
           Query.OrphansAfter _,
           Query.GetPath _,
+          Query.GetSettings _,
           Query.FindLock _ -> {}
     }
     return told;
@@ -69,6 +70,7 @@ final class Told {
           Answer.Room _,
           Answer.Statistics _,
           Answer.Orphans _,
+          Answer.Settings _,
           Answer.Lock _ -> {}
     }
     return told;

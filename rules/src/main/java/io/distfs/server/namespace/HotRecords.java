@@ -126,7 +126,25 @@ final class HotRecords implements MetaReader {
       case ORPHAN -> orphans.scan(from, to);
       case LOCK -> locks.scan(from, to);
       case EXTENT, INLINE, RESERVED -> pieces.scan(table, from, to);
-      case META, INODE, DENTRY, COOKIE, XATTR, BLOCK, SESSION, OUTCOME, RECLAIM, LOCK_COUNT ->
+      case META,
+          INODE,
+          DENTRY,
+          COOKIE,
+          XATTR,
+          BLOCK,
+          SESSION,
+          OUTCOME,
+          RECLAIM,
+          SETTINGS,
+          SNAPSHOT,
+          HISTORY,
+          PIN,
+          LINK,
+          DEDUP,
+          ALIAS,
+          USAGE,
+          TRASH,
+          LOCK_COUNT ->
           store.scan(table, from, to);
     };
   }
@@ -198,7 +216,25 @@ final class HotRecords implements MetaReader {
           pieces.put(change.table(), change.key());
         }
       }
-      case META, INODE, DENTRY, COOKIE, XATTR, BLOCK, SESSION, OUTCOME, RECLAIM, LOCK_COUNT -> {}
+      case META,
+          INODE,
+          DENTRY,
+          COOKIE,
+          XATTR,
+          BLOCK,
+          SESSION,
+          OUTCOME,
+          RECLAIM,
+          SETTINGS,
+          SNAPSHOT,
+          HISTORY,
+          PIN,
+          LINK,
+          DEDUP,
+          ALIAS,
+          USAGE,
+          TRASH,
+          LOCK_COUNT -> {}
     }
   }
 
@@ -214,7 +250,25 @@ final class HotRecords implements MetaReader {
   private static boolean isHot(Table table) {
     return switch (table) {
       case META, INODE, SESSION -> true;
-      case DENTRY, COOKIE, EXTENT, INLINE, XATTR, BLOCK, OUTCOME, ORPHAN, RECLAIM -> false;
+      case DENTRY,
+          COOKIE,
+          EXTENT,
+          INLINE,
+          XATTR,
+          BLOCK,
+          OUTCOME,
+          ORPHAN,
+          RECLAIM,
+          SETTINGS,
+          SNAPSHOT,
+          HISTORY,
+          PIN,
+          LINK,
+          DEDUP,
+          ALIAS,
+          USAGE,
+          TRASH ->
+          false;
       case RESERVED, LOCK, LOCK_COUNT -> false;
     };
   }

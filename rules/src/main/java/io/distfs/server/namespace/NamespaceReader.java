@@ -53,6 +53,9 @@ public final class NamespaceReader {
         case Query.RoomFor room -> rooms.apply(RoomReader.read(records, room));
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);
+        case Query.GetSettings get ->
+            new Answer.Settings(
+                new StoredSettings(records.reader()).effective(inode(get.inode()).id));
         case Query.GetPath get -> PathReader.path(records, get.inode());
         case Query.FindLock find ->
             new Answer.Lock(LockRule.find(records, find.session(), find.inode(), find.lock()));

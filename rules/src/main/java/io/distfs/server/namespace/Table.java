@@ -34,12 +34,35 @@ public enum Table {
   /** (inode, kind, session, owner, first byte) → a granted lock. */
   LOCK(16),
   /** (session), (session, inode) → how many locks. */
-  LOCK_COUNT(17);
+  LOCK_COUNT(17),
+  /** (kind, directory or user or group) → its settings. */
+  SETTINGS(32),
+  /** number → a snapshot. */
+  SNAPSHOT(33),
+  /** (inode, table, rest of the key, last snapshot) → a replaced row. */
+  HISTORY(34),
+  /** (snapshot, history key) → what that snapshot keeps. */
+  PIN(35),
+  /** (inode, directory, cookie, last snapshot) → a further or former directory entry. */
+  LINK(36),
+  /** The queue and the index of deduplication. */
+  DEDUP(37),
+  /** block → the equal block that it was merged into. */
+  ALIAS(38),
+  /** (kind, directory or user or group) → bytes and inodes. */
+  USAGE(39),
+  /** inode → where and when it was removed. */
+  TRASH(40);
 
   private final int number;
 
   Table(int number) {
     this.number = number;
+  }
+
+  /** Whether a store must not create it before its first row: older servers could not open it. */
+  public boolean isCreatedOnDemand() {
+    return number >= SETTINGS.number;
   }
 
   /** The number in formats. */

@@ -242,6 +242,7 @@ final class Transition {
     inodes.remove(inode.id);
     dirty.remove(inode);
     counters.inodes--;
+    SettingsRule.removeInode(transaction, inode);
     transaction.delete(Table.INODE, Keys.of(inode.id));
   }
 

@@ -26,6 +26,7 @@ public final class Verifier {
       new ContentCheck(inspection).run();
       new SessionCheck(inspection).run();
       new LockCheck(inspection).run();
+      SettingsRule.check(inspection);
       new AccessCheck(inspection).run();
       return List.copyOf(inspection.problems());
     } catch (CorruptStateException e) {

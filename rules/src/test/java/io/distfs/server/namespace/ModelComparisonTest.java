@@ -53,6 +53,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.RaiseLevel.class); // changes no file
       kinds.remove(Mutation.PlaceBlocks.class); // neither do these
       kinds.remove(Mutation.Heal.class);
+      kinds.remove(Mutation.ChangeSettings.class);
       kinds.remove(Mutation.AdmitServer.class);
       kinds.remove(Mutation.SeatServer.class);
       kinds.remove(Mutation.Access.class);

@@ -212,6 +212,7 @@ public final class ReferenceModel {
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.ChangeSettings _,
           Mutation.Claim _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");

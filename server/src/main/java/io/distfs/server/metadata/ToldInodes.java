@@ -36,6 +36,7 @@ final class ToldInodes {
           Query.StatFilesystem _,
           Query.OrphansAfter _,
           Query.GetPath _,
+          Query.GetSettings _,
           Query.FindLock _ ->
           Set.of();
     };

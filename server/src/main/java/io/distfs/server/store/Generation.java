@@ -5,18 +5,23 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DirectoryTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -34,8 +39,12 @@ final class Generation {
   private final Path folder;
   private final RocksDB database;
   private final List<ColumnFamilyHandle> handles;
-  private final Map<Table, ColumnFamilyHandle> byTable = new EnumMap<>(Table.class);
-  private final Map<Table, Integer> columnFamilies = new EnumMap<>(Table.class);
+  private final RocksTuning tuning;
+  private final Map<Table, Family> families = new ConcurrentHashMap<>();
+
+  /** A flush that missed a new table would persist the applied index without that table's rows. */
+  private final ReentrantLock creation = new ReentrantLock();
+
   private final AtomicInteger users = new AtomicInteger(1);
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean replaced;
@@ -43,25 +52,43 @@ final class Generation {
   /** The part of the blob files that compactions copy. */
   private volatile double collected = BlobCollection.SHARE_MAX;
 
-  private Generation(Path folder, RocksDB database, List<ColumnFamilyHandle> handles) {
+  private record Family(ColumnFamilyHandle handle, int id) {
+    Family(ColumnFamilyHandle handle) {
+      this(handle, handle.getID());
+    }
+  }
+
+  private Generation(Path folder, RocksTuning tuning) throws RocksDBException {
     this.folder = folder;
-    this.database = database;
-    this.handles = handles;
+    this.tuning = tuning;
+    this.handles = new CopyOnWriteArrayList<>();
+    List<Table> tables = tablesIn(folder);
+    this.database =
+        RocksDB.open(tuning.database(), folder.toString(), tuning.columnFamilies(tables), handles);
     int position = 1; // after RocksDB's own "default"
-    for (Table table : Table.values()) {
-      ColumnFamilyHandle handle = handles.get(position++);
-      byTable.put(table, handle);
-      columnFamilies.put(table, handle.getID());
+    for (Table table : tables) {
+      families.put(table, new Family(handles.get(position++)));
+    }
+  }
+
+  private static List<Table> tablesIn(Path folder) throws RocksDBException {
+    try (Options options = new Options()) {
+      List<byte[]> names =
+          Files.exists(folder.resolve("CURRENT"))
+              ? RocksDB.listColumnFamilies(options, folder.toString())
+              : List.of();
+      Predicate<Table> exists =
+          table -> names.stream().anyMatch(name -> Arrays.equals(name, RocksTuning.name(table)));
+      return Stream.of(Table.values())
+          .filter(table -> !table.isCreatedOnDemand() || exists.test(table))
+          .toList();
     }
   }
 
   /** Opens the database in a folder, making it if there is none. The caller is its first user. */
   static Generation open(Path folder, RocksTuning tuning) {
-    List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
-      RocksDB database =
-          RocksDB.open(tuning.database(), folder.toString(), tuning.columnFamilies(), handles);
-      return new Generation(folder, database, handles);
+      return new Generation(folder, tuning);
     } catch (RocksDBException e) {
       throw RocksErrors.mapped("opening the state in " + folder, e);
     }
@@ -75,13 +102,37 @@ final class Generation {
     return database;
   }
 
-  ColumnFamilyHandle handle(Table table) {
-    return Objects.requireNonNull(byTable.get(table));
+  boolean has(Table table) {
+    return families.containsKey(table);
   }
 
-  /** RocksDB's number of a table's column family. */
+  /** For reading. The default column family, which stays empty, stands in for a missing one. */
+  ColumnFamilyHandle readHandle(Table table) {
+    Family family = families.get(table);
+    return family == null ? handles.getFirst() : family.handle();
+  }
+
+  /** A table's column family, which is created if need be. */
+  ColumnFamilyHandle handle(Table table) {
+    return families.computeIfAbsent(table, this::create).handle();
+  }
+
+  /** RocksDB's number of {@link #handle}. */
   int columnFamily(Table table) {
-    return Objects.requireNonNull(columnFamilies.get(table));
+    return families.computeIfAbsent(table, this::create).id();
+  }
+
+  private Family create(Table table) {
+    creation.lock();
+    try {
+      ColumnFamilyHandle handle = database.createColumnFamily(tuning.columnFamily(table));
+      handles.add(handle);
+      return new Family(handle);
+    } catch (RocksDBException e) {
+      throw RocksErrors.mapped("creating table " + table + " in " + folder, e);
+    } finally {
+      creation.unlock();
+    }
   }
 
   /** One user more, unless the last one has gone already. */
@@ -120,10 +171,13 @@ final class Generation {
 
   /** Writes everything in memory to disk, all tables together. */
   void flush() {
+    creation.lock();
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       database.flush(options, handles);
     } catch (RocksDBException e) {
       throw RocksErrors.mapped("flushing the state in " + folder, e);
+    } finally {
+      creation.unlock();
     }
   }
 

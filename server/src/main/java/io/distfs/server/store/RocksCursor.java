@@ -33,7 +33,7 @@ final class RocksCursor implements MetaReader.Cursor {
     } else {
       options.setTotalOrderSeek(true);
     }
-    this.iterator = generation.database().newIterator(generation.handle(table), options);
+    this.iterator = generation.database().newIterator(generation.readHandle(table), options);
   }
 
   /** {@code from <= key < to}. */

@@ -8,7 +8,10 @@ import io.distfs.shared.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -76,7 +79,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
   public byte @Nullable [] get(Table table, byte[] key) {
     Generation generation = acquire();
     try {
-      return generation.database().get(generation.handle(table), key);
+      return generation.database().get(generation.readHandle(table), key);
     } catch (RocksDBException e) {
       throw RocksErrors.mapped("reading the state in " + generation.folder(), e);
     } finally {
@@ -92,13 +95,30 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
   @Override
   public void write(List<Change> changes) {
     Generation generation = acquire();
-    try (WriteBatch batch = new WriteBatch(SerializedBatch.of(changes, generation::columnFamily))) {
+    try (WriteBatch batch =
+        new WriteBatch(
+            SerializedBatch.of(effective(changes, generation), generation::columnFamily))) {
       generation.database().write(writing, batch);
     } catch (RocksDBException e) {
       throw RocksErrors.mapped("writing the state in " + generation.folder(), e);
     } finally {
       generation.release();
     }
+  }
+
+  /** Without deletions from tables that have no row yet, which would create those. */
+  private static List<Change> effective(List<Change> changes, Generation generation) {
+    Set<Table> written = EnumSet.noneOf(Table.class);
+    List<Change> effective = new ArrayList<>(changes.size());
+    for (Change change : changes) {
+      if (change.value() != null) {
+        written.add(change.table());
+      }
+      if (written.contains(change.table()) || generation.has(change.table())) {
+        effective.add(change);
+      }
+    }
+    return effective;
   }
 
   @Override
@@ -167,7 +187,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
       RocksDB database = generation.database();
       long bytes = 0;
       for (Table table : Table.values()) {
-        ColumnFamilyHandle handle = generation.handle(table);
+        ColumnFamilyHandle handle = generation.readHandle(table);
         bytes += database.getLongProperty(handle, "rocksdb.estimate-live-data-size");
         bytes += database.getLongProperty(handle, "rocksdb.live-blob-file-size");
         bytes -= database.getLongProperty(handle, "rocksdb.live-blob-file-garbage-size");

@@ -27,7 +27,7 @@ final class RocksSnapshot implements MetaStore.Snapshot {
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
     try {
-      return generation.database().get(generation.handle(table), options, key);
+      return generation.database().get(generation.readHandle(table), options, key);
     } catch (RocksDBException e) {
       throw RocksErrors.mapped("reading the state in " + generation.folder(), e);
     }

@@ -3,7 +3,9 @@ package io.distfs.server.store;
 import io.distfs.server.namespace.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -68,7 +70,7 @@ final class RocksTuning implements AutoCloseable {
   private final WriteBufferManager memtables;
   private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY, false);
   private final DBOptions database;
-  private final List<ColumnFamilyOptions> tables = new ArrayList<>();
+  private final Map<Table, ColumnFamilyOptions> tables = new EnumMap<>(Table.class);
 
   RocksTuning(StoreSettings settings, long diskBytes) {
     memtableBytes = settings.memtableBytesOn(diskBytes);
@@ -92,9 +94,9 @@ final class RocksTuning implements AutoCloseable {
             .setStatsDumpPeriodSec(0)
             .setStatsPersistPeriodSec(0)
             .setMaxManifestFileSize(MANIFEST_BYTES_MAX);
-    tables.add(options(Table.META)); // of RocksDB's own "default"
+
     for (Table table : Table.values()) {
-      tables.add(options(table));
+      tables.put(table, options(table));
     }
   }
 
@@ -106,21 +108,27 @@ final class RocksTuning implements AutoCloseable {
     return database;
   }
 
-  /** RocksDB insists on its "default" column family, first; ours follow in the order of tables. */
-  List<ColumnFamilyDescriptor> columnFamilies() {
+  /** RocksDB insists on its "default" column family, first; these tables follow in order. */
+  List<ColumnFamilyDescriptor> columnFamilies(List<Table> opened) {
     List<ColumnFamilyDescriptor> families = new ArrayList<>();
-    families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tables.get(0)));
-    for (Table table : Table.values()) {
-      byte[] name = ("t" + table.number()).getBytes(StandardCharsets.US_ASCII);
-      families.add(new ColumnFamilyDescriptor(name, tables.get(families.size())));
-    }
+    families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tables.get(Table.META)));
+    opened.forEach(table -> families.add(columnFamily(table)));
     return families;
+  }
+
+  ColumnFamilyDescriptor columnFamily(Table table) {
+    return new ColumnFamilyDescriptor(name(table), tables.get(table));
+  }
+
+  static byte[] name(Table table) {
+    return ("t" + table.number()).getBytes(StandardCharsets.US_ASCII);
   }
 
   /** Whether the table's keys begin with an inode id and have more behind it. */
   static boolean hasPrefix(Table table) {
     return switch (table) {
-      case DENTRY, COOKIE, EXTENT, INLINE, XATTR, RESERVED -> true;
+      case DENTRY, COOKIE, EXTENT, INLINE, XATTR, RESERVED, HISTORY, LINK -> true;
+      case SETTINGS, SNAPSHOT, PIN, DEDUP, ALIAS, USAGE, TRASH -> false;
       case META, INODE, BLOCK, SESSION, OUTCOME, ORPHAN, RECLAIM, LOCK, LOCK_COUNT -> false;
     };
   }
@@ -137,7 +145,7 @@ final class RocksTuning implements AutoCloseable {
     if (hasPrefix(table)) {
       options.useFixedLengthPrefixExtractor(PREFIX_BYTES);
     }
-    if (table == Table.INLINE) {
+    if (table == Table.INLINE || table == Table.HISTORY) {
       options
           .setEnableBlobFiles(true)
           .setMinBlobSize(BLOB_BYTES_MIN)
@@ -164,7 +172,7 @@ final class RocksTuning implements AutoCloseable {
 
   @Override
   public void close() {
-    tables.forEach(ColumnFamilyOptions::close);
+    tables.values().forEach(ColumnFamilyOptions::close);
     database.close();
     filter.close();
     memtables.close();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Table;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 
 /** The state in RocksDB: the contract, restarts, checkpoints, and loads under readers. */
 class RocksDbMetaStoreTest extends MetaStoreContract {
@@ -49,6 +53,37 @@ class RocksDbMetaStoreTest extends MetaStoreContract {
     open();
     assertThat(get(store, Table.INODE, "a")).isEqualTo("1");
     assertThat(get(store, Table.INLINE, "inode--1x")).hasSize(3000);
+  }
+
+  private List<String> columnFamiliesOfCheckpoint(String name) throws Exception {
+    Path checkpoint = Files.createDirectory(folder.resolve(name));
+    store.checkpoint(checkpoint);
+    try (Options options = new Options()) {
+      return RocksDB.listColumnFamilies(options, checkpoint.toString()).stream()
+          .map(each -> new String(each, StandardCharsets.US_ASCII))
+          .toList();
+    }
+  }
+
+  @Test
+  void newTableIsCreatedByItsFirstRowAndReadsAsEmptyBefore() throws Exception {
+    store.write(List.of(new MetaStore.Change(Table.SETTINGS, new byte[] {1}, null)));
+    try (MetaStore.Snapshot before = store.snapshot();
+        MetaReader.Cursor cursor = store.scan(Table.HISTORY, new byte[8], new byte[9])) {
+      assertThat(cursor.next()).isFalse();
+      assertThat(get(store, Table.SETTINGS, "a")).isNull();
+      assertThat(columnFamiliesOfCheckpoint("before")).hasSize(16).doesNotContain("t32");
+
+      store.write(List.of(put(Table.SETTINGS, "a", "1")));
+      assertThat(get(before, Table.SETTINGS, "a")).isNull();
+    }
+    store.close();
+    open();
+    assertThat(columnFamiliesOfCheckpoint("after")).hasSize(17).contains("t32");
+    store.load(folder.resolve("before"));
+    assertThat(get(store, Table.SETTINGS, "a")).isNull();
+    store.load(folder.resolve("after"));
+    assertThat(get(store, Table.SETTINGS, "a")).isEqualTo("1");
   }
 
   @Test

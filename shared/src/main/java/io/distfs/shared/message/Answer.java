@@ -7,6 +7,7 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.EffectiveSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,4 +92,7 @@ public sealed interface Answer {
 
   /** A lock that is in the way, or null if none is. */
   record Lock(@Nullable HeldLock holder) implements Answer {}
+
+  /** The response to {@link Query.GetSettings}. */
+  record Settings(EffectiveSettings settings) implements Answer {}
 }

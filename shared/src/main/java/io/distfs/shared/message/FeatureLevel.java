@@ -35,8 +35,11 @@ public abstract class FeatureLevel {
   /** Mount keys that a server registered for its own machine leave the cluster with that server. */
   public static final int SPONSORED_KEYS = 9;
 
+  /** Settings, compression, snapshots, deduplication, quotas and trash. */
+  public static final int DATA_SERVICES = 10;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = SPONSORED_KEYS;
+  public static final int HIGHEST = DATA_SERVICES;
 
   protected FeatureLevel() {}
 }

@@ -148,6 +148,7 @@ public record Footprint(
       }
       case Mutation.Together together -> union(together);
       case Mutation.Claim _ -> noInodes(MutationKind.CLAIM); // takes only leases that are free
+      case Mutation.ChangeSettings _ -> noInodes(MutationKind.SETTINGS);
       case Mutation.SetLock _ -> noInodes(MutationKind.LOCK);
       case Mutation.OpenSession _ -> noInodes(MutationKind.OPEN_SESSION);
       case Mutation.CloseSession _,

@@ -14,7 +14,12 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -493,5 +498,14 @@ public sealed interface Mutation {
   record Claim(List<InodeVersion> inodes) implements Mutation {
     /** Greatest number of inodes in one. */
     public static final int INODES_MAX = 1024;
+  }
+
+  /**
+   * Sets these keys, or removes those given as {@link Setting#INHERIT}. EINVAL, ESTALE, ENOTDIR.
+   */
+  record ChangeSettings(SettingsOwner owner, Map<Setting, Long> values) implements Mutation {
+    public ChangeSettings {
+      values = Collections.unmodifiableMap(new TreeMap<>(values));
+    }
   }
 }

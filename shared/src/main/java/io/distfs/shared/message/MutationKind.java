@@ -28,6 +28,7 @@ public enum MutationKind {
   EDIT_RANGE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "content"),
   RELOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "relocation"),
   ALLOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "allocation"),
+  SETTINGS(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "settings"),
   LOCK(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "lock"),
   OPEN_SESSION(FeatureLevel.FIRST, ANYONE, ALONE, ORDERED, RETRY, "session"),
   UPDATE_SESSION(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "session"),

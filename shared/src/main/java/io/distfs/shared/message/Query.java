@@ -108,4 +108,7 @@ public sealed interface Query {
    * lock. Answer {@link Answer.Lock}.
    */
   record FindLock(SessionId session, InodeId inode, FileLock lock) implements Query {}
+
+  /** The settings in effect for an inode: {@link Answer.Settings}. Takes no lease. */
+  record GetSettings(InodeId inode) implements Query {}
 }

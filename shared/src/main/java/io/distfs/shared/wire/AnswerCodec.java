@@ -14,6 +14,7 @@ public final class AnswerCodec {
   private static final int MAP = 7;
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
+  private static final int SETTINGS = 18;
   private static final int LOCK = 16;
   private static final int ROOM = 13;
   private static final int LISTINGS = 17;
@@ -52,6 +53,7 @@ public final class AnswerCodec {
         writer.u63("new bytes", room.newBytes());
       }
       case Answer.Statistics statistics -> AnswerFields.write(writer, statistics.statistics());
+      case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
       case Answer.Orphans orphans -> AnswerFields.write(writer, orphans);
       case Answer.Lock lock -> LockCodec.writeOrNull(writer, lock.holder());
     }
@@ -71,6 +73,7 @@ public final class AnswerCodec {
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
       case ROOM -> new Answer.Room(reader.u63("spare bytes"), reader.u63("new bytes"));
       case STATISTICS -> new Answer.Statistics(AnswerFields.readStatistics(reader));
+      case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
       case ORPHANS -> AnswerFields.readOrphans(reader);
       case LOCK -> new Answer.Lock(LockCodec.readOrNull(reader));
       default -> throw reader.unknown("answer", tag);
@@ -89,6 +92,7 @@ public final class AnswerCodec {
       case Answer.Map _ -> MAP;
       case Answer.Room _ -> ROOM;
       case Answer.Statistics _ -> STATISTICS;
+      case Answer.Settings _ -> SETTINGS;
       case Answer.Orphans _ -> ORPHANS;
       case Answer.Lock _ -> LOCK;
     };

@@ -41,6 +41,7 @@ public final class MutationCodec {
   private static final int NOT_YET = 27;
   private static final int GRANT_INODES_CLOSING = 28;
   private static final int SET_FLAGS = 29;
+  private static final int CHANGE_SETTINGS = 33;
   private static final int RAISE_LEVEL = 50;
   private static final int PLACE_BLOCKS = 51;
   private static final int ADMIT_SERVER = 52;
@@ -85,6 +86,7 @@ public final class MutationCodec {
       case Mutation.UnlockOwner unlock -> LockCodec.write(writer, unlock);
       case Mutation.RenameWithWhiteout rename -> NodeMutationCodec.write(writer, rename);
       case Mutation.MakeUnnamed make -> NodeMutationCodec.write(writer, make);
+      case Mutation.ChangeSettings change -> SettingsCodec.write(writer, change);
       case Mutation.SetFlags set -> InodeMutationCodec.write(writer, set);
       case Mutation.DropPrivileges drop -> InodeMutationCodec.write(writer, drop);
       case Mutation.NoteReads note -> InodeMutationCodec.write(writer, note);
@@ -152,6 +154,7 @@ public final class MutationCodec {
       case NO_ROOM -> new Mutation.NoRoom();
       case NOT_YET -> new Mutation.NotYet();
       case GRANT_INODES_CLOSING -> SessionMutationCodec.readGrantInodes(reader, true);
+      case CHANGE_SETTINGS -> SettingsCodec.readChange(reader);
       case SET_FLAGS -> InodeMutationCodec.readSetFlags(reader);
       case RAISE_LEVEL -> new Mutation.RaiseLevel(reader.u8());
       case HEAL -> new Mutation.Heal(HealingCodec.readChange(reader));
@@ -196,6 +199,7 @@ public final class MutationCodec {
       case Mutation.UnlockOwner _ -> UNLOCK_OWNER;
       case Mutation.RenameWithWhiteout _ -> RENAME_WITH_WHITEOUT;
       case Mutation.MakeUnnamed _ -> MAKE_UNNAMED;
+      case Mutation.ChangeSettings _ -> CHANGE_SETTINGS;
       case Mutation.SetFlags _ -> SET_FLAGS;
       case Mutation.DropPrivileges drop ->
           drop.writer() == null ? DROP_PRIVILEGES : DROP_PRIVILEGES_BY;

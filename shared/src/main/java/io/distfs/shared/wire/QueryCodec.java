@@ -20,6 +20,7 @@ public final class QueryCodec {
   private static final int STAT_FILESYSTEM = 8;
   private static final int ORPHANS_AFTER = 9;
   private static final int GET_PATH = 10;
+  private static final int GET_SETTINGS = 23;
   private static final int FIND_LOCK = 20;
   private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
@@ -90,6 +91,7 @@ public final class QueryCodec {
         writer.u63("orphan sequence", after.orphanSequence());
         writer.u31("orphans", after.countMax(), Mutation.HELD_MAX);
       }
+      case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
       case Query.FindLock find -> {
         writer.u8(FIND_LOCK);
@@ -123,6 +125,7 @@ public final class QueryCodec {
       case ORPHANS_AFTER ->
           new Query.OrphansAfter(
               reader.u63("orphan sequence"), reader.u31("orphans", Mutation.HELD_MAX));
+      case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));
       case FIND_LOCK ->
           new Query.FindLock(

@@ -30,6 +30,8 @@ import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +152,11 @@ final class MutationSamples {
     all.put("no-room", new Mutation.NoRoom());
     all.put("not-yet", new Mutation.NotYet());
     HealingSamples.changes().forEach((name, change) -> all.put(name, new Mutation.Heal(change)));
+    all.put(
+        "change-settings",
+        new Mutation.ChangeSettings(
+            SettingsOwner.of(new InodeId(34)),
+            Map.of(Setting.COMPRESSION, 1L, Setting.TRASH, Setting.INHERIT)));
     all.put("raise-level", new Mutation.RaiseLevel(3));
     all.put(
         "place-blocks",

@@ -27,6 +27,8 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.EffectiveSettings;
+import io.distfs.shared.setting.Setting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,7 @@ final class ReplySamples {
   static Map<String, Query> queries() {
     Map<String, Query> all = new LinkedHashMap<>();
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
+    all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
@@ -88,6 +91,11 @@ final class ReplySamples {
     DirectoryEntry full =
         new DirectoryEntry(ODD_NAME, 17, DIRECTORY_ID, FileType.DIRECTORY, DIRECTORY);
     Map<String, Answer> all = new LinkedHashMap<>();
+    all.put(
+        "settings",
+        new Answer.Settings(
+            new EffectiveSettings(
+                Map.of(Setting.TRASH, new EffectiveSettings.Value(7, InodeId.ROOT)))));
     all.put("refused", new Answer.Refused(Errno.ESTALE));
     all.put("chain", new Answer.Chain(List.of(DIRECTORY), Errno.ENOENT, List.of(full)));
     all.put("node", new Answer.Node(FILE));

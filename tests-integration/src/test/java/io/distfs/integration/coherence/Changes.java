@@ -50,7 +50,7 @@ final class Changes {
       write(file);
     }
     writeLarge();
- replaceLink();
+    replaceLink();
   }
 
   void any() {
@@ -71,7 +71,7 @@ final class Changes {
         truncate(file);
       }
       case 9 -> writeLarge();
- default -> replaceLink();
+      default -> replaceLink();
     }
   }
 

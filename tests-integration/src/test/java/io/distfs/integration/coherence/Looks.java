@@ -60,8 +60,12 @@ final class Looks implements AutoCloseable {
       case 6 ->
           notes.look("open and read", Things.text(file), () -> opened(folder + file, Looks::text));
       case 7 -> notes.look("read", Things.text(file), () -> text(fd));
-      case 8 -> notes.look("open and read", Things.text(Things.LARGE), () -> opened(folder + Things.LARGE, Looks::largeText));
- default -> notes.look("readlink", Things.LINK, () -> Names.readlink(folder + Things.LINK));
+      case 8 ->
+          notes.look(
+              "open and read",
+              Things.text(Things.LARGE),
+              () -> opened(folder + Things.LARGE, Looks::largeText));
+      default -> notes.look("readlink", Things.LINK, () -> Names.readlink(folder + Things.LINK));
     }
   }
 

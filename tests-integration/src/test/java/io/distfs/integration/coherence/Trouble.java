@@ -24,7 +24,7 @@ enum Trouble {
   CUT_OFF_WITHOUT_CONFLICT(23, 0),
   UNMOUNTED(0, 0),
   /** It sends 2 Mbit/s, for longer than the session timeout: nothing may fail or be lost. */
- THROTTLED(30, 4),
+  THROTTLED(30, 4),
   LEADER_AND_MOUNT_KILLED(4, 23);
 
   /** Puts the packets of a group ID into a slow traffic class, for some seconds. */
@@ -92,7 +92,7 @@ enum Trouble {
       case CUT_OFF_WITHOUT_CONFLICT ->
           roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
       case THROTTLED -> Shell.bash(THROTTLE.formatted(Interruption.GROUP, seconds));
- case UNMOUNTED -> {
+      case UNMOUNTED -> {
         roster.vacateLastMount();
         mount.unmount();
       }

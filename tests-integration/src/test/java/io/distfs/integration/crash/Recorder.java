@@ -188,7 +188,10 @@ final class Recorder {
     AtomicInteger fd = new AtomicInteger();
     call(() -> fd.set(Descriptors.open(path(name), O_WRONLY | flags, 0600)), opening);
     try {
-      int pieces = random.nextInt(LARGE_ONE_IN) == 0 ? random.nextInt(LARGE_PIECES_MIN, LARGE_PIECES_MAX) : random.nextInt(3);
+      int pieces =
+          random.nextInt(LARGE_ONE_IN) == 0
+              ? random.nextInt(LARGE_PIECES_MIN, LARGE_PIECES_MAX)
+              : random.nextInt(3);
       for (int i = 0; i < pieces; i++) {
         int number = calls.size();
         String word = "%07d\n".formatted(number);

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 
 /** What a folder holds, by path. Not thread-safe. */
 final class Tree {
-  
 
   final Map<String, Node> nodes = new TreeMap<>();
 
@@ -19,8 +18,6 @@ final class Tree {
   static final class Node {
     int mode;
     String content;
-
-    
 
     Node(int mode, String content) {
       this.mode = mode;

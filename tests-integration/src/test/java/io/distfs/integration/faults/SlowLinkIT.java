@@ -1,22 +1,23 @@
 package io.distfs.integration.faults;
 
-import java.time.Duration;
-import java.util.function.LongSupplier;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import io.distfs.integration.harness.TestHosts;
+
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.SourceTree;
+import io.distfs.integration.harness.TestHosts;
 import io.distfs.integration.harness.Throttle;
-import io.distfs.integration.harness.Checkout;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.BeforeAll;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers and a mount on separate hosts, with links of 5 Mbit/s. */
@@ -68,12 +69,18 @@ final class SlowLinkIT {
   }
 
   private static void assertWhole(Path tree, Path mount) {
-    Shell.bash(LIMIT, "diff -r --no-dereference '%s' '%s'".formatted(tree, mount.resolve(tree.getFileName())));
+    Shell.bash(
+        LIMIT,
+        "diff -r --no-dereference '%s' '%s'".formatted(tree, mount.resolve(tree.getFileName())));
   }
 
   private static void assertSentOnce(Path tree, long sentBytes) {
-    String sum = Shell.bash("find '" + tree + "' -type f -printf '%i %s\\n' | sort -u | awk '{ n += $2 } END { print n }'");
- long size = Long.parseLong(sum.strip());
+    String sum =
+        Shell.bash(
+            "find '"
+                + tree
+                + "' -type f -printf '%i %s\\n' | sort -u | awk '{ n += $2 } END { print n }'");
+    long size = Long.parseLong(sum.strip());
     System.out.printf("%s: %d bytes sent for %d%n", tree.getFileName(), sentBytes, size);
     assertThat(sentBytes).isBetween(size, size * 13 / 10);
   }

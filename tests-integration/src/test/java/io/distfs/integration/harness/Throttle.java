@@ -12,13 +12,18 @@ public final class Throttle implements AutoCloseable {
 
   /** Starts a token bucket on the host's interface. */
   public static Throttle of(Host host, int megabitsPerSecond) {
-    host.ok("sh", "-c", "tc qdisc add dev eth0 root tbf rate %dmbit burst 64k latency 50ms".formatted(megabitsPerSecond));
+    host.ok(
+        "sh",
+        "-c",
+        "tc qdisc add dev eth0 root tbf rate %dmbit burst 64k latency 50ms"
+            .formatted(megabitsPerSecond));
     return new Throttle(host);
   }
 
   /** Bytes sent since it started, packet headers included. */
   public long sentBytes() {
-    return Long.parseLong(host.ok("sh", "-c", "tc -s qdisc show dev eth0 | awk '/Sent/ { print $2 }'").strip());
+    return Long.parseLong(
+        host.ok("sh", "-c", "tc -s qdisc show dev eth0 | awk '/Sent/ { print $2 }'").strip());
   }
 
   @Override

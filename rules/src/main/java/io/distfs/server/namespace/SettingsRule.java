@@ -1,0 +1,71 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.Map;
+
+/** Changes settings. They live outside the inode, so no lease is affected. Stateless. */
+final class SettingsRule {
+  private static final long ACCOUNT_ID_MAX = 0xFFFF_FFFFL;
+
+  private SettingsRule() {}
+
+  static Result change(Transition transition, Mutation.ChangeSettings change) {
+    SettingsOwner owner = change.owner();
+    if (owner.kind() == SettingsOwner.Kind.DIRECTORY) {
+      Refusal.when(transition.directory(new InodeId(owner.id())).nlink == 0, Errno.ESTALE);
+    } else {
+      Refusal.when(owner.id() > ACCOUNT_ID_MAX, Errno.EINVAL);
+    }
+    MetaTransaction transaction = transition.transaction();
+    Map<Setting, Long> values = new StoredSettings(transaction).own(owner);
+    change
+        .values()
+        .forEach(
+            (setting, value) -> {
+              Refusal.when(!owner.supports(setting), Errno.EINVAL);
+              if (value == Setting.INHERIT || (value == Setting.OFF && !setting.isInherited())) {
+                values.remove(setting);
+              } else {
+                Refusal.when(!setting.accepts(value), Errno.EINVAL);
+                values.put(setting, value);
+              }
+            });
+    if (values.isEmpty()) {
+      transaction.delete(Table.SETTINGS, StoredSettings.key(owner));
+    } else {
+      transaction.put(Table.SETTINGS, StoredSettings.key(owner), StoredSettings.encode(values));
+    }
+    return new Result.None();
+  }
+
+  /** Deletes the settings of an inode that is being deleted. */
+  static void removeInode(MetaTransaction transaction, Inode inode) {
+    byte[] key = StoredSettings.key(SettingsOwner.of(inode.id));
+    if (inode.isDirectory() && transaction.get(Table.SETTINGS, key) != null) {
+      transaction.delete(Table.SETTINGS, key);
+    }
+  }
+
+  /** Verifies that every row can be read and has its owner. */
+  static void check(Inspection inspection) {
+    inspection.each(
+        Table.SETTINGS,
+        (key, value) -> {
+          SettingsOwner owner = StoredSettings.owner(key);
+          if (!StoredSettings.decode(value).keySet().stream().allMatch(owner::supports)) {
+            inspection.problem(owner + " has a setting that only directories can have");
+          }
+          if (owner.kind() == SettingsOwner.Kind.DIRECTORY) {
+            Inode inode = inspection.records().inode(new InodeId(owner.id()));
+            if (inode == null || !inode.isDirectory()) {
+              inspection.problem("settings of inode " + owner.id() + ", which is no directory");
+            }
+          }
+        });
+  }
+}

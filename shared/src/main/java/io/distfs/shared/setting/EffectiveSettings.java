@@ -1,0 +1,25 @@
+package io.distfs.shared.setting;
+
+import io.distfs.shared.id.InodeId;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The settings of an inode: its own, and those that it inherits. Defaults are absent. */
+public record EffectiveSettings(Map<Setting, Value> values) {
+  /** Everything is off. */
+  public static final EffectiveSettings DEFAULTS = new EffectiveSettings(Map.of());
+
+  public EffectiveSettings {
+    values = Collections.unmodifiableMap(new TreeMap<>(values));
+  }
+
+  /** A value, and the directory that sets it. */
+  public record Value(long value, InodeId from) {}
+
+  /** The value, or {@link Setting#OFF}. */
+  public long get(Setting setting) {
+    Value found = values.get(setting);
+    return found == null ? Setting.OFF : found.value();
+  }
+}

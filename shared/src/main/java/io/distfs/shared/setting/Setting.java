@@ -1,0 +1,63 @@
+package io.distfs.shared.setting;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A key of {@code distfs set}. Every value is a number, and {@link #OFF} is every default. */
+public enum Setting {
+  /** The number of a codec: 1 zstd, 2 lz4. */
+  COMPRESSION(1, "compression", true, 2),
+  /** 1 for on. */
+  DEDUP(2, "dedup", true, 1),
+  /** A {@link SnapshotSchedule}. */
+  SNAPSHOTS(3, "snapshots", false, SnapshotSchedule.PACKED_MAX),
+  /** Bytes. */
+  QUOTA(4, "quota", false, Long.MAX_VALUE),
+  /** Inodes. */
+  QUOTA_FILES(5, "quota-files", false, Long.MAX_VALUE),
+  /** Days to keep. */
+  TRASH(6, "trash", true, 36_500);
+
+  /** The feature is disabled. */
+  public static final long OFF = 0;
+
+  /** In a change only: removes the setting. */
+  public static final long INHERIT = -1;
+
+  private final int tag;
+  private final String key;
+  private final boolean inherited;
+  private final long valueMax;
+
+  Setting(int tag, String key, boolean inherited, long valueMax) {
+    this.tag = tag;
+    this.key = key;
+    this.inherited = inherited;
+    this.valueMax = valueMax;
+  }
+
+  /** The number in rows and messages. */
+  public int tag() {
+    return tag;
+  }
+
+  /** The name on the command line. */
+  public String key() {
+    return key;
+  }
+
+  /** Whether the nearest directory that sets it decides for those below. */
+  public boolean isInherited() {
+    return inherited;
+  }
+
+  /** Whether the setting can have this value. */
+  public boolean accepts(long value) {
+    return value >= OFF && value <= valueMax;
+  }
+
+  /** The setting with this tag, or null. */
+  public static @Nullable Setting ofTag(int tag) {
+    return Stream.of(values()).filter(setting -> setting.tag == tag).findAny().orElse(null);
+  }
+}

@@ -1,0 +1,133 @@
+package io.distfs.shared.setting;
+
+import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.setting.SnapshotSchedule.Period;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Settings as people type and read them. Parsers throw EINVAL with what is accepted. Stateless. */
+public final class SettingText {
+  private static final List<String> CODECS = List.of("off", "zstd", "lz4");
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+  private static final long INVALID = -2;
+
+  private SettingText() {}
+
+  /** The setting with this name. */
+  public static Setting parseKey(String key) {
+    for (Setting setting : Setting.values()) {
+      if (setting.key().equalsIgnoreCase(key.strip())) {
+        return setting;
+      }
+    }
+    String keys = Stream.of(Setting.values()).map(Setting::key).collect(Collectors.joining(", "));
+    throw new FsException(Errno.EINVAL, "unknown key '%s'; the keys are %s".formatted(key, keys));
+  }
+
+  /** Reads words of the form KEY=VALUE. */
+  public static Map<Setting, Long> parseAssignments(List<String> words) {
+    Map<Setting, Long> values = new EnumMap<>(Setting.class);
+    for (String word : words) {
+      String[] parts = word.split("=", 2);
+      if (parts.length < 2) {
+        throw new FsException(Errno.EINVAL, "'" + word + "' is not of the form KEY=VALUE");
+      }
+      Setting setting = parseKey(parts[0]);
+      if (values.put(setting, parse(setting, parts[1])) != null) {
+        throw new FsException(Errno.EINVAL, setting.key() + " is given twice");
+      }
+    }
+    return values;
+  }
+
+  /** A value, or {@link Setting#INHERIT}. A zero is refused: it could mean none or unlimited. */
+  public static long parse(Setting setting, String text) {
+    String word = text.strip().toLowerCase(Locale.ROOT);
+    if (word.equals("off") || word.equals("inherit")) {
+      return word.equals("off") ? Setting.OFF : Setting.INHERIT;
+    }
+    long value =
+        switch (setting) {
+          case COMPRESSION -> CODECS.indexOf(word.equals("on") ? "zstd" : word);
+          case DEDUP -> word.equals("on") ? 1 : INVALID;
+          case SNAPSHOTS -> parseSchedule(word);
+          case QUOTA -> Objects.requireNonNullElse(ByteSize.parse(word), INVALID);
+          case QUOTA_FILES -> number(word);
+          case TRASH -> number(word.replaceFirst(" *(d|days?)$", ""));
+        };
+    if (value == Setting.OFF || !setting.accepts(value)) {
+      throw new FsException(
+          Errno.EINVAL,
+          "invalid value '%s' for %s; use off, inherit or %s"
+              .formatted(text, setting.key(), expected(setting)));
+    }
+    return value;
+  }
+
+  private static String expected(Setting setting) {
+    return switch (setting) {
+      case COMPRESSION -> "one of zstd, lz4 and on";
+      case DEDUP -> "on";
+      case SNAPSHOTS ->
+          "any of minutely:N,hourly:N,daily:N,weekly:N,monthly:N with N from 1 to "
+              + SnapshotSchedule.COUNT_MAX;
+      case QUOTA -> "a size above 0, such as 100GiB";
+      case QUOTA_FILES -> "a count above 0, such as 1000000";
+      case TRASH -> "1 to 36500 days, such as 7d";
+    };
+  }
+
+  private static long number(String word) {
+    return NUMBER.matcher(word).matches() ? Long.parseLong(word) : INVALID;
+  }
+
+  private static long parseSchedule(String word) {
+    SnapshotSchedule schedule = new SnapshotSchedule(Setting.OFF);
+    for (String item : word.split(" *, *", -1)) {
+      String[] parts = item.split(" *: *", 2);
+      long count = parts.length == 2 ? number(parts[1]) : INVALID;
+      Period period =
+          Stream.of(Period.values())
+              .filter(each -> each.key().equals(parts[0]))
+              .findAny()
+              .orElse(null);
+      if (period == null
+          || schedule.count(period) > 0
+          || count < 1
+          || count > SnapshotSchedule.COUNT_MAX) {
+        return INVALID;
+      }
+      schedule = schedule.with(period, (int) count);
+    }
+    return schedule.packed();
+  }
+
+  /** The text that {@link #parse} reads as this value. Sizes are in bytes. */
+  public static String format(Setting setting, long value) {
+    if (value == Setting.OFF) {
+      return "off";
+    }
+    return switch (setting) {
+      case COMPRESSION -> CODECS.get((int) value);
+      case DEDUP -> "on";
+      case SNAPSHOTS -> format(new SnapshotSchedule(value));
+      case QUOTA, QUOTA_FILES -> Long.toString(value);
+      case TRASH -> value + "d";
+    };
+  }
+
+  private static String format(SnapshotSchedule schedule) {
+    return Stream.of(Period.values())
+        .filter(period -> schedule.count(period) > 0)
+        .map(period -> period.key() + ":" + schedule.count(period))
+        .collect(Collectors.joining(","));
+  }
+}
