@@ -27,20 +27,6 @@ enum Trouble {
   THROTTLED(30, 4),
   LEADER_AND_MOUNT_KILLED(4, 23);
 
-  /** Puts the packets of a group ID into a slow traffic class, for some seconds. */
-  private static final String THROTTLE =
-      """
-      tc qdisc add dev lo root handle 1: htb
-      tc class add dev lo parent 1: classid 1:1 htb rate 2mbit
-      nft 'add table inet slow
-      add chain inet slow out { type filter hook output priority 0; }
-      add rule inet slow out meta skgid %d meta priority set 1:1'
-      sleep %d
-      tc -s class show dev lo | grep 'Sent [1-9]'
-      nft delete table inet slow
-      tc qdisc del dev lo root
-      """;
-
   private final int seconds;
   private final int waitSeconds;
 
@@ -91,12 +77,28 @@ enum Trouble {
           roster.whileOthersRest(() -> outlast(Interruption.PAUSE, mount));
       case CUT_OFF_WITHOUT_CONFLICT ->
           roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
-      case THROTTLED -> Shell.bash(THROTTLE.formatted(Interruption.GROUP, seconds));
+      case THROTTLED -> Shell.bash(throttle());
       case UNMOUNTED -> {
         roster.vacateLastMount();
         mount.unmount();
       }
     }
+  }
+
+  /** A script that puts the mount's packets into a slow traffic class for a while. */
+  private String throttle() {
+    return """
+      tc qdisc add dev lo root handle 1: htb
+      tc class add dev lo parent 1: classid 1:1 htb rate 2mbit
+      nft 'add table inet slow
+      add chain inet slow out { type filter hook output priority 0; }
+      add rule inet slow out meta skgid %d meta priority set 1:1'
+      sleep %d
+      tc -s class show dev lo | grep 'Sent [1-9]'
+      nft delete table inet slow
+      tc qdisc del dev lo root
+      """
+        .formatted(Interruption.GROUP, seconds);
   }
 
   private void last(Interruption how, TestMount mount) {
