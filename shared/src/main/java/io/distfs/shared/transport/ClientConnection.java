@@ -65,7 +65,10 @@ final class ClientConnection implements Greeter.Listener {
   private final AtomicLong outboundBytes = new AtomicLong();
 
   private final ArrayDeque<PendingCall> waiting = new ArrayDeque<>();
+
+  /** Requests until their response, one-way messages until the socket has taken them. */
   private final Map<Long, PendingCall> sent = new HashMap<>();
+
   private @Nullable Channel channel;
   private @Nullable FsException lastFailure;
   private boolean connecting;
@@ -173,9 +176,7 @@ final class ClientConnection implements Greeter.Listener {
   }
 
   private void send(Channel open, PendingCall call) {
-    if (!call.isOneWay()) {
-      sent.put(call.id(), call);
-    }
+    sent.put(call.id(), call);
     FrameEncoder.write(
             open,
             call.isOneWay() ? FrameType.ONE_WAY : FrameType.REQUEST,
@@ -194,6 +195,7 @@ final class ClientConnection implements Greeter.Listener {
               if (!call.isOneWay()) {
                 return;
               }
+              sent.remove(call.id());
               if (written.isSuccess()) {
                 succeed(call, PendingCall.written());
               } else {

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,6 +86,19 @@ class SlowLinkTest {
 
     assertThat(large.join()).isEqualTo(BEYOND_TIMEOUT_BYTES);
     assertThat(behind.join()).isEqualTo(1);
+  }
+
+  @Test
+  void oneWayMessagesInTheWriteBufferOutliveTheirTimeout() {
+    List<CompletableFuture<Void>> posts = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      var message =
+          new RpcClient.Outgoing(ByteBuffer.allocate(4), Payload.of(ByteBuffer.allocate(1 << 20)));
+      posts.add(client.post(link.address(), Lane.CONTROL, MessageKind.QUERY, message, TIMEOUT));
+    }
+    await()
+        .during(TIMEOUT.plusMillis(300))
+        .until(() -> posts.stream().noneMatch(CompletableFuture::isCompletedExceptionally));
   }
 
   @Test
