@@ -40,6 +40,7 @@
 
     <asm.version>9.8</asm.version>
     <netty.version>4.2.18.Final</netty.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <jackson.version>2.22.4</jackson.version>
     <jnr-fuse.version>0.5.8</jnr-fuse.version>
     <jnr-ffi.version>2.2.16</jnr-ffi.version>
@@ -83,6 +84,21 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

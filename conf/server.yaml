@@ -28,6 +28,21 @@
 # How long an unresponsive mount keeps its locks and unlinked open files; takes effect once all servers have the same value.
 #session-timeout: 20s
 
+# Address for the dashboard, metrics and probes, or off; auto is 127.0.0.1 with the port of 'listen' plus 1000.
+#http: auto
+
+# File with a secret of at least 16 characters that HTTP requests must present; required beyond loopback. Reloaded on SIGHUP.
+#http-token-file: none
+
+# PEM certificate chain for HTTPS; required beyond loopback unless http-plain is set. Reloaded on SIGHUP.
+#http-certificate: none
+
+# PEM private key (PKCS #8) of http-certificate. Reloaded on SIGHUP.
+#http-key: none
+
+# Allow HTTP without TLS beyond loopback, as behind a proxy; the token then travels unencrypted.
+#http-plain: false
+
 # Log file, rotated by size, or stderr. Reloaded on SIGHUP.
 #log-file: stderr
 

@@ -31,20 +31,25 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.http.Endpoints;
+import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.RpcMetrics;
 import io.distfs.shared.transport.TransportServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +57,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +88,9 @@ public final class ServerAssembly implements AutoCloseable {
   private final Closing closing = new Closing();
 
   private final ServerNetwork network;
+  private final Metrics metrics = new Metrics();
+  private final Map<String, Route> routes =
+      new ConcurrentHashMap<>(Endpoints.of(metrics, this::whyNotReady));
 
   /** As formatted; it may get another number before it is wired. */
   private final ServerInfo formatted;
@@ -199,6 +208,8 @@ public final class ServerAssembly implements AutoCloseable {
     ServerPools pools = ServerPools.start(closing);
     network.follow(keys, peers);
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
+    RpcMetrics rpcMetrics = new RpcMetrics(metrics);
+    rpc.measureWith(rpcMetrics);
     JRaftEngine.prepare(folder.layout().raft(), state);
     OldCopies oldCopies = new OldCopies(folder, state, onFailure);
 
@@ -227,7 +238,19 @@ public final class ServerAssembly implements AutoCloseable {
             new ServerRoom(state, store, raft));
     MaintenanceService maintenance = new MaintenanceService(raft, pools.maintenance());
     ServerCore core =
-        new ServerCore(settings, parts, folder, state, raft, peers, rpc, board, pools, maintenance);
+        new ServerCore(
+            settings,
+            parts,
+            folder,
+            state,
+            raft,
+            peers,
+            rpc,
+            board,
+            pools,
+            maintenance,
+            metrics,
+            routes);
     MetadataServices metadata = new MetadataServices(core);
     VerifyService verify = metadata.verify();
     SystemCommands commands = metadata.commands();
@@ -309,9 +332,10 @@ public final class ServerAssembly implements AutoCloseable {
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.RAFT, raft.requests());
+    handlers.replaceAll(rpcMetrics::measured);
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
-    closing.add("transport", receive(reception, listening)); // to be closed first
+    rpcMetrics.watch(closing.add("transport", receive(reception, listening))); // to be closed first
     return new Wired(self, raft, blocks, board, reporter, state);
   }
 
@@ -396,6 +420,27 @@ public final class ServerAssembly implements AutoCloseable {
       now.reporter().run(); // without waiting for the next round
     }
     return true;
+  }
+
+  /** What to serve over HTTP. A server that still waits for its peers adds routes later. */
+  public Map<String, Route> routes() {
+    return Collections.unmodifiableMap(routes);
+  }
+
+  /** This server's metrics; a mount in the same process may add its own. */
+  public Metrics metrics() {
+    return metrics;
+  }
+
+  private @Nullable String whyNotReady() {
+    Wired now = wired;
+    if (now == null || now.raft().leader() == null) {
+      return "no leader";
+    }
+    if (!now.raft().isCaughtUp()) {
+      return "catching up with the leader";
+    }
+    return now.blocks().isOpen() ? null : "opening the block files";
   }
 
   /** Takes a snapshot of the state now, so that the Raft log before the last one can go. */

@@ -6,8 +6,11 @@ import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.NettyRpcClient;
+import java.util.Map;
 
 /** What the services of one server share. {@link ServerAssembly} owns and closes all of it. */
 record ServerCore(
@@ -20,7 +23,9 @@ record ServerCore(
     NettyRpcClient rpc,
     ReportBoard board,
     ServerPools pools,
-    MaintenanceService maintenance) {
+    MaintenanceService maintenance,
+    Metrics metrics,
+    Map<String, Route> routes) {
   ServerId id() {
     return folder.self().id();
   }

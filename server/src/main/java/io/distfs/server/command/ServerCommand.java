@@ -5,13 +5,20 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.Endpoints;
+import io.distfs.shared.http.HttpKeys;
+import io.distfs.shared.http.Route;
+import io.distfs.shared.http.WebServer;
 import io.distfs.shared.logging.LogFile;
 import io.distfs.shared.logging.ProgramLog;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.signal.Hangup;
 import io.distfs.shared.signal.Reload;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,19 +71,38 @@ final class ServerCommand implements Callable<Integer> {
     }
     Config settings = ServerKeys.load(file);
     log(settings);
+    AtomicReference<@Nullable WebServer> web = new AtomicReference<>();
     Hangup.answer(
         new Reload(
             settings,
             () -> ServerKeys.load(file),
-            List.of(ServerKeys.LOG_LEVEL, ServerKeys.LOG_FILE),
-            ServerCommand::log));
+            List.of(
+                ServerKeys.LOG_LEVEL,
+                ServerKeys.LOG_FILE,
+                HttpKeys.TOKEN_FILE,
+                HttpKeys.CERTIFICATE,
+                HttpKeys.KEY),
+            now -> reload(now, web.get())));
     ServerSettings server =
         ServerKeys.announced(ServerKeys.settings(settings))
             .withPeer(peer == null ? null : HostPort.parse(peer));
     if (note != null) {
       FirstStart.prepare(server, note);
     }
-    return new ServerRun(server).untilStopped();
+    // Before the server, so that bad settings fail at once and probes work during a long start.
+    AtomicReference<Map<String, Route>> routes =
+        new AtomicReference<>(Endpoints.of(new Metrics(), () -> "starting"));
+    try (WebServer started = WebServer.start(ServerKeys.http(settings), routes::get)) {
+      web.set(started);
+      return new ServerRun(server).untilStopped(routes::set);
+    }
+  }
+
+  private static void reload(Config settings, @Nullable WebServer web) {
+    if (web != null) {
+      web.reload(ServerKeys.http(settings));
+    }
+    log(settings);
   }
 
   private static void log(Config settings) {

@@ -12,6 +12,8 @@ import io.distfs.shared.config.ConfigType;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.HttpKeys;
+import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.logging.Verbosity;
 import io.distfs.shared.transport.OtherUsers;
 import java.nio.file.Path;
@@ -109,6 +111,11 @@ final class ServerKeys {
           "info",
           "Log level: error, warn, info or debug. Reloaded on SIGHUP.");
 
+  static final ConfigKey<String> HTTP =
+      HttpKeys.address(
+          "auto",
+          "Address for the dashboard, metrics and probes, or off; auto is 127.0.0.1 with the port of 'listen' plus 1000.");
+
   static final ConfigSchema SCHEMA =
       ConfigSchema.of(
           DATA,
@@ -120,6 +127,11 @@ final class ServerKeys {
           METADATA_CACHE,
           METADATA_BUFFER,
           SESSION_TIMEOUT,
+          HTTP,
+          HttpKeys.TOKEN_FILE,
+          HttpKeys.CERTIFICATE,
+          HttpKeys.KEY,
+          HttpKeys.PLAIN,
           LOG_FILE,
           LOG_LEVEL);
 
@@ -160,5 +172,10 @@ final class ServerKeys {
             ? OwnAddress.detect(settings.data(), settings.listen())
             : settings.address();
     return settings.withAddress(OwnAddress.withoutZone(address));
+  }
+
+  /** Null if HTTP is off. */
+  static @Nullable HttpSettings http(Config config) {
+    return HttpKeys.settings(config, HTTP, config.get(LISTEN));
   }
 }

@@ -5,10 +5,13 @@ import io.distfs.server.ServerSettings;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.Route;
 import io.distfs.shared.systemd.ServiceManager;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +34,9 @@ final class ServerRun {
   }
 
   /** Runs; comes back only when the server has failed, with an exit code. */
-  int untilStopped() {
+  int untilStopped(Consumer<Map<String, Route>> onStarted) {
     ServerAssembly server = ServerAssembly.start(settings, failure::complete);
+    onStarted.accept(server.routes());
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("distfs-stop").unstarted(() -> stop(server)));
     LOG.info(

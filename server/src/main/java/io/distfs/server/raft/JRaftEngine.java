@@ -46,6 +46,9 @@ public final class JRaftEngine implements RaftEngine, Voters {
   /** Several election timeouts, for the others to elect a leader without this server. */
   private static final Duration ABSTENTION = Duration.ofSeconds(8);
 
+  /** A healthy follower under load is about this far behind. */
+  private static final int LAG_ENTRIES_MAX = 1_000;
+
   private static final byte[] NO_CONTEXT = new byte[0];
 
   private final PeerNames names;
@@ -267,6 +270,12 @@ public final class JRaftEngine implements RaftEngine, Voters {
     PeerId leader = node.getLeaderId();
     ServerId id = leader == null ? null : names.server(leader.getEndpoint());
     return self.equals(id) && !isLeader() ? null : id;
+  }
+
+  /** Whether this server leads, or has applied nearly all that its leader has committed. */
+  public boolean isCaughtUp() {
+    return isLeader()
+        || requests.leaderCommitted() - node.getLastAppliedLogIndex() <= LAG_ENTRIES_MAX;
   }
 
   long committedIndex() {

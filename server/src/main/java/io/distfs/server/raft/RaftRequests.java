@@ -56,6 +56,7 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
   private final AtomicInteger queued = new AtomicInteger();
 
   private final LongSupplier term;
+  private volatile long leaderCommitted;
 
   /**
    * @param term the one this server follows or leads in
@@ -100,6 +101,7 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
     PeerContext context = new PeerContext(responder, connection);
     try {
       if (message instanceof AppendEntriesRequest append) {
+        leaderCommitted = append.getCommittedIndex();
         append(context, append);
       } else {
         if (message instanceof InstallSnapshotRequest) {
@@ -112,6 +114,11 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
     } catch (RejectedExecutionException e) {
       throw new FsException(Errno.EAGAIN, "the Raft engine is busy or closing", e);
     }
+  }
+
+  /** The commit index in the last message of a leader. */
+  long leaderCommitted() {
+    return leaderCommitted;
   }
 
   private void append(PeerContext context, AppendEntriesRequest request) {

@@ -52,7 +52,7 @@ class ServerRunTest {
     }
     Files.createDirectories(layout.raft().resolve("snapshot")); // as after a start
     ServerRun run = new ServerRun(ServerSettings.of(data, address));
-    assertThatThrownBy(run::untilStopped)
+    assertThatThrownBy(() -> run.untilStopped(_ -> {}))
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(ExitCodes.of(e)).isEqualTo(ExitCodes.USAGE))
         .hasMessageContaining("point the server at its own directory");

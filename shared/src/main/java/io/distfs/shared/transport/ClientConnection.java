@@ -328,7 +328,7 @@ final class ClientConnection implements Greeter.Listener {
   private void succeed(PendingCall call, Reply reply) {
     if (call.end()) {
       callsInFlight.decrementAndGet();
-      call.future().complete(reply);
+      call.succeed(reply);
     } else {
       reply.payload().close();
     }
@@ -337,7 +337,7 @@ final class ClientConnection implements Greeter.Listener {
   private void fail(PendingCall call, RuntimeException cause) {
     if (call.end()) {
       callsInFlight.decrementAndGet();
-      call.future().completeExceptionally(cause);
+      call.fail(cause);
     }
   }
 

@@ -43,6 +43,7 @@ public final class NettyRpcClient implements RpcClient {
   private final TlsPolicy policy;
   private final AtomicReference<@Nullable ClusterId> cluster;
   private volatile Company company = server -> null;
+  private volatile @Nullable RpcMetrics metrics;
   private final EventLoops loops;
 
   /**
@@ -155,7 +156,14 @@ public final class NettyRpcClient implements RpcClient {
     return call.future().thenAccept(reply -> {});
   }
 
+  /** Measures all requests from now on. */
+  public void measureWith(RpcMetrics chosen) {
+    chosen.watch(rejected);
+    metrics = chosen;
+  }
+
   private void submit(HostPort to, Lane lane, PendingCall call, Duration deadline) {
+    call.measureWith(metrics);
     if (closed.get()) {
       call.refuse(new FsException(Errno.EHOSTDOWN, "the client is closed"));
       return;

@@ -65,7 +65,8 @@ final class PeerOwner {
             });
   }
 
-  private @Nullable String refusal(InetSocketAddress there, InetSocketAddress here) {
+  /** Why the other end is refused, or null. Reads files. */
+  @Nullable String refusal(InetSocketAddress there, InetSocketAddress here) {
     try {
       Integer uid = SocketOwner.uid(there, here);
       if (uid == null) {

@@ -17,6 +17,7 @@ final class PendingCall {
   private final int bytes;
   private final CompletableFuture<Reply> future = new CompletableFuture<>();
   private @Nullable Timeout timeout;
+  private @Nullable RpcMetrics metrics;
   private boolean ended;
   private long id = -1;
   private final boolean express;
@@ -123,6 +124,24 @@ final class PendingCall {
   /** Ends a call that was never admitted. */
   void refuse(RuntimeException cause) {
     message.payload().close();
+    fail(cause);
+  }
+
+  void measureWith(@Nullable RpcMetrics chosen) {
+    metrics = chosen;
+  }
+
+  void succeed(Reply reply) {
+    if (metrics != null) {
+      metrics.ended(this, reply, null);
+    }
+    future.complete(reply);
+  }
+
+  void fail(RuntimeException cause) {
+    if (metrics != null) {
+      metrics.ended(this, null, cause);
+    }
     future.completeExceptionally(cause);
   }
 }

@@ -149,7 +149,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         responder);
   }
 
-  private static void handle(RequestHandler handler, Request request, Responder responder) {
+  static void handle(RequestHandler handler, Request request, Responder responder) {
     try {
       handler.handle(request, responder);
     } catch (NotLeaderException e) {

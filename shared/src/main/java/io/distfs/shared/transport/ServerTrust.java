@@ -2,6 +2,7 @@ package io.distfs.shared.transport;
 
 import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ public final class ServerTrust {
         : ("it is served by user %d, who is not trusted; to trust that user, set"
                 + " 'server-user: %1$d' in mount.yaml (now '%s')")
             .formatted(uid, user);
+  }
+
+  /** Whether a trusted account holds the other end of a loopback connection. Reads files. */
+  public boolean ownsPeer(InetSocketAddress peer, InetSocketAddress local) {
+    return peer.getAddress().isLoopbackAddress() && owners.refusal(peer, local) == null;
   }
 
   PeerOwner owners() {

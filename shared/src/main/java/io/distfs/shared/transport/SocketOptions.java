@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import java.util.stream.Stream;
 
 /** Socket options both ends use. */
 final class SocketOptions {
@@ -55,6 +56,20 @@ final class SocketOptions {
   static ByteBuf payload(int bytes) {
     boolean aligned = bytes <= PAYLOADS.metric().chunkSize();
     return (aligned ? PAYLOADS : BUFFERS).directBuffer(bytes, bytes);
+  }
+
+  static long usedBytes() {
+    return Stream.of(BUFFERS, PAYLOADS)
+        .distinct()
+        .mapToLong(PooledByteBufAllocator::pinnedDirectMemory)
+        .sum();
+  }
+
+  static long pooledBytes() {
+    return Stream.of(BUFFERS, PAYLOADS)
+        .distinct()
+        .mapToLong(pool -> pool.metric().usedDirectMemory())
+        .sum();
   }
 
   private static PooledByteBufAllocator buffers(int alignmentBytes) {

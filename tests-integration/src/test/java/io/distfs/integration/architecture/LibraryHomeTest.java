@@ -18,12 +18,29 @@ class LibraryHomeTest {
   private static final String[] JRAFT = {"com.alipay..", "com.google.protobuf..", "com.lmax.."};
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] JNR = {"jnr..", "com.kenai.jffi..", "ru.serce.jnrfuse.."};
+  private static final String PROMETHEUS = "io.prometheus..";
   private static final String JACKSON = "com.fasterxml..";
   private static final String PICOCLI = "picocli..";
   private static final String LOGBACK = "ch.qos.logback..";
 
   @ArchTest
-  static final ArchRule nettyLivesInTheTransport = home("io.distfs.shared.transport..", NETTY, TLS);
+  static final ArchRule nettyLivesInTheTransport =
+      home("io.distfs.shared.[transport|http]..", NETTY, TLS);
+
+  @ArchTest
+  static final ArchRule prometheusLivesInMetrics = home("io.distfs.shared.metrics..", PROMETHEUS);
+
+  @ArchTest
+  static final ArchRule pureCodeHasNoInstruments =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "io.distfs.shared.rules..", "io.distfs.server.lease..", "io.distfs.server.lock..")
+          .or()
+          .haveSimpleNameEndingWith("Planner")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.distfs.shared.metrics..");
 
   @ArchTest
   static final ArchRule jraftLivesInTheRaftPackage = home("io.distfs.server.raft..", JRAFT);
@@ -73,6 +90,7 @@ class LibraryHomeTest {
                       TLS,
                       ROCKSDB,
                       JACKSON,
+                      PROMETHEUS,
                       PICOCLI,
                       LOGBACK)
                   .or(resideInAnyPackage(JRAFT))

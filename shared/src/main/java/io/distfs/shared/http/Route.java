@@ -1,0 +1,8 @@
+package io.distfs.shared.http;
+
+/** Serves GET and HEAD of one path. Called on a virtual thread, so it may block. */
+@FunctionalInterface
+public interface Route {
+  /** The response; an FsException becomes status 503 with its text. */
+  WebResponse get(WebRequest request);
+}

@@ -1,0 +1,205 @@
+package io.distfs.shared.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.key.NodeKey;
+import io.distfs.shared.key.TestKeys;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.FreePort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WebServerTest {
+  private static final String TOKEN = "0123456789abcdef";
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @TempDir private Path folder;
+  private final HostPort address = FreePort.next();
+  private final Map<String, Route> routes =
+      new HashMap<>(Endpoints.of(new Metrics(), () -> "no leader"));
+
+  WebServerTest() {
+    routes.put("/", request -> WebResponse.text(200, "privileged " + request.isPrivileged()));
+  }
+
+  private HttpSettings settings(@Nullable Path token) {
+    return new HttpSettings(address, false, token, null, null, false);
+  }
+
+  private Socket connect() throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.port());
+    socket.setSoTimeout((int) PATIENCE.toMillis());
+    return socket;
+  }
+
+  private static String exchange(Socket socket, String line, String header) throws IOException {
+    try (socket) {
+      socket
+          .getOutputStream()
+          .write((line + " HTTP/1.1\r\n" + header + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private String request(String line) throws IOException {
+    return exchange(connect(), line, "Host: localhost:8400");
+  }
+
+  private String get(String header) throws IOException {
+    return exchange(connect(), "GET /", header);
+  }
+
+  @Test
+  void onlyReadsOfFixedRoutesAreServed() throws IOException {
+    try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
+      assertThat(request("GET /"))
+          .contains(
+              " 200 ", "default-src 'self'; frame-ancestors 'none'", "nosniff", "privileged true")
+          .doesNotContainIgnoringCase("access-control");
+      assertThat(request("HEAD /")).contains(" 200 ").endsWith("\r\n\r\n");
+      assertThat(request("GET /readyz")).contains(" 503 ", "no leader");
+      for (String method : List.of("POST", "PUT", "DELETE", "OPTIONS")) {
+        assertThat(request(method + " /")).contains(" 405 ");
+      }
+      assertThat(request("GET /../metrics")).contains(" 404 ");
+      assertThat(request("GET /%zz")).contains(" 400 ");
+      assertThat(get("Cookie: " + "x".repeat(8200))).contains(" 431 ");
+    }
+  }
+
+  @Test
+  void withoutATokenTheHostMustBeLoopback() throws IOException {
+    try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
+      for (String header :
+          List.of(
+              "Host: a.example",
+              "Host: 127.0.0.1.example",
+              "Host: localhost.example:80",
+              "Accept: */*")) {
+        assertThat(get(header)).contains(" 403 ");
+      }
+      assertThat(get("Host: [::1]:9000")).contains(" 200 ");
+    }
+  }
+
+  @Test
+  void tokenGuardsAllButTheProbesAndIsReloaded() throws IOException {
+    Path file = Files.writeString(folder.resolve("token"), TOKEN + "\n");
+    try (WebServer server = new WebServer(settings(file), () -> routes, PATIENCE)) {
+      assertThat(request("GET /metrics")).contains(" 401 ", "WWW-Authenticate: Basic");
+      assertThat(request("GET /healthz")).contains(" 200 ");
+      for (String wrong : List.of("Bearer", "Bearer " + TOKEN + "0", "Basic !", TOKEN)) {
+        assertThat(get("Authorization: " + wrong)).contains(" 401 ");
+      }
+      assertThat(
+              get(
+                  "Authorization: Basic "
+                      + Base64.getEncoder()
+                          .encodeToString(("any:" + TOKEN).getBytes(StandardCharsets.UTF_8))))
+          .contains(" 200 ");
+      Files.writeString(file, "short");
+      assertThatThrownBy(() -> server.reload(settings(file))).hasMessageContaining("at least 16");
+      assertThat(get("Authorization: Bearer " + TOKEN)).contains(" 200 ");
+      Files.writeString(file, TOKEN + "new");
+      server.reload(settings(file));
+      assertThat(get("Authorization: Bearer " + TOKEN)).contains(" 401 ");
+      assertThat(get("Authorization: Bearer " + TOKEN + "new")).contains(" 200 ");
+    }
+  }
+
+  @Test
+  void beyondLoopbackTokenAndTlsAreRequired() throws IOException {
+    Path file = Files.writeString(folder.resolve("token"), TOKEN);
+    assertThatThrownBy(() -> new AccessPolicy(settings(null), false))
+        .hasMessageContaining("http-token-file");
+    assertThatThrownBy(() -> new AccessPolicy(settings(file), false))
+        .hasMessageContaining("http-plain");
+    assertThatThrownBy(
+            () ->
+                new AccessPolicy(new HttpSettings(address, false, file, file, file, false), false))
+        .hasMessageContaining("want PEM");
+    assertThat(
+            new AccessPolicy(new HttpSettings(address, false, file, null, null, true), false).tls())
+        .isNull();
+  }
+
+  @Test
+  void certificateIsServedAfterAReload() throws Exception {
+    NodeKey key = TestKeys.of("server");
+    KeyStore trusted = KeyStore.getInstance("PKCS12");
+    trusted.load(null, null);
+    trusted.setCertificateEntry("server", key.certificate());
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(null, trust.getTrustManagers(), null);
+    try (WebServer server = new WebServer(settings(null), () -> routes, PATIENCE)) {
+      server.reload(
+          new HttpSettings(
+              address,
+              false,
+              null,
+              pem("CERTIFICATE", key.certificate().getEncoded()),
+              pem("PRIVATE KEY", key.key().getEncoded()),
+              false));
+      Socket socket =
+          tls.getSocketFactory().createSocket(connect(), "localhost", address.port(), true);
+      assertThat(exchange(socket, "GET /healthz", "Host: localhost")).contains(" 200 ");
+    }
+  }
+
+  private Path pem(String kind, byte[] der) throws IOException {
+    return Files.writeString(
+        folder.resolve(kind),
+        "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
+            .formatted(kind, Base64.getMimeEncoder().encodeToString(der)));
+  }
+
+  @Test
+  void connectionsAreBoundedInNumberAndTime() throws IOException {
+    List<Socket> idle = new ArrayList<>();
+    try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE.multipliedBy(2))) {
+      for (int i = 0; i <= WebServer.CONNECTIONS_MAX; i++) {
+        idle.add(connect());
+      }
+      assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
+      assertThat(exchange(idle.getFirst(), "GET /", "Host: localhost")).contains(" 200 ");
+    } finally {
+      for (Socket socket : idle) {
+        socket.close();
+      }
+    }
+    try (WebServer _ = new WebServer(settings(null), () -> routes, Duration.ofMillis(50));
+        Socket slow = connect()) {
+      assertThat(slow.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void busyPortIsAnErrorUnlessItIsAutomatic() {
+    try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
+      assertThatThrownBy(() -> WebServer.start(settings(null), routes))
+          .hasMessageContaining("set 'http' to another address");
+      assertThat(WebServer.start(new HttpSettings(address, true, null, null, null, false), routes))
+          .isNull();
+    }
+  }
+}
