@@ -3,6 +3,7 @@ package io.distfs.client.cache;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -110,28 +111,37 @@ public final class NameCache {
 
   /** Paths of inodes for people, as far as the names are remembered now. Looks at all of them. */
   public Function<InodeId, String> paths() {
-    Map<InodeId, Key> names = new HashMap<>();
+    Map<InodeId, Footprint.Entry> names = entriesByInode();
+    return inode -> path(names, inode);
+  }
+
+  /** The last known directory entry of each inode, in a new map. */
+  public Map<InodeId, Footprint.Entry> entriesByInode() {
+    Map<InodeId, Footprint.Entry> names = new HashMap<>();
     lock.lock();
     try {
       entries.forEach(
           (key, entry) -> {
             if (entry.inode != null) {
-              names.put(entry.inode, key);
+              names.put(entry.inode, new Footprint.Entry(key.parent, key.name));
             }
           });
     } finally {
       lock.unlock();
     }
-    return inode -> {
-      StringBuilder path = new StringBuilder();
+    return names;
+  }
+
+  /** The printable path of an inode from the root, as far as these entries lead. */
+  public static String path(Map<InodeId, Footprint.Entry> names, InodeId inode) {
+    StringBuilder path = new StringBuilder();
       Set<InodeId> seen = new HashSet<>(); // old names may go round in a circle
       InodeId at = inode;
-      for (Key key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
-        path.insert(0, "/" + key.name);
-        at = key.parent;
+      for (Footprint.Entry key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
+        path.insert(0, "/" + key.name());
+at = key.directory();
       }
       return (at.equals(InodeId.ROOT) ? "." : "(inode " + at + ")") + path;
-    };
   }
 
   /** Grows with every own change in the directory; to be read before asking. */

@@ -144,17 +144,29 @@ final class DirtyContent {
     return batches;
   }
 
+  /** Empties the buffer into batches that are never sent; the caller releases them. */
+  List<FlushBatch> detachAll() {
+    List<FlushBatch> batches = new ArrayList<>();
+    while (!buffer.isEmpty()) {
+      batches.add(detach(0, Long.MAX_VALUE));
+    }
+    return batches;
+  }
+
   private FlushBatch take(long from, long to) {
+    FlushBatch batch = detach(from, to);
+    queue.add(batch);
+    return batch;
+  }
+
+  private FlushBatch detach(long from, long to) {
     MetaSession writer = session;
     if (writer == null) {
       throw new IllegalStateException("inode " + inode + " has written bytes without a session");
     }
     List<DirtyChunk> chunks = buffer.take(from, to, Mutation.SEGMENTS_MAX);
     var written = new FlushBatch.Written(mtime, sinceNanos, writer, appending, shift);
-    FlushBatch batch = new FlushBatch(chunks, written, queue.tail(), pool);
-
-    queue.add(batch);
-    return batch;
+    return new FlushBatch(chunks, written, queue.tail(), pool);
   }
 
   /** Attributes were changed after the bytes here were written, and come to the servers first. */

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileContent {
   private final InodeId inode;
   private final WriteErrors errors;
+  private final ObjLongConsumer<FlushBatch> undeliverable;
   private final LateReservations reservations = new LateReservations();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -47,6 +49,17 @@ public final class FileContent {
    * @param errors takes what is lost
    */
   public FileContent(InodeId inode, ChunkPool pool, WriteErrors errors) {
+    this(inode, pool, errors, (_, _) -> {});
+  }
+
+  /**
+   * As {@link #FileContent(InodeId, ChunkPool, WriteErrors)}.
+   *
+   * @param undeliverable sees each batch that is given up, oldest first, with the size of the file;
+   *     called under the lock
+   */
+  public FileContent(InodeId inode, ChunkPool pool, WriteErrors errors, ObjLongConsumer<FlushBatch> undeliverable) {
+    this.undeliverable = undeliverable;
     this.inode = inode;
     this.errors = errors;
     this.dirty = new DirtyContent(inode, pool);
@@ -369,10 +382,26 @@ public final class FileContent {
   private void dropIfOver() {
     MetaSession writer = dirty.session();
     if (writer != null && !writer.alive()) {
-      long bytes = dirty.discardFrom(0);
+      long size = size();
+      dirty.queue().all().forEach(batch -> surrender(batch, size));
+      long bytes = 0;
+      for (FlushBatch batch : dirty.detachAll()) {
+        bytes += batch.bytes();
+        surrender(batch, size);
+        batch.release();
+      }
       if (bytes > 0) {
         errors.add(new FsException(Errno.EIO, "session " + writer.id() + " lost"), bytes);
       }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void surrender(FlushBatch batch, long size) {
+    FlushBatch.Outcome outcome = batch.outcome;
+    if (!batch.surrendered && (outcome == null || outcome.failure() != null)) {
+      batch.surrendered = true;
+      undeliverable.accept(batch, Math.max(size, batch.end()));
     }
   }
 
@@ -380,6 +409,10 @@ public final class FileContent {
   public void over(FlushBatch batch, @Nullable FsException failure) {
     lock.lock();
     try {
+      if (failure != null) {
+        surrender(batch, size());
+        dropIfOver();
+      }
       dirty.queue().remove(batch);
       dirty.place(committed.size());
       if (failure == null && !batch.isAppend()) {

@@ -50,6 +50,9 @@ public final class FlushBatch {
 
   private volatile boolean patient;
 
+  /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
+  boolean surrendered;
+
   /** How its command ended. Its own thread looks at its turn, when another may have set it. */
   volatile @Nullable Outcome outcome;
 

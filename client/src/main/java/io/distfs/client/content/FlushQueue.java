@@ -81,6 +81,11 @@ public final class FlushQueue {
     batches.remove(batch);
   }
 
+  /** All batches, oldest first. */
+  List<FlushBatch> all() {
+ return List.copyOf(batches);
+}
+
   /** The one whose turn it is, or null. */
   @Nullable FlushBatch first() {
     return batches.peek();

@@ -4,6 +4,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.rescue.RetainedBlocks;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -28,9 +29,9 @@ final class BatchCommitter {
   private final BlockUpload blocks;
   private final InlineRoom inlineRoom;
 
-  BatchCommitter(FileParts parts, SpaceWait space, RoomGate room) {
+  BatchCommitter(FileParts parts, SpaceWait space, RoomGate room, RetainedBlocks retained) {
     this.parts = parts;
-    this.commands = new WriteCommands(parts);
+    this.commands = new WriteCommands(parts, retained);
     this.budget = new InlineBudget(parts, commands);
     this.blocks = new BlockUpload(parts, space, room);
     this.inlineRoom = new InlineRoom(parts.clock());

@@ -7,6 +7,7 @@ import io.distfs.client.content.CommittedContent;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.Unsaved;
 import io.distfs.client.meta.HeldInodes;
+import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -58,8 +59,15 @@ public final class Files {
   private final WriteThrottle throttle;
   private final CloseBarrier closed;
   private final WriteBehind behind;
+private final Rescue rescue;
 
   public Files(FileParts parts) {
+    this(parts, new Rescue(List.of(), "", parts.background()));
+  }
+
+  /** Internal: files whose undeliverable content goes to this rescue. */
+  public Files(FileParts parts, Rescue rescue) {
+    this.rescue = rescue;
     this.parts = parts;
     this.pool = new ChunkPool(parts.settings().writeBufferBytes());
     this.space = new SpaceWait(parts.clock());
@@ -69,17 +77,26 @@ public final class Files {
     this.closed = new CloseBarrier(parts.metadata());
     this.room = new RoomGate(parts);
     var shared =
-        new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room), buffered);
+        new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room, rescue.blocks()), buffered, rescue);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
-    this.opens = new OpenFiles(parts, open, changes, unsaved);
+    this.opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());
     this.copies = new RangeCopy(parts, changes, reader);
   }
 
   /** How files come into use, and out of it. */
   public OpenFiles opens() {
     return opens;
+  }
+
+  /** Internal: handles what cannot be delivered. */
+  public Rescue rescue() {
+    return rescue;
+  }
+
+  private void admitChange(InodeId inode) {
+    rescue.fence().admitChange(List.of(inode));
   }
 
   /** Which inodes are open here. */
@@ -139,7 +156,10 @@ public final class Files {
       while (source.hasRemaining()) {
         int take = Math.min(WRITE_BYTES_MAX, source.remaining());
         ByteBuffer part = source.slice(source.position(), take);
-        file.write(at, part, descriptor::tellLoss);
+        file.write(at, part, from -> {
+admitChange(file.inode());
+descriptor.tellLoss(from);
+});
         source.position(source.position() + take);
         at = at < 0 ? at : at + take;
       }
@@ -177,7 +197,8 @@ public final class Files {
     // Nobody holds so much; but the sum of offset and length must be a number.
     long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
     RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
-    return copies.copy(range, target.file(), targetOffset, check);
+    admitChange(target.inode());
+return copies.copy(range, target.file(), targetOffset, check);
   }
 
   /** syncfs(2): everything written before is durable; throws the first failure there is. */
@@ -202,7 +223,17 @@ public final class Files {
     } else {
       descriptor.file().flush();
     }
-    descriptor.reportErrors();
+    reportLosses(descriptor.inode(), descriptor::reportErrors);
+  }
+
+  /** Ends an fsync(2): one call consumes the inode's own loss together with the other errors. */
+  public void reportLosses(InodeId inode, Runnable otherErrors) {
+    parts.metadata().awaitLossHandled();
+    try {
+      otherErrors.run();
+    } finally {
+      rescue.fence().admitSync(inode);
+    }
   }
 
   /** fsync(2) of a directory: returns when all is durable whose callers did not wait for that. */
@@ -287,7 +318,8 @@ public final class Files {
   /** chmod, chown, truncate, utimens of any inode, which a name led to. */
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     OpenInode file = open.find(inode);
-    Attributes after =
+    admitChange(inode);
+Attributes after =
         changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);
     Long size = change.size();
     if (file == null && size != null && size == 0) {
@@ -303,7 +335,8 @@ public final class Files {
    */
   public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
-    return merged(changes.inOrder(through.file(), change, credentials, check));
+    admitChange(through.inode());
+return merged(changes.inOrder(through.file(), change, credentials, check));
   }
 
   /** Whether something written to an inode here has no place among the changes yet. */
@@ -363,7 +396,8 @@ public final class Files {
     if (!known || both || mode == PUNCH_HOLE) {
       throw new FsException(Errno.EOPNOTSUPP, "fallocate mode " + mode);
     }
-    changes.allocate(descriptor.file(), mode, offset, length, check);
+    admitChange(descriptor.inode());
+changes.allocate(descriptor.file(), mode, offset, length, check);
   }
 
   /** Attributes with what is written here and not committed counted in. */

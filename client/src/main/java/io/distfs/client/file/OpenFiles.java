@@ -2,6 +2,7 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.loss.Unsaved;
+import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -11,6 +12,7 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,11 +33,13 @@ public final class OpenFiles {
   private final OpenInodes inodes;
   private final FileChanges changes;
   private final Unsaved unsaved;
+private final LossFence fence;
 
   /** Descriptors that are closed, and count as open until their files are flushed. */
   private final AtomicInteger closing = new AtomicInteger();
 
-  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved) {
+  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved, LossFence fence) {
+this.fence = fence;
     this.parts = parts;
     this.inodes = inodes;
     this.changes = changes;
@@ -93,9 +97,10 @@ public final class OpenFiles {
 
   /** Opens a file and truncates it, with one command to the server. */
   public OpenDescriptor openTruncated(InodeId inode, Credentials credentials) {
-    OpenInode file = inodes.acquire(inode);
-    try {
-      AttributeChange change = byName(file, AttributeChange.ofSize(0));
+fence.admitChange(List.of(inode));
+ OpenInode file = inodes.acquire(inode);
+ try {
+ AttributeChange change = byName(file, AttributeChange.ofSize(0));
       Attributes attributes = changes.setAttributes(inode, file, change, credentials);
       return described(file, attributes);
     } catch (RuntimeException | Error e) {
@@ -203,9 +208,8 @@ public final class OpenFiles {
   private void end(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
     FsException untold = descriptor.untoldError();
-    if (untold != null) {
-
-      unsaved.add(file.inode(), 0, String.valueOf(untold.getMessage()));
+    if (untold != null && !file.wasRescued()) {
+      unsaved.add(file.inode(), file.errors().lostBytes(), String.valueOf(untold.getMessage()));
     }
     end(file.inode());
     flushForgotten(file);

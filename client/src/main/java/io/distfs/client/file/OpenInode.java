@@ -9,6 +9,7 @@ import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
+import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -38,6 +39,7 @@ final class OpenInode implements WriteBehind.Gathering {
   private final ChunkPool pool;
   private final BatchCommitter committer;
   private final BufferedFiles buffered;
+  private final Rescue rescue;
   private final ReentrantReadWriteLock order = new ReentrantReadWriteLock();
   private final FileContent content;
   private final WriteErrors errors;
@@ -46,10 +48,11 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile long askedNanos;
 
   private volatile boolean closedAhead;
+  private volatile boolean rescued;
 
   /** What all files have in common. */
   record Shared(
-      FileParts parts, ChunkPool pool, BatchCommitter committer, BufferedFiles buffered) {}
+      FileParts parts, ChunkPool pool, BatchCommitter committer, BufferedFiles buffered, Rescue rescue) {}
 
   /** Errors: those of an earlier use of the file that count, or new ones. */
   OpenInode(InodeId inode, Shared shared, WriteErrors errors) {
@@ -58,7 +61,8 @@ final class OpenInode implements WriteBehind.Gathering {
     this.committer = shared.committer();
     this.buffered = shared.buffered();
     this.errors = errors;
-    this.content = new FileContent(inode, pool, errors);
+    this.rescue = shared.rescue();
+this.content = new FileContent(inode, pool, errors, this::rescue);
     this.askedNanos = parts.clock().nanos();
   }
 
@@ -179,7 +183,28 @@ final class OpenInode implements WriteBehind.Gathering {
         .uplink()
         .awaitWhileMoving(
             parts.metadata().patience(),
-            limit -> pool.acquire(chunks, Deadline.in(parts.clock(), limit), buffered::flushSoon));
+            limit -> pool.acquire(chunks, Deadline.in(parts.clock(), limit), this::freeMemory));
+  }
+
+  private void freeMemory() {
+    buffered.flushSoon();
+    if (rescue.blocks().bytes() > 0) {
+      var _ = parts.behind().push();
+    }
+  }
+
+  /** Not what the servers refuse while the file is open: its writer hears of that, as on NFS. */
+  private void rescue(FlushBatch batch, long size) {
+    boolean sessionEnded = !batch.session().alive();
+    if (outlastsOutages() && (sessionEnded || closedAhead)) {
+      rescued = true;
+      rescue.add(new Rescue.Unsent(inode(), size, batch.places(content.shiftOf(batch)), batch.payload(0, batch.bytes()), sessionEnded));
+    }
+  }
+
+  /** Whether the rescue reports a loss of this file. */
+  boolean wasRescued() {
+    return rescued;
   }
 
   /** Something was written or reserved. */

@@ -3,6 +3,7 @@ package io.distfs.client.file;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.rescue.RetainedBlocks;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -19,10 +20,15 @@ import java.util.List;
  */
 final class WriteCommands {
 
-  private final FileParts parts;
+  /** Retained blocks are committed early when they take one in so many bytes of the buffer. */
+private static final int RETAINED_SHARE = 4;
+
+private final FileParts parts;
+private final RetainedBlocks retained;
   private final ContentAhead ahead;
 
-  WriteCommands(FileParts parts) {
+  WriteCommands(FileParts parts, RetainedBlocks retained) {
+this.retained = retained;
     this.parts = parts;
     this.ahead = new ContentAhead(parts);
   }
@@ -37,7 +43,7 @@ final class WriteCommands {
     file.flushing(queue -> queue.sending(batches));
     FlushBatch batch = batches.getFirst();
     try {
-      if (!ahead.write(file, batch, segments, blocks)) {
+      if (!writeBehind(file, batches, segments, blocks)) {
         parts.behind().waitFor(List.of(file.inode()), () -> send(file, batch, segments, blocks));
       }
     } catch (FsException e) {
@@ -45,6 +51,29 @@ final class WriteCommands {
         file.flushing(queue -> queue.refused(batches));
       }
       throw e;
+    }
+  }
+
+  private boolean writeBehind(FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
+    batches.forEach(batch -> retain(batch, blocks)); // first: the change may end at once
+    if (!ahead.write(file, batches.getFirst(), segments, blocks)) {
+      retained.release(blocks);
+      return false;
+    }
+    if (retained.bytes() >= parts.settings().writeBufferBytes() / RETAINED_SHARE) {
+      var _ = parts.behind().push();
+    }
+    return true;
+  }
+
+  private void retain(FlushBatch batch, List<BlockInfo> blocks) {
+    int at = 0;
+    for (FlushBatch.Stored stored : batch.stored()) {
+      BlockInfo block = stored.block();
+      if (blocks.contains(block)) {
+        retained.add(block.block(), batch.payload(at, block.length()));
+      }
+      at += block.length();
     }
   }
 

@@ -22,9 +22,9 @@ public final class Unsaved {
   @GuardedBy("lock")
   private final List<String> lines = new ArrayList<>();
 
-  /** Names lost data. */
+  /** Names lost data; 0 bytes if the amount is not known here. */
   public void add(InodeId inode, long bytes, String reason) {
-    add("inode " + inode + ": " + bytes + " bytes not saved: " + reason);
+    add("inode " + inode + ": " + (bytes == 0 ? "changes" : bytes + " bytes") + " not saved: " + reason);
   }
 
   /** Names something else that is lost. */

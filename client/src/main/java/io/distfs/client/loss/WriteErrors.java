@@ -145,6 +145,16 @@ public final class WriteErrors {
     }
   }
 
+  /** Buffered bytes lost so far. Those that had reached the write-behind queue are not counted. */
+  public long lostBytes() {
+    lock.lock();
+    try {
+      return lostBytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The point reached now. */
   public long now() {
     lock.lock();

@@ -64,6 +64,9 @@ public final class MetaSession {
   private final AtomicInteger lockedFiles = new AtomicInteger();
   private volatile boolean leased;
 
+  /** Completes when the session is lost and the rest of the client has taken note. */
+  final CompletableFuture<Void> lossHandled = new CompletableFuture<>();
+
   MetaSession(SessionId id, SessionParts parts, Consumer<MetaSession> onGone) {
     this.id = id;
     this.calls = parts.commands();

@@ -121,7 +121,7 @@ public final class MetadataClient implements AutoCloseable {
             new SessionKeeper.Listener() {
               @Override
               public void lost(MetaSession session) {
-                background.execute(() -> owner.sessionLost(session));
+                owner.sessionLost(session);
               }
 
               @Override
@@ -214,6 +214,11 @@ public final class MetadataClient implements AutoCloseable {
   /** The live session, or null. */
   public @Nullable MetaSession sessionIfAlive() {
     return keeper.ifAlive();
+  }
+
+  /** Returns when the owner has handled every session that has been lost. ETIMEDOUT. */
+  public void awaitLossHandled() {
+    keeper.awaitLossHandled();
   }
 
   /** The leader last heard of, or null. */
@@ -312,7 +317,15 @@ public final class MetadataClient implements AutoCloseable {
 
   /** As {@link #mutate} for one that makes an inode. */
   public Result make(Function<InodeId, Mutation> make) {
-    return inSession(session -> session.submitMake(make), "MakeNode");
+    return make(make, () -> {});
+  }
+
+  /** As {@link #mutate(Mutation, Runnable)} for one that makes an inode. */
+  public Result make(Function<InodeId, Mutation> make, Runnable check) {
+    return inSession(session -> {
+      check.run();
+      return session.submitMake(make);
+    }, "MakeNode");
   }
 
   /**

@@ -60,6 +60,9 @@ final class SessionKeeper {
    */
   private UUID nonce = UUID.randomUUID();
 
+  /** The last session opened, alive or not. */
+  private volatile @Nullable MetaSession last;
+
   private final OutageLog outage = new OutageLog();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -88,7 +91,7 @@ final class SessionKeeper {
 
   /** Hears of sessions. Called on any thread; must not block. */
   interface Listener {
-    /** A session is lost, and with it whatever was not committed. */
+    /** A session is lost, and with it whatever was not committed. The next one waits for this. */
     void lost(MetaSession session);
 
     /** The server's answer to a keep-alive. */
@@ -127,6 +130,14 @@ final class SessionKeeper {
       return known != null ? known : open(deadline);
     } finally {
       opening.unlock();
+    }
+  }
+
+  /** If the last session is lost, returns when the listener has heard of it. ETIMEDOUT. */
+  void awaitLossHandled() {
+    MetaSession session = last;
+    if (session != null && !session.alive()) {
+      Void _ = Waiting.on(session.lossHandled, parts.deadline(), "end of session " + session.id());
     }
   }
 
@@ -214,7 +225,9 @@ final class SessionKeeper {
       LOG.warn(
           "session {} not closed, the server will expire it: {}", session.id(), e.getMessage());
     }
-    session.end("closed");
+    if (session.end("closed")) {
+ session.lossHandled.complete(null);
+}
   }
 
   private void lose(MetaSession session, String reason) {
@@ -230,7 +243,13 @@ final class SessionKeeper {
     }
     if (wasAlive) {
       LOG.error("session {} is lost: {}", session.id(), reason);
-      listener.lost(session);
+      parts.background().execute(() -> {
+ try {
+ listener.lost(session);
+ } finally {
+ session.lossHandled.complete(null);
+ }
+ });
     }
   }
 
@@ -254,7 +273,9 @@ final class SessionKeeper {
   }
 
   private MetaSession open(Deadline deadline) {
-    Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
+    // Otherwise a change could be committed on top of a loss that is not fenced yet.
+ awaitLossHandled();
+Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
     while (true) {
       HostPort leader = leaders.await(deadline);
       if (deadline.passed()) { // a leader that answers within no time would be held for lost
@@ -286,6 +307,7 @@ final class SessionKeeper {
   private MetaSession begin(Result.SessionOpened opened, long sentNanos) {
     Consumer<MetaSession> onGone = gone -> lose(gone, "the server does not know it");
     MetaSession session = new MetaSession(opened.session(), parts, onGone);
+last = session;
     lock.lock();
     try {
       current = session;

@@ -4,13 +4,11 @@ import io.distfs.client.access.AccessTimes;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.file.Files;
-import io.distfs.client.lease.Name;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -19,8 +17,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirtyOutcomes {
   private static final Logger LOG = LoggerFactory.getLogger(DirtyOutcomes.class);
-
-  /** So many are named at a time. */
-  private static final int NAMED_MAX = 1000;
 
   private final MetadataClient metadata;
   private final MetadataCache cache;
@@ -64,7 +57,10 @@ public final class DirtyOutcomes {
       lose(change);
       return;
     }
-    boolean isAsTold = isAsTold(outcome.result(), change.subject());
+    if (change.mutation() instanceof Mutation.WriteData write) {
+ files.rescue().blocks().release(write.blocks());
+}
+boolean isAsTold = isAsTold(outcome.result(), change.subject());
     for (Attributes one : change.after()) {
       if (!isAsTold) {
         cache.invalidate(one.inode());
@@ -106,28 +102,17 @@ public final class DirtyOutcomes {
   }
 
   /** Tells the log and the front end what was lost since the last call. */
-  public void report() {
+  public synchronized void report() {
     List<Foreseen> all = new ArrayList<>();
     for (Foreseen next = lost.poll(); next != null; next = lost.poll()) {
       all.add(next);
     }
-    if (all.isEmpty()) {
-      return;
-    }
-    LOG.error("{} acknowledged changes may not have reached the servers", all.size());
-    Function<InodeId, String> paths = cache.paths();
-    files.nameLost(all.stream().limit(NAMED_MAX).map(change -> line(change, paths)).toList());
+    if (all.isEmpty() && !files.rescue().hasUnsent()) {
+return;
+}
+files.nameLost(files.rescue().report(all, cache.entriesByInode()));
     background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
   }
 
-  private static String line(Foreseen change, Function<InodeId, String> paths) {
-    String names =
-        Name.changedBy(change.mutation()).stream()
-            .map(name -> paths.apply(name.directory()) + "/" + name.name())
-            .collect(Collectors.joining(" to "));
-    return Footprint.of(change.mutation()).kind().label()
-        + " of "
-        + (names.isEmpty() ? paths.apply(change.subject().inode()) : names)
-        + " not saved";
-  }
+  
 }

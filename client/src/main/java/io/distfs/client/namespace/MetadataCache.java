@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,9 +181,9 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     return !(names.last(directory, name) instanceof NameCache.Known.Absent);
   }
 
-  /** See {@link NameCache#paths}. */
-  Function<InodeId, String> paths() {
-    return names.paths();
+  /** See {@link NameCache#entriesByInode}. */
+  Map<InodeId, Footprint.Entry> entriesByInode() {
+    return names.entriesByInode();
   }
 
   /** Counts this client's changes in a directory; read it before requesting entries. */

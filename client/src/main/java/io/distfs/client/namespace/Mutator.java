@@ -6,10 +6,12 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.rules.Effect;
 import io.distfs.shared.rules.Prediction;
@@ -76,7 +78,7 @@ final class Mutator {
           return withId.apply(inode);
         };
     Effect predicted = behind.<Effect>ahead(() -> queueCreation(template, assign));
-    return predicted != null ? predicted : commit(template, () -> metadata.make(assign));
+    return predicted != null ? predicted : commit(template, () -> metadata.make(assign, () -> admit(template)));
   }
 
   /** Writes a change behind; null, with nothing changed, if it has to be synchronous. */
@@ -86,10 +88,11 @@ final class Mutator {
 
   /** Makes a change synchronously. */
   Effect send(Mutation mutation) {
-    return commit(mutation, () -> metadata.mutate(mutation));
+    return commit(mutation, () -> metadata.mutate(mutation, () -> admit(mutation)));
   }
 
   private @Nullable Effect queueChange(Mutation requested) {
+admit(requested);
     long now = clock.nanos();
     Prediction.Predicted predicted = prediction.ofChange(requested, clock.now());
     if (predicted == null) {
@@ -113,7 +116,8 @@ final class Mutator {
   }
 
   private @Nullable Effect queueCreation(Mutation template, Function<InodeId, Mutation> assign) {
-    long now = clock.nanos();
+admit(template);
+long now = clock.nanos();
     Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
     if (predicted == null) {
       return null;
@@ -146,6 +150,16 @@ final class Mutator {
           }
           return apply(Effect.committed(mutation, result), MetadataCache.Source.RESPONSE, sent);
         });
+  }
+
+  /** Called once the session is chosen: the losses of the previous one are known by then. */
+  private void admit(Mutation mutation) {
+    LossFence fence = files.rescue().fence();
+    if (fence.wasRaised()) {
+      Footprint footprint = Footprint.of(mutation);
+      // A rename may publish a damaged directory. Removing a damaged file does no harm.
+      fence.admitChange(footprint.kind() == MutationKind.REMOVE ? footprint.inodes() : affectedInodes(footprint));
+    }
   }
 
   private List<InodeId> affectedInodes(Footprint footprint) {

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
 import io.distfs.shared.cluster.HostPort;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine what servers on other machines know this one by; null to stay on this one
  * @param writeBehind whether small changes return before the servers have them, where nobody else
  *     looks at what they touch
+ * @param rescueDirectories where a mount saves acknowledged content that it cannot deliver, tried in order
  */
 public record ClientSettings(
     List<HostPort> servers,
@@ -39,7 +41,7 @@ public record ClientSettings(
     boolean localReads,
     String serverUser,
     @Nullable Machine machine,
-    boolean writeBehind) {
+    boolean writeBehind, List<Path> rescueDirectories) {
   /** 30 s. */
   public static final Duration OPERATION_DEADLINE_DEFAULT = Duration.ofSeconds(30);
 
@@ -63,6 +65,12 @@ public record ClientSettings(
 
   public ClientSettings {
     servers = List.copyOf(servers);
+    rescueDirectories = List.copyOf(rescueDirectories);
+  }
+
+  /** Without rescue directories. */
+  public ClientSettings(List<HostPort> servers, String name, Duration operationDeadline, Duration cacheTimeout, long blockCacheBytes, long writeBufferBytes, int readaheadBytesMax, Duration writebackAge, AccessTimePolicy accessTimes, boolean localReads, String serverUser, @Nullable Machine machine, boolean writeBehind) {
+    this(servers, name, operationDeadline, cacheTimeout, blockCacheBytes, writeBufferBytes, readaheadBytesMax, writebackAge, accessTimes, localReads, serverUser, machine, writeBehind, List.of());
   }
 
   /** For servers on this machine. */
@@ -133,8 +141,8 @@ public record ClientSettings(
         localReads,
         serverUser,
         machine,
-        writeBehind);
-  }
+        writeBehind, rescueDirectories);
+}
 
   /** The same, for servers on other machines too. */
   public ClientSettings withMachine(@Nullable Machine known) {
@@ -151,8 +159,8 @@ public record ClientSettings(
         localReads,
         serverUser,
         known,
-        writeBehind);
-  }
+        writeBehind, rescueDirectories);
+}
 
   /** The same, where small changes wait for the servers or do not. */
   public ClientSettings withWriteBehind(boolean behind) {
@@ -168,7 +176,11 @@ public record ClientSettings(
         accessTimes,
         localReads,
         serverUser,
-        machine,
-        behind);
+        machine, behind, rescueDirectories);
+  }
+
+  /** The same with other rescue directories. */
+  public ClientSettings withRescueDirectories(List<Path> directories) {
+    return new ClientSettings(servers, name, operationDeadline, cacheTimeout, blockCacheBytes, writeBufferBytes, readaheadBytesMax, writebackAge, accessTimes, localReads, serverUser, machine, writeBehind, directories);
   }
 }

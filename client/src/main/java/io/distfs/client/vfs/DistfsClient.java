@@ -32,6 +32,7 @@ import io.distfs.client.namespace.InvalidationQueue;
 import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
 import io.distfs.client.namespace.Resolver;
+import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
@@ -149,8 +150,7 @@ public final class DistfsClient {
                     settings.writeBufferBytes(),
                     settings.readaheadBytesMax(),
                     InlineSegment.BYTES_MAX,
-                    settings.writebackAge(),
-                    deadline)));
+                    settings.writebackAge(), deadline)), new Rescue(settings.rescueDirectories(), settings.name(), background));
     AccessTimes access =
         new AccessTimes(
             settings.accessTimes(),
@@ -171,8 +171,10 @@ public final class DistfsClient {
     late.wired = new Wired(cache, files, locks, invalidations, outcomes);
     Runnable onClosed =
         () -> {
-          outcomes.report();
-          background.close();
+          files.sessionLost();
+outcomes.report();
+files.rescue().awaitSaved();
+background.close();
           cached.close();
           blocks.close();
           calls.close();
@@ -187,7 +189,11 @@ public final class DistfsClient {
     metadata.onTick(_ -> blocks.tick());
     metadata.onTick(_ -> files.tick());
     metadata.onTick(_ -> behind.tick());
-    metadata.onTick(_ -> outcomes.report());
+    metadata.onTick(_ -> {
+ if (metadata.sessionIfAlive() != null) { // a lost one is reported once all its parts are known
+ outcomes.report();
+ }
+ });
     metadata.onTick(_ -> access.tick());
     if (leased != null) {
       LeaseKeeper keeper =
@@ -236,6 +242,7 @@ public final class DistfsClient {
     public void sessionLost(MetaSession session) {
       wired().files.sessionLost();
       wired().locks.sessionLost(session);
+wired().outcomes.report();
     }
 
     /** Asked about what has lost its last name: from now on no open relies on what was believed. */

@@ -437,7 +437,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void syncDirectory(InodeId inode) {
     files.syncNames();
-    listings.reportLosses(inode);
+    files.reportLosses(inode, () -> listings.reportLosses(inode));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,12 @@ final class TestClient implements AutoCloseable {
     this.vfs =
         DistfsClient.connect(
             settings.withWriteBehind(true), cluster, FakeCluster.placement(), clock);
+  }
+
+  /** One that saves what it cannot deliver. */
+  TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
+    ClientSettings settings = ClientSettings.defaults(cluster.addresses(), "test").withWriteBehind(true).withRescueDirectories(rescueDirectories);
+    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), ClientClock.system());
   }
 
   /** One that believes what it knows for an hour. */

@@ -12,6 +12,7 @@ import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.SecurityLabels;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
+import io.distfs.mount.config.RescueDirectories;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.jnr.FuseMount;
 import io.distfs.mount.option.MountOptions;
@@ -199,7 +200,8 @@ public final class MountAssembly {
             accessTimes(settings),
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))
-        .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND));
+        .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND))
+.withRescueDirectories(RescueDirectories.of(config.get(MountKeys.RESCUE_DIRECTORY), point, Unmounter.isRoot()));
   }
 
   private static AccessTimePolicy accessTimes(MountSettings settings) {

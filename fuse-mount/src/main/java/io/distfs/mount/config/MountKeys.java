@@ -171,6 +171,12 @@ public final class MountKeys {
           "Let close, mkdir and other small changes return before they are committed; fsync"
               + " waits for them.");
 
+  /** Where undeliverable content is saved. */
+  public static final ConfigKey<Optional<Path>> RESCUE_DIRECTORY =
+      ConfigKey.of("rescue-directory", ConfigType.pathOr("auto"), "auto",
+          "Local directory for written data that cannot be delivered; auto is"
+              + " /var/lib/distfs-rescue for root, otherwise ~/.local/state/distfs/rescue.");
+
   /** Times of access. */
   public static final ConfigKey<AccessTimePolicy.Mode> ACCESS_TIME =
       ConfigKey.of(
@@ -216,6 +222,7 @@ public final class MountKeys {
           LOCAL_READS,
           WRITEBACK_AGE,
           WRITE_BEHIND,
+RESCUE_DIRECTORY,
           ACCESS_TIME,
           LOG_FILE,
           LOG_LEVEL);

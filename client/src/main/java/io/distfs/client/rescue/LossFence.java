@@ -1,0 +1,77 @@
+package io.distfs.client.rescue;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Fails the next change and the next fsync of each inode that has lost changes, so that a job cannot
+ * finish over a gap. The two errors are independent: an fsync by another program must not consume
+ * the one that stops the job. Thread-safe.
+ */
+public final class LossFence {
+  /** More than a full write-behind queue can touch. Beyond it the oldest are dropped. */
+  private static final int INODES_MAX = 1 << 17;
+
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final LinkedHashSet<InodeId> changes = new LinkedHashSet<>();
+
+  @GuardedBy("lock")
+  private final LinkedHashSet<InodeId> syncs = new LinkedHashSet<>();
+
+  private volatile boolean raised;
+
+  LossFence() {}
+
+  void raise(Collection<InodeId> inodes) {
+    lock.lock();
+    try {
+      for (LinkedHashSet<InodeId> pending : List.of(changes, syncs)) {
+        pending.addAll(inodes);
+        while (pending.size() > INODES_MAX) {
+          pending.removeFirst();
+        }
+      }
+      raised = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** False as long as this client has lost nothing. */
+  public boolean wasRaised() {
+    return raised;
+  }
+
+  /** Throws EIO if this is the first change of one of the inodes since its loss. */
+  public void admitChange(List<InodeId> inodes) {
+    if (raised) {
+      admit(inodes, false);
+    }
+  }
+
+  /** Throws EIO if this is the first fsync of the inode since its loss. */
+  public void admitSync(InodeId inode) {
+    if (raised) {
+      admit(List.of(inode), true);
+    }
+  }
+
+  private void admit(List<InodeId> inodes, boolean isSync) {
+    lock.lock();
+    try {
+      if ((isSync ? syncs : changes).removeAll(inodes)) {
+        throw new FsException(Errno.EIO, "earlier changes to inodes " + inodes + " were lost; see the mount's log");
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

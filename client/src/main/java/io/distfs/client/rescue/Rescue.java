@@ -1,0 +1,130 @@
+package io.distfs.client.rescue;
+
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.call.Waiting;
+import io.distfs.shared.fs.ByteRange;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.transport.Payload;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles acknowledged changes that cannot be delivered: raises the {@link LossFence}, logs paths
+ * and byte counts, and saves the content on this machine. Thread-safe.
+ */
+public final class Rescue {
+  private static final Logger LOG = LoggerFactory.getLogger(Rescue.class);
+
+  /** Lines logged per loss; the manifest has all. */
+  private static final int LINES_MAX = 1000;
+
+  private final List<Path> directories;
+  private final String mount;
+  private final Executor background;
+  private final LossFence fence = new LossFence();
+  private final RetainedBlocks blocks = new RetainedBlocks();
+  private final Queue<Unsent> unsent = new ConcurrentLinkedQueue<>();
+  private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
+
+  /**
+   * Content that had not reached the write-behind queue.
+   *
+   * @param size of the file as its writer saw it
+   * @param fences false if the next change fails already, with a more precise error
+   */
+  public record Unsent(InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences) {}
+
+  /**
+   * Nothing is written before the first loss.
+   *
+   * @param directories tried in order; with none, losses are only reported
+   * @param mount host and mount point, for the manifest
+   */
+  public Rescue(List<Path> directories, String mount, Executor background) {
+    this.directories = List.copyOf(directories);
+    this.mount = mount;
+    this.background = background;
+  }
+
+  /** The errors that affected inodes have yet to return. */
+  public LossFence fence() {
+    return fence;
+  }
+
+  /** The content of the blocks that queued writes reference. */
+  public RetainedBlocks blocks() {
+    return blocks;
+  }
+
+  /** Takes over content for the next {@link #report}. Does not block. */
+  public void add(Unsent content) {
+    unsent.add(content);
+  }
+
+  /** Whether content waits for a report. */
+  public boolean hasUnsent() {
+    return !unsent.isEmpty();
+  }
+
+  /**
+   * Fences a loss, and starts to save it. One caller at a time.
+   *
+   * @param changes of the write-behind queue, in order; they precede all {@link Unsent} content
+   * @param names the last known directory entry of each inode
+   * @return one line for each lost file or change
+   */
+  public List<String> report(List<Foreseen> changes, Map<InodeId, Footprint.Entry> names) {
+    Loss loss = new Loss(names);
+    changes.forEach(change -> loss.add(change, blocks));
+    for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
+      loss.content(next.inode).add(next.places, next.data);
+      loss.content(next.inode).extendTo(next.size);
+      if (next.fences) {
+        loss.touch(next.inode);
+      }
+    }
+    fence.raise(loss.affected());
+    List<String> lines = lines(loss);
+    CompletableFuture<Void> earlier = saved;
+    saved = earlier.thenRunAsync(() -> save(loss), background).exceptionally(failure -> {
+      LOG.error("the rescue of unsent content failed", failure);
+      return null;
+    });
+    return lines;
+  }
+
+  private static List<String> lines(Loss loss) {
+    List<String> changes = loss.changes();
+    LOG.error("{} acknowledged bytes in {} files and {} other changes may not have reached the servers", loss.bytes(), loss.files().size(), changes.size());
+    return Stream.concat(
+            loss.files().stream().map(file -> loss.path(file) + ": " + loss.content(file).bytes() + " bytes"),
+            changes.stream())
+        .limit(LINES_MAX)
+        .map(what -> what + " not saved")
+        .toList();
+  }
+
+  private void save(Loss loss) {
+    try (loss) {
+      for (Path directory : directories) {
+        if (RescueDirectory.save(directory, mount, loss)) {
+          return;
+        }
+      }
+    }
+  }
+
+  /** Returns when every loss reported so far is saved, or could not be. */
+  public void awaitSaved() {
+    Waiting.until(saved);
+  }
+}

@@ -1,0 +1,169 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Acknowledged changes of a session that the leader has ended. */
+class RescueTest {
+  private static final byte[] SMALL = TestClient.random(1, 3000);
+  private static final byte[] LARGE = TestClient.random(2, 200_000);
+  private static final Credentials WHO = Credentials.ROOT;
+
+  @TempDir private Path rescue;
+  private final LeasingCluster cluster = new LeasingCluster(1);
+  private TestClient client;
+  private Vfs vfs;
+  private InodeId out;
+
+  /** The first rescue directory cannot be created. */
+  @BeforeEach
+  void lease() {
+    cluster.letsWrite = true;
+    cluster.spareBytes(1L << 40);
+    client = new TestClient(cluster, List.of(Path.of("/dev/null/rescue"), rescue));
+    vfs = client.vfs;
+    client.takeLeases(_ -> {});
+    out = vfs.makeNode(InodeId.ROOT, FileName.of("out"), NewMode.of(0040755), 0, WHO).inode();
+    put("old", LARGE);
+    vfs.syncAll();
+  }
+
+  @AfterEach
+  void close() {
+    drop(Void.class);
+    client.close();
+  }
+
+  private Vfs.OpenFile create(String name) {
+    return vfs.create(out, FileName.of(name), NewMode.of(0644), TestClient.CREATE, WHO);
+  }
+
+  private void put(String name, byte[] bytes) {
+    Vfs.OpenFile file = create(name);
+    client.write(file, 0, bytes);
+    vfs.flush(file);
+    vfs.release(file);
+  }
+
+  private void drop(Class<?>... kinds) {
+    cluster.faults = message -> Stream.of(kinds).anyMatch(kind -> kind.isInstance(message)) ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+  }
+
+  private void endSession() {
+    cluster.forgetSessions();
+    drop(Void.class);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> find("manifest.json").isPresent());
+  }
+
+  private Optional<Path> find(String suffix) {
+    return list(rescue).flatMap(RescueTest::list).filter(path -> path.toString().endsWith(suffix)).findAny();
+  }
+
+  private static Stream<Path> list(Path directory) {
+    return Stream.of(Objects.requireNonNull(directory.toFile().list())).map(directory::resolve);
+  }
+
+  private Path saved(String suffix) {
+    return find(suffix).orElseThrow();
+  }
+
+  @Test
+  void contentIsSavedFromEveryStageOfItsWay() throws IOException {
+    drop(Command.class);
+    put("inline", SMALL);
+    put("uploaded", LARGE);
+    client.write(create("buffered"), 0, LARGE);
+    drop(Command.class, BlockPiece.class);
+    put("in flight", LARGE);
+    endSession();
+    assertThat(saved("-inline")).hasBinaryContent(SMALL);
+    for (String name : List.of("-uploaded", "-buffered", "-in_flight")) {
+      assertThat(saved(name)).hasBinaryContent(LARGE);
+    }
+    assertThat(Files.getPosixFilePermissions(saved("-inline").getParent())).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    Awaitility.await().untilAsserted(() -> assertThat(vfs.unsavedFiles())
+        .contains("./out/inline: 3000 bytes not saved", "./out/in flight: 200000 bytes not saved")
+        .noneMatch(line -> line.contains(" 0 bytes")));
+  }
+
+  @Test
+  void overwritesTruncationsAndRenamesAreReplayed() {
+    drop(Command.class);
+    Vfs.OpenFile file = create("temporary");
+    client.write(file, 0, SMALL);
+    vfs.flush(file);
+    vfs.setAttributes(file.inode(), file, AttributeChange.ofSize(3), WHO);
+    vfs.rename(out, FileName.of("temporary"), out, FileName.of("final"), 0, WHO);
+    client.write(file, 2, new byte[] {7, 8});
+    endSession();
+    assertThat(saved("-final")).hasBinaryContent(new byte[] {SMALL[0], SMALL[1], 7, 8});
+    assertThat(saved("manifest.json")).content().isEqualToIgnoringWhitespace(
+        """
+        {"version": 1, "mount": "test",
+         "files": [{"path": "./out/final", "savedAs": "%d-final", "size": 4, "unsentBytes": 4,
+                    "complete": true, "ranges": [[0, 4]]}],
+         "changes": ["creation of ./out/temporary", "attributes of ./out/final",
+                     "renaming of ./out/temporary to ./out/final"]}
+        """.formatted(file.inode().value()));
+  }
+
+  @Test
+  void nextChangeOfEachAffectedInodeFailsWhateverOthersHaveSynced() {
+    Vfs.OpenFile journal = vfs.open(vfs.lookup(out, FileName.of("old")).inode(), TestClient.APPEND | 1, WHO);
+    drop(Command.class);
+    client.write(journal, 0, SMALL);
+    vfs.flush(journal);
+    endSession();
+    assertThat(saved("manifest.json")).content().containsIgnoringWhitespaces("\"complete\": false, \"ranges\": [[200000, 3000]]");
+
+    Vfs.OpenFile unrelated = client.create("unrelated");
+    TestClient.assertErrno(Errno.EIO, () -> vfs.sync(unrelated, false));
+    List<Runnable> calls = List.of(() -> vfs.syncDirectory(out), () -> create("_SUCCESS"), () -> client.write(journal, 0, SMALL));
+    for (Runnable call : calls) {
+      TestClient.assertErrno(Errno.EIO, call::run);
+      call.run();
+    }
+  }
+
+  @Test
+  void directoryWithAGapIsNotPublishedByARename() {
+    drop(Command.class);
+    put("part", SMALL);
+    endSession();
+    TestClient.assertErrno(Errno.EIO, () -> vfs.rename(InodeId.ROOT, FileName.of("out"), InodeId.ROOT, FileName.of("done"), 0, WHO));
+  }
+
+  @Test
+  void closingWithoutServersSavesWhatIsUnsent() {
+    drop(Command.class, BlockPiece.class);
+    put("small", SMALL);
+    put("large", LARGE);
+    vfs.close(Duration.ofMillis(100));
+    assertThat(saved("-small")).hasBinaryContent(SMALL);
+    assertThat(saved("-large")).hasBinaryContent(LARGE);
+  }
+}
