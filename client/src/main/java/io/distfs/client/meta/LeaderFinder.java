@@ -58,9 +58,9 @@ final class LeaderFinder {
 
   /** What the servers say when each is asked once. */
   private record Round(
-      CompletableFuture<Optional<HostPort>> found, Queue<ServerId> named, Set<ServerId> answered) {
-    Round() {
-      this(new CompletableFuture<>(), new ConcurrentLinkedQueue<>(), ConcurrentHashMap.newKeySet());
+      CompletableFuture<Optional<HostPort>> found, Queue<ServerId> named, Set<ServerId> answered, Queue<String> successors) {
+ Round() {
+      this(new CompletableFuture<>(), new ConcurrentLinkedQueue<>(), ConcurrentHashMap.newKeySet(), new ConcurrentLinkedQueue<>());
     }
   }
 
@@ -223,7 +223,14 @@ final class LeaderFinder {
     } catch (FsException late) {
       lastFailure = Reasons.of(late);
     }
-    settle(found, isMajority(round.answered()));
+    boolean canElect = isMajority(round.answered());
+    String recovered = round.successors().peek();
+    if (canElect) {
+      successor = null; // a majority of this cluster goes on without a recovered server
+    } else if (found == null && recovered != null) {
+      replaced(recovered);
+    }
+    settle(found, canElect);
     return found;
   }
 
@@ -237,7 +244,7 @@ final class LeaderFinder {
       RuntimeException failure = thrown == null ? null : Waiting.failure(thrown);
       lastFailure = Reasons.of(failure);
       if (failure instanceof FsException known && known.errno() == Errno.ESTALE) {
-        replaced(String.valueOf(known.detail()));
+        round.successors().add(String.valueOf(known.detail()));
       }
       return;
     }

@@ -1,12 +1,16 @@
 package io.distfs.client.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HoldsNothing;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.ClusterState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -141,5 +145,24 @@ class ConnectTest {
     goesOnAfter(Duration.ofSeconds(29), connected);
     failsAfter(
         Duration.ofSeconds(1), connected, "servers responded, but no leader was found: none of");
+  }
+
+  @Test
+  void recoveredServerIsIgnoredWhileAMajorityElects() {
+    FakeCluster split = new FakeCluster(SERVERS) {
+      @Override
+      public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
+        return to.equals(addresses().getFirst())
+            ? CompletableFuture.failedFuture(new FsException(Errno.ESTALE, "recovered"))
+            : super.cluster(to, deadline);
+      }
+    };
+    LeaderFinder finder = new LeaderFinder(split, split.addresses(), new Outage(clock, DEADLINE));
+    split.elect();
+    finder.refresh();
+    assertThat(finder.isHopeful()).isTrue();
+    split.kill(2);
+    finder.refresh();
+    assertThatThrownBy(finder::requireHope).hasMessageContaining("recovered");
   }
 }
