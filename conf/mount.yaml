@@ -52,6 +52,9 @@
 # Let close, mkdir and other small changes return before they are committed; fsync waits for them.
 #write-behind: true
 
+# Local directory for written data that cannot be delivered; auto is /var/lib/distfs-rescue for root, otherwise ~/.local/state/distfs/rescue.
+#rescue-directory: auto
+
 # When reads update atime: relatime, noatime or strictatime, as in mount(8).
 #access-time: relatime
 

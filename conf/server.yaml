@@ -25,7 +25,7 @@
 # Off-heap metadata write buffer (memtables); auto is 128MiB, less on a disk below 4GiB.
 #metadata-buffer: auto
 
-# How long an unresponsive mount keeps its locks and unlinked open files; takes effect once all servers have the same value.
+# How long other mounts wait for the locks and files of an unresponsive one; takes effect once all servers have the same value.
 #session-timeout: 20s
 
 # Address for the dashboard, metrics and probes, or off; auto is 127.0.0.1 with the port of 'listen' plus 1000.

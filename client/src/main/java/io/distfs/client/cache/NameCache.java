@@ -135,13 +135,13 @@ public final class NameCache {
   /** The printable path of an inode from the root, as far as these entries lead. */
   public static String path(Map<InodeId, Footprint.Entry> names, InodeId inode) {
     StringBuilder path = new StringBuilder();
-      Set<InodeId> seen = new HashSet<>(); // old names may go round in a circle
-      InodeId at = inode;
-      for (Footprint.Entry key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
-        path.insert(0, "/" + key.name());
-at = key.directory();
-      }
-      return (at.equals(InodeId.ROOT) ? "." : "(inode " + at + ")") + path;
+    Set<InodeId> seen = new HashSet<>(); // old names may go round in a circle
+    InodeId at = inode;
+    for (Footprint.Entry key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
+      path.insert(0, "/" + key.name());
+      at = key.directory();
+    }
+    return (at.equals(InodeId.ROOT) ? "." : "(inode " + at + ")") + path;
   }
 
   /** Grows with every own change in the directory; to be read before asking. */

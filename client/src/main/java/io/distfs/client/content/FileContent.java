@@ -58,7 +58,11 @@ public final class FileContent {
    * @param undeliverable sees each batch that is given up, oldest first, with the size of the file;
    *     called under the lock
    */
-  public FileContent(InodeId inode, ChunkPool pool, WriteErrors errors, ObjLongConsumer<FlushBatch> undeliverable) {
+  public FileContent(
+      InodeId inode,
+      ChunkPool pool,
+      WriteErrors errors,
+      ObjLongConsumer<FlushBatch> undeliverable) {
     this.undeliverable = undeliverable;
     this.inode = inode;
     this.errors = errors;

@@ -83,8 +83,8 @@ public final class FlushQueue {
 
   /** All batches, oldest first. */
   List<FlushBatch> all() {
- return List.copyOf(batches);
-}
+    return List.copyOf(batches);
+  }
 
   /** The one whose turn it is, or null. */
   @Nullable FlushBatch first() {

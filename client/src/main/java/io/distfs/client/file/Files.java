@@ -59,7 +59,7 @@ public final class Files {
   private final WriteThrottle throttle;
   private final CloseBarrier closed;
   private final WriteBehind behind;
-private final Rescue rescue;
+  private final Rescue rescue;
 
   public Files(FileParts parts) {
     this(parts, new Rescue(List.of(), "", parts.background()));
@@ -77,7 +77,8 @@ private final Rescue rescue;
     this.closed = new CloseBarrier(parts.metadata());
     this.room = new RoomGate(parts);
     var shared =
-        new OpenInode.Shared(parts, pool, new BatchCommitter(parts, space, room, rescue.blocks()), buffered, rescue);
+        new OpenInode.Shared(
+            parts, pool, new BatchCommitter(parts, space, room, rescue.blocks()), buffered, rescue);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
@@ -156,10 +157,13 @@ private final Rescue rescue;
       while (source.hasRemaining()) {
         int take = Math.min(WRITE_BYTES_MAX, source.remaining());
         ByteBuffer part = source.slice(source.position(), take);
-        file.write(at, part, from -> {
-admitChange(file.inode());
-descriptor.tellLoss(from);
-});
+        file.write(
+            at,
+            part,
+            from -> {
+              admitChange(file.inode());
+              descriptor.tellLoss(from);
+            });
         source.position(source.position() + take);
         at = at < 0 ? at : at + take;
       }
@@ -198,7 +202,7 @@ descriptor.tellLoss(from);
     long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
     RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
     admitChange(target.inode());
-return copies.copy(range, target.file(), targetOffset, check);
+    return copies.copy(range, target.file(), targetOffset, check);
   }
 
   /** syncfs(2): everything written before is durable; throws the first failure there is. */
@@ -319,7 +323,7 @@ return copies.copy(range, target.file(), targetOffset, check);
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     OpenInode file = open.find(inode);
     admitChange(inode);
-Attributes after =
+    Attributes after =
         changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);
     Long size = change.size();
     if (file == null && size != null && size == 0) {
@@ -336,7 +340,7 @@ Attributes after =
   public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
     admitChange(through.inode());
-return merged(changes.inOrder(through.file(), change, credentials, check));
+    return merged(changes.inOrder(through.file(), change, credentials, check));
   }
 
   /** Whether something written to an inode here has no place among the changes yet. */
@@ -397,7 +401,7 @@ return merged(changes.inOrder(through.file(), change, credentials, check));
       throw new FsException(Errno.EOPNOTSUPP, "fallocate mode " + mode);
     }
     admitChange(descriptor.inode());
-changes.allocate(descriptor.file(), mode, offset, length, check);
+    changes.allocate(descriptor.file(), mode, offset, length, check);
   }
 
   /** Attributes with what is written here and not committed counted in. */

@@ -33,13 +33,14 @@ public final class OpenFiles {
   private final OpenInodes inodes;
   private final FileChanges changes;
   private final Unsaved unsaved;
-private final LossFence fence;
+  private final LossFence fence;
 
   /** Descriptors that are closed, and count as open until their files are flushed. */
   private final AtomicInteger closing = new AtomicInteger();
 
-  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved, LossFence fence) {
-this.fence = fence;
+  OpenFiles(
+      FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved, LossFence fence) {
+    this.fence = fence;
     this.parts = parts;
     this.inodes = inodes;
     this.changes = changes;
@@ -97,10 +98,10 @@ this.fence = fence;
 
   /** Opens a file and truncates it, with one command to the server. */
   public OpenDescriptor openTruncated(InodeId inode, Credentials credentials) {
-fence.admitChange(List.of(inode));
- OpenInode file = inodes.acquire(inode);
- try {
- AttributeChange change = byName(file, AttributeChange.ofSize(0));
+    fence.admitChange(List.of(inode));
+    OpenInode file = inodes.acquire(inode);
+    try {
+      AttributeChange change = byName(file, AttributeChange.ofSize(0));
       Attributes attributes = changes.setAttributes(inode, file, change, credentials);
       return described(file, attributes);
     } catch (RuntimeException | Error e) {

@@ -52,7 +52,11 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** What all files have in common. */
   record Shared(
-      FileParts parts, ChunkPool pool, BatchCommitter committer, BufferedFiles buffered, Rescue rescue) {}
+      FileParts parts,
+      ChunkPool pool,
+      BatchCommitter committer,
+      BufferedFiles buffered,
+      Rescue rescue) {}
 
   /** Errors: those of an earlier use of the file that count, or new ones. */
   OpenInode(InodeId inode, Shared shared, WriteErrors errors) {
@@ -62,7 +66,7 @@ final class OpenInode implements WriteBehind.Gathering {
     this.buffered = shared.buffered();
     this.errors = errors;
     this.rescue = shared.rescue();
-this.content = new FileContent(inode, pool, errors, this::rescue);
+    this.content = new FileContent(inode, pool, errors, this::rescue);
     this.askedNanos = parts.clock().nanos();
   }
 
@@ -198,7 +202,13 @@ this.content = new FileContent(inode, pool, errors, this::rescue);
     boolean sessionEnded = !batch.session().alive();
     if (outlastsOutages() && (sessionEnded || closedAhead)) {
       rescued = true;
-      rescue.add(new Rescue.Unsent(inode(), size, batch.places(content.shiftOf(batch)), batch.payload(0, batch.bytes()), sessionEnded));
+      rescue.add(
+          new Rescue.Unsent(
+              inode(),
+              size,
+              batch.places(content.shiftOf(batch)),
+              batch.payload(0, batch.bytes()),
+              sessionEnded));
     }
   }
 

@@ -21,14 +21,14 @@ import java.util.List;
 final class WriteCommands {
 
   /** Retained blocks are committed early when they take one in so many bytes of the buffer. */
-private static final int RETAINED_SHARE = 4;
+  private static final int RETAINED_SHARE = 4;
 
-private final FileParts parts;
-private final RetainedBlocks retained;
+  private final FileParts parts;
+  private final RetainedBlocks retained;
   private final ContentAhead ahead;
 
   WriteCommands(FileParts parts, RetainedBlocks retained) {
-this.retained = retained;
+    this.retained = retained;
     this.parts = parts;
     this.ahead = new ContentAhead(parts);
   }
@@ -54,7 +54,8 @@ this.retained = retained;
     }
   }
 
-  private boolean writeBehind(FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
+  private boolean writeBehind(
+      FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
     batches.forEach(batch -> retain(batch, blocks)); // first: the change may end at once
     if (!ahead.write(file, batches.getFirst(), segments, blocks)) {
       retained.release(blocks);

@@ -24,7 +24,13 @@ public final class Unsaved {
 
   /** Names lost data; 0 bytes if the amount is not known here. */
   public void add(InodeId inode, long bytes, String reason) {
-    add("inode " + inode + ": " + (bytes == 0 ? "changes" : bytes + " bytes") + " not saved: " + reason);
+    add(
+        "inode "
+            + inode
+            + ": "
+            + (bytes == 0 ? "changes" : bytes + " bytes")
+            + " not saved: "
+            + reason);
   }
 
   /** Names something else that is lost. */

@@ -58,9 +58,16 @@ final class LeaderFinder {
 
   /** What the servers say when each is asked once. */
   private record Round(
-      CompletableFuture<Optional<HostPort>> found, Queue<ServerId> named, Set<ServerId> answered, Queue<String> successors) {
- Round() {
-      this(new CompletableFuture<>(), new ConcurrentLinkedQueue<>(), ConcurrentHashMap.newKeySet(), new ConcurrentLinkedQueue<>());
+      CompletableFuture<Optional<HostPort>> found,
+      Queue<ServerId> named,
+      Set<ServerId> answered,
+      Queue<String> successors) {
+    Round() {
+      this(
+          new CompletableFuture<>(),
+          new ConcurrentLinkedQueue<>(),
+          ConcurrentHashMap.newKeySet(),
+          new ConcurrentLinkedQueue<>());
     }
   }
 

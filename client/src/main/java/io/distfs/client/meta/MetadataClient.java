@@ -322,10 +322,12 @@ public final class MetadataClient implements AutoCloseable {
 
   /** As {@link #mutate(Mutation, Runnable)} for one that makes an inode. */
   public Result make(Function<InodeId, Mutation> make, Runnable check) {
-    return inSession(session -> {
-      check.run();
-      return session.submitMake(make);
-    }, "MakeNode");
+    return inSession(
+        session -> {
+          check.run();
+          return session.submitMake(make);
+        },
+        "MakeNode");
   }
 
   /**

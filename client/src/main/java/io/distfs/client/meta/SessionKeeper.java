@@ -226,8 +226,8 @@ final class SessionKeeper {
           "session {} not closed, the server will expire it: {}", session.id(), e.getMessage());
     }
     if (session.end("closed")) {
- session.lossHandled.complete(null);
-}
+      session.lossHandled.complete(null);
+    }
   }
 
   private void lose(MetaSession session, String reason) {
@@ -243,13 +243,16 @@ final class SessionKeeper {
     }
     if (wasAlive) {
       LOG.error("session {} is lost: {}", session.id(), reason);
-      parts.background().execute(() -> {
- try {
- listener.lost(session);
- } finally {
- session.lossHandled.complete(null);
- }
- });
+      parts
+          .background()
+          .execute(
+              () -> {
+                try {
+                  listener.lost(session);
+                } finally {
+                  session.lossHandled.complete(null);
+                }
+              });
     }
   }
 
@@ -274,8 +277,8 @@ final class SessionKeeper {
 
   private MetaSession open(Deadline deadline) {
     // Otherwise a change could be committed on top of a loss that is not fenced yet.
- awaitLossHandled();
-Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
+    awaitLossHandled();
+    Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
     while (true) {
       HostPort leader = leaders.await(deadline);
       if (deadline.passed()) { // a leader that answers within no time would be held for lost
@@ -307,7 +310,7 @@ Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
   private MetaSession begin(Result.SessionOpened opened, long sentNanos) {
     Consumer<MetaSession> onGone = gone -> lose(gone, "the server does not know it");
     MetaSession session = new MetaSession(opened.session(), parts, onGone);
-last = session;
+    last = session;
     lock.lock();
     try {
       current = session;

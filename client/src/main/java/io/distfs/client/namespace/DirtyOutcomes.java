@@ -58,9 +58,9 @@ public final class DirtyOutcomes {
       return;
     }
     if (change.mutation() instanceof Mutation.WriteData write) {
- files.rescue().blocks().release(write.blocks());
-}
-boolean isAsTold = isAsTold(outcome.result(), change.subject());
+      files.rescue().blocks().release(write.blocks());
+    }
+    boolean isAsTold = isAsTold(outcome.result(), change.subject());
     for (Attributes one : change.after()) {
       if (!isAsTold) {
         cache.invalidate(one.inode());
@@ -108,11 +108,9 @@ boolean isAsTold = isAsTold(outcome.result(), change.subject());
       all.add(next);
     }
     if (all.isEmpty() && !files.rescue().hasUnsent()) {
-return;
-}
-files.nameLost(files.rescue().report(all, cache.entriesByInode()));
+      return;
+    }
+    files.nameLost(files.rescue().report(all, cache.entriesByInode()));
     background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
   }
-
-  
 }

@@ -78,7 +78,9 @@ final class Mutator {
           return withId.apply(inode);
         };
     Effect predicted = behind.<Effect>ahead(() -> queueCreation(template, assign));
-    return predicted != null ? predicted : commit(template, () -> metadata.make(assign, () -> admit(template)));
+    return predicted != null
+        ? predicted
+        : commit(template, () -> metadata.make(assign, () -> admit(template)));
   }
 
   /** Writes a change behind; null, with nothing changed, if it has to be synchronous. */
@@ -92,7 +94,7 @@ final class Mutator {
   }
 
   private @Nullable Effect queueChange(Mutation requested) {
-admit(requested);
+    admit(requested);
     long now = clock.nanos();
     Prediction.Predicted predicted = prediction.ofChange(requested, clock.now());
     if (predicted == null) {
@@ -116,8 +118,8 @@ admit(requested);
   }
 
   private @Nullable Effect queueCreation(Mutation template, Function<InodeId, Mutation> assign) {
-admit(template);
-long now = clock.nanos();
+    admit(template);
+    long now = clock.nanos();
     Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
     if (predicted == null) {
       return null;
@@ -158,7 +160,8 @@ long now = clock.nanos();
     if (fence.wasRaised()) {
       Footprint footprint = Footprint.of(mutation);
       // A rename may publish a damaged directory. Removing a damaged file does no harm.
-      fence.admitChange(footprint.kind() == MutationKind.REMOVE ? footprint.inodes() : affectedInodes(footprint));
+      fence.admitChange(
+          footprint.kind() == MutationKind.REMOVE ? footprint.inodes() : affectedInodes(footprint));
     }
   }
 

@@ -35,12 +35,14 @@ final class Loss implements AutoCloseable {
     for (Attributes after : change.after()) {
       touch(after.inode());
       if (after.type() == FileType.REGULAR) {
-        content(after.inode()).extendTo(after.size()); // an open file forgets its size with the loss
+        content(after.inode())
+            .extendTo(after.size()); // an open file forgets its size with the loss
       }
     }
     if (change.mutation() instanceof Mutation.WriteData write) {
       for (Segment segment : write.segments()) {
-        content(inode).add(List.of(new ByteRange(segment.offset(), segment.length())), blocks.read(segment));
+        content(inode)
+            .add(List.of(new ByteRange(segment.offset(), segment.length())), blocks.read(segment));
       }
       blocks.release(write.blocks());
       return;
@@ -92,8 +94,13 @@ final class Loss implements AutoCloseable {
 
   private String describe(Foreseen change) {
     Footprint footprint = Footprint.of(change.mutation());
-    String entries = footprint.entries().stream().map(entry -> path(entry.directory()) + "/" + entry.name()).collect(Collectors.joining(" to "));
-    return footprint.kind().label() + " of " + (entries.isEmpty() ? path(change.subject().inode()) : entries);
+    String entries =
+        footprint.entries().stream()
+            .map(entry -> path(entry.directory()) + "/" + entry.name())
+            .collect(Collectors.joining(" to "));
+    return footprint.kind().label()
+        + " of "
+        + (entries.isEmpty() ? path(change.subject().inode()) : entries);
   }
 
   String path(InodeId inode) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Fails the next change and the next fsync of each inode that has lost changes, so that a job cannot
- * finish over a gap. The two errors are independent: an fsync by another program must not consume
- * the one that stops the job. Thread-safe.
+ * Fails the next change and the next fsync of each inode that has lost changes, so that a job
+ * cannot finish over a gap. The two errors are independent: an fsync by another program must not
+ * consume the one that stops the job. Thread-safe.
  */
 public final class LossFence {
   /** More than a full write-behind queue can touch. Beyond it the oldest are dropped. */
@@ -68,7 +68,8 @@ public final class LossFence {
     lock.lock();
     try {
       if ((isSync ? syncs : changes).removeAll(inodes)) {
-        throw new FsException(Errno.EIO, "earlier changes to inodes " + inodes + " were lost; see the mount's log");
+        throw new FsException(
+            Errno.EIO, "earlier changes to inodes " + inodes + " were lost; see the mount's log");
       }
     } finally {
       lock.unlock();

@@ -41,7 +41,8 @@ public final class Rescue {
    * @param size of the file as its writer saw it
    * @param fences false if the next change fails already, with a more precise error
    */
-  public record Unsent(InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences) {}
+  public record Unsent(
+      InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences) {}
 
   /**
    * Nothing is written before the first loss.
@@ -95,18 +96,27 @@ public final class Rescue {
     fence.raise(loss.affected());
     List<String> lines = lines(loss);
     CompletableFuture<Void> earlier = saved;
-    saved = earlier.thenRunAsync(() -> save(loss), background).exceptionally(failure -> {
-      LOG.error("the rescue of unsent content failed", failure);
-      return null;
-    });
+    saved =
+        earlier
+            .thenRunAsync(() -> save(loss), background)
+            .exceptionally(
+                failure -> {
+                  LOG.error("the rescue of unsent content failed", failure);
+                  return null;
+                });
     return lines;
   }
 
   private static List<String> lines(Loss loss) {
     List<String> changes = loss.changes();
-    LOG.error("{} acknowledged bytes in {} files and {} other changes may not have reached the servers", loss.bytes(), loss.files().size(), changes.size());
+    LOG.error(
+        "{} acknowledged bytes in {} files and {} other changes may not have reached the servers",
+        loss.bytes(),
+        loss.files().size(),
+        changes.size());
     return Stream.concat(
-            loss.files().stream().map(file -> loss.path(file) + ": " + loss.content(file).bytes() + " bytes"),
+            loss.files().stream()
+                .map(file -> loss.path(file) + ": " + loss.content(file).bytes() + " bytes"),
             changes.stream())
         .limit(LINES_MAX)
         .map(what -> what + " not saved")

@@ -33,7 +33,8 @@ final class RescueDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(RescueDirectory.class);
   private static final int MANIFEST_VERSION = 1;
   private static final int NAME_CHARS_MAX = 200;
-  private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   private RescueDirectory() {}
 
@@ -46,29 +47,39 @@ final class RescueDirectory {
     try {
       Path directory = create(parent);
       Map<InodeId, String> saved = saveFiles(directory, loss);
-      DurableFile.replace(directory.resolve(MANIFEST), (JsonText.of(manifest(mount, loss, saved)) + "\n").getBytes(StandardCharsets.UTF_8));
+      DurableFile.replace(
+          directory.resolve(MANIFEST),
+          (JsonText.of(manifest(mount, loss, saved)) + "\n").getBytes(StandardCharsets.UTF_8));
       DurableFile.forceName(directory);
       LOG.error(
           "rescued the unsent content of {} of {} files to {}; see {} there, and docs/operations/recovery.md",
-          saved.size(), loss.files().size(), directory, MANIFEST);
+          saved.size(),
+          loss.files().size(),
+          directory,
+          MANIFEST);
       return saved.size() == loss.files().size();
     } catch (IOException e) {
-      LOG.error("cannot rescue unsent content to {}: {}; check rescue-directory", parent, Reasons.of(e));
+      LOG.error(
+          "cannot rescue unsent content to {}: {}; check rescue-directory", parent, Reasons.of(e));
       return false;
     }
   }
 
   private static Path create(Path parent) throws IOException {
-    var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     Files.createDirectories(parent, ownerOnly);
-    return Files.createTempDirectory(parent, "distfs-rescue-" + TIME.format(Instant.now()) + "-", ownerOnly);
+    return Files.createTempDirectory(
+        parent, "distfs-rescue-" + TIME.format(Instant.now()) + "-", ownerOnly);
   }
 
   private static Map<InodeId, String> saveFiles(Path directory, Loss loss) throws IOException {
     Map<InodeId, String> saved = new HashMap<>();
     for (InodeId inode : loss.files()) {
       String name = inode.value() + "-" + portableName(loss.path(inode));
-      try (FileChannel file = FileChannel.open(directory.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      try (FileChannel file =
+          FileChannel.open(
+              directory.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         loss.content(inode).writeTo(file);
         saved.put(inode, name);
       } catch (IOException e) {
@@ -92,12 +103,14 @@ final class RescueDirectory {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("version", MANIFEST_VERSION);
     json.put("mount", mount);
-    json.put("files", loss.files().stream().map(inode -> entry(loss, inode, saved.get(inode))).toList());
+    json.put(
+        "files", loss.files().stream().map(inode -> entry(loss, inode, saved.get(inode))).toList());
     json.put("changes", loss.changes());
     return json;
   }
 
-  private static Map<String, @Nullable Object> entry(Loss loss, InodeId inode, @Nullable String savedAs) {
+  private static Map<String, @Nullable Object> entry(
+      Loss loss, InodeId inode, @Nullable String savedAs) {
     UnsentContent content = loss.content(inode);
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("path", loss.path(inode));
@@ -105,7 +118,9 @@ final class RescueDirectory {
     json.put("size", content.size());
     json.put("unsentBytes", content.bytes());
     json.put("complete", content.bytes() == content.size());
-    json.put("ranges", content.ranges().stream().map(range -> List.of(range.from(), range.bytes())).toList());
+    json.put(
+        "ranges",
+        content.ranges().stream().map(range -> List.of(range.from(), range.bytes())).toList());
     return json;
   }
 }

@@ -51,8 +51,10 @@ public final class RetainedBlocks {
     return switch (segment) {
       case InlineSegment inline -> Payload.of(inline.data().asBuffer());
       case Extent extent -> {
-        Payload block = Objects.requireNonNull(blocks.get(extent.block()), "block not retained").retain();
-        yield Payload.of(block::close, BlockBuffers.slice(block.views(), extent.blockOffset(), extent.length()));
+        Payload block =
+            Objects.requireNonNull(blocks.get(extent.block()), "block not retained").retain();
+        yield Payload.of(
+            block::close, BlockBuffers.slice(block.views(), extent.blockOffset(), extent.length()));
       }
     };
   }

@@ -38,7 +38,8 @@ final class UnsentContent implements AutoCloseable {
   /** Applies a truncation to the writes so far. */
   void truncate(long end) {
     writes.removeIf(write -> write.offset >= end);
-    writes.forEach(write -> write.data.limit((int) Math.min(write.data.limit(), end - write.offset)));
+    writes.forEach(
+        write -> write.data.limit((int) Math.min(write.data.limit(), end - write.offset)));
     ranges.remove(end, Long.MAX_VALUE);
     size = end;
   }

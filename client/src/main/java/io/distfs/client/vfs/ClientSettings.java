@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param machine what servers on other machines know this one by; null to stay on this one
  * @param writeBehind whether small changes return before the servers have them, where nobody else
  *     looks at what they touch
- * @param rescueDirectories where a mount saves acknowledged content that it cannot deliver, tried in order
+ * @param rescueDirectories where a mount saves acknowledged content that it cannot deliver, tried
+ *     in order
  */
 public record ClientSettings(
     List<HostPort> servers,
@@ -41,7 +42,8 @@ public record ClientSettings(
     boolean localReads,
     String serverUser,
     @Nullable Machine machine,
-    boolean writeBehind, List<Path> rescueDirectories) {
+    boolean writeBehind,
+    List<Path> rescueDirectories) {
   /** 30 s. */
   public static final Duration OPERATION_DEADLINE_DEFAULT = Duration.ofSeconds(30);
 
@@ -69,8 +71,35 @@ public record ClientSettings(
   }
 
   /** Without rescue directories. */
-  public ClientSettings(List<HostPort> servers, String name, Duration operationDeadline, Duration cacheTimeout, long blockCacheBytes, long writeBufferBytes, int readaheadBytesMax, Duration writebackAge, AccessTimePolicy accessTimes, boolean localReads, String serverUser, @Nullable Machine machine, boolean writeBehind) {
-    this(servers, name, operationDeadline, cacheTimeout, blockCacheBytes, writeBufferBytes, readaheadBytesMax, writebackAge, accessTimes, localReads, serverUser, machine, writeBehind, List.of());
+  public ClientSettings(
+      List<HostPort> servers,
+      String name,
+      Duration operationDeadline,
+      Duration cacheTimeout,
+      long blockCacheBytes,
+      long writeBufferBytes,
+      int readaheadBytesMax,
+      Duration writebackAge,
+      AccessTimePolicy accessTimes,
+      boolean localReads,
+      String serverUser,
+      @Nullable Machine machine,
+      boolean writeBehind) {
+    this(
+        servers,
+        name,
+        operationDeadline,
+        cacheTimeout,
+        blockCacheBytes,
+        writeBufferBytes,
+        readaheadBytesMax,
+        writebackAge,
+        accessTimes,
+        localReads,
+        serverUser,
+        machine,
+        writeBehind,
+        List.of());
   }
 
   /** For servers on this machine. */
@@ -141,8 +170,9 @@ public record ClientSettings(
         localReads,
         serverUser,
         machine,
-        writeBehind, rescueDirectories);
-}
+        writeBehind,
+        rescueDirectories);
+  }
 
   /** The same, for servers on other machines too. */
   public ClientSettings withMachine(@Nullable Machine known) {
@@ -159,8 +189,9 @@ public record ClientSettings(
         localReads,
         serverUser,
         known,
-        writeBehind, rescueDirectories);
-}
+        writeBehind,
+        rescueDirectories);
+  }
 
   /** The same, where small changes wait for the servers or do not. */
   public ClientSettings withWriteBehind(boolean behind) {
@@ -176,11 +207,27 @@ public record ClientSettings(
         accessTimes,
         localReads,
         serverUser,
-        machine, behind, rescueDirectories);
+        machine,
+        behind,
+        rescueDirectories);
   }
 
   /** The same with other rescue directories. */
   public ClientSettings withRescueDirectories(List<Path> directories) {
-    return new ClientSettings(servers, name, operationDeadline, cacheTimeout, blockCacheBytes, writeBufferBytes, readaheadBytesMax, writebackAge, accessTimes, localReads, serverUser, machine, writeBehind, directories);
+    return new ClientSettings(
+        servers,
+        name,
+        operationDeadline,
+        cacheTimeout,
+        blockCacheBytes,
+        writeBufferBytes,
+        readaheadBytesMax,
+        writebackAge,
+        accessTimes,
+        localReads,
+        serverUser,
+        machine,
+        writeBehind,
+        directories);
   }
 }

@@ -150,7 +150,9 @@ public final class DistfsClient {
                     settings.writeBufferBytes(),
                     settings.readaheadBytesMax(),
                     InlineSegment.BYTES_MAX,
-                    settings.writebackAge(), deadline)), new Rescue(settings.rescueDirectories(), settings.name(), background));
+                    settings.writebackAge(),
+                    deadline)),
+            new Rescue(settings.rescueDirectories(), settings.name(), background));
     AccessTimes access =
         new AccessTimes(
             settings.accessTimes(),
@@ -172,9 +174,9 @@ public final class DistfsClient {
     Runnable onClosed =
         () -> {
           files.sessionLost();
-outcomes.report();
-files.rescue().awaitSaved();
-background.close();
+          outcomes.report();
+          files.rescue().awaitSaved();
+          background.close();
           cached.close();
           blocks.close();
           calls.close();
@@ -189,11 +191,13 @@ background.close();
     metadata.onTick(_ -> blocks.tick());
     metadata.onTick(_ -> files.tick());
     metadata.onTick(_ -> behind.tick());
-    metadata.onTick(_ -> {
- if (metadata.sessionIfAlive() != null) { // a lost one is reported once all its parts are known
- outcomes.report();
- }
- });
+    metadata.onTick(
+        _ -> {
+          if (metadata.sessionIfAlive()
+              != null) { // a lost one is reported once all its parts are known
+            outcomes.report();
+          }
+        });
     metadata.onTick(_ -> access.tick());
     if (leased != null) {
       LeaseKeeper keeper =
@@ -242,7 +246,7 @@ background.close();
     public void sessionLost(MetaSession session) {
       wired().files.sessionLost();
       wired().locks.sessionLost(session);
-wired().outcomes.report();
+      wired().outcomes.report();
     }
 
     /** Asked about what has lost its last name: from now on no open relies on what was believed. */

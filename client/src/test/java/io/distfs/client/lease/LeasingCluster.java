@@ -184,6 +184,14 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
     return new LeasedOutcome(generation(), given, List.of(), outcome);
   }
 
+  @Override
+  public void forgetSessions() {
+    super.forgetSessions();
+    synchronized (this) {
+      holders.clear();
+    }
+  }
+
   /** Of the mutations that tests make. */
   private static Set<InodeId> touched(Mutation mutation) {
     return switch (mutation) {

@@ -149,14 +149,15 @@ class ConnectTest {
 
   @Test
   void recoveredServerIsIgnoredWhileAMajorityElects() {
-    FakeCluster split = new FakeCluster(SERVERS) {
-      @Override
-      public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
-        return to.equals(addresses().getFirst())
-            ? CompletableFuture.failedFuture(new FsException(Errno.ESTALE, "recovered"))
-            : super.cluster(to, deadline);
-      }
-    };
+    FakeCluster split =
+        new FakeCluster(SERVERS) {
+          @Override
+          public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
+            return to.equals(addresses().getFirst())
+                ? CompletableFuture.failedFuture(new FsException(Errno.ESTALE, "recovered"))
+                : super.cluster(to, deadline);
+          }
+        };
     LeaderFinder finder = new LeaderFinder(split, split.addresses(), new Outage(clock, DEADLINE));
     split.elect();
     finder.refresh();

@@ -38,6 +38,7 @@ class RescueTest {
   private TestClient client;
   private Vfs vfs;
   private InodeId out;
+  private boolean closed;
 
   /** The first rescue directory cannot be created. */
   @BeforeEach
@@ -55,7 +56,9 @@ class RescueTest {
   @AfterEach
   void close() {
     drop(Void.class);
-    client.close();
+    if (!closed) {
+      client.close();
+    }
   }
 
   private Vfs.OpenFile create(String name) {
@@ -70,7 +73,11 @@ class RescueTest {
   }
 
   private void drop(Class<?>... kinds) {
-    cluster.faults = message -> Stream.of(kinds).anyMatch(kind -> kind.isInstance(message)) ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+    cluster.faults =
+        message ->
+            Stream.of(kinds).anyMatch(kind -> kind.isInstance(message))
+                ? FakeCluster.Fault.LOSE_REQUEST
+                : FakeCluster.Fault.NONE;
   }
 
   private void endSession() {
@@ -80,7 +87,10 @@ class RescueTest {
   }
 
   private Optional<Path> find(String suffix) {
-    return list(rescue).flatMap(RescueTest::list).filter(path -> path.toString().endsWith(suffix)).findAny();
+    return list(rescue)
+        .flatMap(RescueTest::list)
+        .filter(path -> path.toString().endsWith(suffix))
+        .findAny();
   }
 
   private static Stream<Path> list(Path directory) {
@@ -104,10 +114,16 @@ class RescueTest {
     for (String name : List.of("-uploaded", "-buffered", "-in_flight")) {
       assertThat(saved(name)).hasBinaryContent(LARGE);
     }
-    assertThat(Files.getPosixFilePermissions(saved("-inline").getParent())).isEqualTo(PosixFilePermissions.fromString("rwx------"));
-    Awaitility.await().untilAsserted(() -> assertThat(vfs.unsavedFiles())
-        .contains("./out/inline: 3000 bytes not saved", "./out/in flight: 200000 bytes not saved")
-        .noneMatch(line -> line.contains(" 0 bytes")));
+    assertThat(Files.getPosixFilePermissions(saved("-inline").getParent()))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertThat(vfs.unsavedFiles())
+                    .contains(
+                        "./out/inline: 3000 bytes not saved",
+                        "./out/in flight: 200000 bytes not saved")
+                    .noneMatch(line -> line.contains(" 0 bytes")));
   }
 
   @Test
@@ -121,28 +137,38 @@ class RescueTest {
     client.write(file, 2, new byte[] {7, 8});
     endSession();
     assertThat(saved("-final")).hasBinaryContent(new byte[] {SMALL[0], SMALL[1], 7, 8});
-    assertThat(saved("manifest.json")).content().isEqualToIgnoringWhitespace(
-        """
+    assertThat(saved("manifest.json"))
+        .content()
+        .isEqualToIgnoringWhitespace(
+            """
         {"version": 1, "mount": "test",
          "files": [{"path": "./out/final", "savedAs": "%d-final", "size": 4, "unsentBytes": 4,
                     "complete": true, "ranges": [[0, 4]]}],
          "changes": ["creation of ./out/temporary", "attributes of ./out/final",
                      "renaming of ./out/temporary to ./out/final"]}
-        """.formatted(file.inode().value()));
+        """
+                .formatted(file.inode().value()));
   }
 
   @Test
   void nextChangeOfEachAffectedInodeFailsWhateverOthersHaveSynced() {
-    Vfs.OpenFile journal = vfs.open(vfs.lookup(out, FileName.of("old")).inode(), TestClient.APPEND | 1, WHO);
+    Vfs.OpenFile journal =
+        vfs.open(vfs.lookup(out, FileName.of("old")).inode(), TestClient.APPEND | 1, WHO);
     drop(Command.class);
     client.write(journal, 0, SMALL);
     vfs.flush(journal);
     endSession();
-    assertThat(saved("manifest.json")).content().containsIgnoringWhitespaces("\"complete\": false, \"ranges\": [[200000, 3000]]");
+    assertThat(saved("manifest.json"))
+        .content()
+        .containsIgnoringWhitespaces("\"complete\": false, \"ranges\": [[200000, 3000]]");
 
     Vfs.OpenFile unrelated = client.create("unrelated");
     TestClient.assertErrno(Errno.EIO, () -> vfs.sync(unrelated, false));
-    List<Runnable> calls = List.of(() -> vfs.syncDirectory(out), () -> create("_SUCCESS"), () -> client.write(journal, 0, SMALL));
+    List<Runnable> calls =
+        List.of(
+            () -> vfs.syncDirectory(out),
+            () -> create("_SUCCESS"),
+            () -> client.write(journal, 0, SMALL));
     for (Runnable call : calls) {
       TestClient.assertErrno(Errno.EIO, call::run);
       call.run();
@@ -154,7 +180,11 @@ class RescueTest {
     drop(Command.class);
     put("part", SMALL);
     endSession();
-    TestClient.assertErrno(Errno.EIO, () -> vfs.rename(InodeId.ROOT, FileName.of("out"), InodeId.ROOT, FileName.of("done"), 0, WHO));
+    TestClient.assertErrno(
+        Errno.EIO,
+        () ->
+            vfs.rename(
+                InodeId.ROOT, FileName.of("out"), InodeId.ROOT, FileName.of("done"), 0, WHO));
   }
 
   @Test
@@ -163,6 +193,7 @@ class RescueTest {
     put("small", SMALL);
     put("large", LARGE);
     vfs.close(Duration.ofMillis(100));
+    closed = true;
     assertThat(saved("-small")).hasBinaryContent(SMALL);
     assertThat(saved("-large")).hasBinaryContent(LARGE);
   }

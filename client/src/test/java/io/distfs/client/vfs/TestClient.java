@@ -71,8 +71,12 @@ final class TestClient implements AutoCloseable {
 
   /** One that saves what it cannot deliver. */
   TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
-    ClientSettings settings = ClientSettings.defaults(cluster.addresses(), "test").withWriteBehind(true).withRescueDirectories(rescueDirectories);
-    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), ClientClock.system());
+    ClientSettings settings =
+        ClientSettings.defaults(cluster.addresses(), "test")
+            .withWriteBehind(true)
+            .withRescueDirectories(rescueDirectories);
+    this.vfs =
+        DistfsClient.connect(settings, cluster, FakeCluster.placement(), ClientClock.system());
   }
 
   /** One that believes what it knows for an hour. */

@@ -201,7 +201,9 @@ public final class MountAssembly {
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))
         .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND))
-.withRescueDirectories(RescueDirectories.of(config.get(MountKeys.RESCUE_DIRECTORY), point, Unmounter.isRoot()));
+        .withRescueDirectories(
+            RescueDirectories.of(
+                config.get(MountKeys.RESCUE_DIRECTORY), point, Unmounter.isRoot()));
   }
 
   private static AccessTimePolicy accessTimes(MountSettings settings) {

@@ -173,7 +173,10 @@ public final class MountKeys {
 
   /** Where undeliverable content is saved. */
   public static final ConfigKey<Optional<Path>> RESCUE_DIRECTORY =
-      ConfigKey.of("rescue-directory", ConfigType.pathOr("auto"), "auto",
+      ConfigKey.of(
+          "rescue-directory",
+          ConfigType.pathOr("auto"),
+          "auto",
           "Local directory for written data that cannot be delivered; auto is"
               + " /var/lib/distfs-rescue for root, otherwise ~/.local/state/distfs/rescue.");
 
@@ -222,7 +225,7 @@ public final class MountKeys {
           LOCAL_READS,
           WRITEBACK_AGE,
           WRITE_BEHIND,
-RESCUE_DIRECTORY,
+          RESCUE_DIRECTORY,
           ACCESS_TIME,
           LOG_FILE,
           LOG_LEVEL);

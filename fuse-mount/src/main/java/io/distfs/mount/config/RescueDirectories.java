@@ -23,12 +23,18 @@ public final class RescueDirectories {
   public static List<Path> of(Optional<Path> configured, Path mountPoint, boolean root) {
     Path first = configured.orElseGet(() -> usual(root)).toAbsolutePath().normalize();
     if (configured.isPresent() && (first.startsWith(mountPoint) || Files.isRegularFile(first))) {
-      throw new FsException(Errno.EINVAL, "rescue-directory " + first + " must be a local directory outside " + mountPoint);
+      throw new FsException(
+          Errno.EINVAL,
+          "rescue-directory " + first + " must be a local directory outside " + mountPoint);
     }
-    return Stream.concat(Stream.of(first), FALLBACKS.stream()).filter(directory -> !directory.startsWith(mountPoint)).toList();
+    return Stream.concat(Stream.of(first), FALLBACKS.stream())
+        .filter(directory -> !directory.startsWith(mountPoint))
+        .toList();
   }
 
   private static Path usual(boolean root) {
-    return root ? Path.of("/var/lib/distfs-rescue") : Path.of(System.getProperty("user.home"), ".local/state/distfs/rescue");
+    return root
+        ? Path.of("/var/lib/distfs-rescue")
+        : Path.of(System.getProperty("user.home"), ".local/state/distfs/rescue");
   }
 }

@@ -10,16 +10,20 @@ import org.junit.jupiter.api.Test;
 class RescueDirectoriesTest {
   @Test
   void configuredDirectoryComesFirst() {
-    assertThat(RescueDirectories.of(Optional.of(Path.of("/srv/rescue")), Path.of("/mnt"), true)).startsWith(Path.of("/srv/rescue"));
+    assertThat(RescueDirectories.of(Optional.of(Path.of("/srv/rescue")), Path.of("/mnt"), true))
+        .startsWith(Path.of("/srv/rescue"));
   }
 
   @Test
   void defaultOnTheMountItselfIsSkipped() {
-    assertThat(RescueDirectories.of(Optional.empty(), Path.of("/var"), true)).containsExactly(Path.of("/tmp"));
+    assertThat(RescueDirectories.of(Optional.empty(), Path.of("/var"), true))
+        .containsExactly(Path.of("/tmp"));
   }
 
   @Test
   void configuredDirectoryOnTheMountItselfIsRefused() {
-    assertThatThrownBy(() -> RescueDirectories.of(Optional.of(Path.of("/mnt/a")), Path.of("/mnt"), true)).hasMessageContaining("outside /mnt");
+    assertThatThrownBy(
+            () -> RescueDirectories.of(Optional.of(Path.of("/mnt/a")), Path.of("/mnt"), true))
+        .hasMessageContaining("outside /mnt");
   }
 }

@@ -78,7 +78,9 @@ class RememberedPlacesTest {
     collect(scenario, 0);
     collect(scenario, 0);
     scenario.ok(Scenario.write(file, List.of(Scenario.inline(3, 4, 9))));
-    assertThat(scenario.map(file).segments().getFirst().offset()).isEqualTo(3);
+    try (SegmentScan scan = new SegmentScan(scenario.store(), file, 0, Long.MAX_VALUE)) {
+      assertThat(scan.next()).extracting(Segment::offset).isEqualTo(3L);
+    }
     int gone = 0;
     for (int i = 2; i <= PIECES / PIECES_PER_COLLECTION; i++) {
       gone = collect(scenario, gone);

@@ -94,7 +94,7 @@ final class ServerKeys {
           "session-timeout",
           ConfigType.duration(Duration.ofSeconds(10), Duration.ofMinutes(10)),
           TimeSpan.text(ServerSettings.SESSION_DEFAULT),
-          "How long an unresponsive mount keeps its locks and unlinked open files; takes"
+          "How long other mounts wait for the locks and files of an unresponsive one; takes"
               + " effect once all servers have the same value.");
 
   static final ConfigKey<Optional<Path>> LOG_FILE =

@@ -68,9 +68,10 @@ final class InterruptionsMain {
     Files.createDirectory(witness.path("alone" + round));
     Files.createDirectory(witness.path("contended" + round));
     String rescue = "rescue-directory=" + folder.resolve("rescue");
-try (TestMount paused = TestMount.of(cluster, folder.resolve("paused"), "-o", rescue);
+    try (TestMount paused = TestMount.of(cluster, folder.resolve("paused"), "-o", rescue);
         TestMount partitioned =
-            TestMount.inGroup(Interruption.GROUP, cluster, folder.resolve("partitioned"), "-o", rescue)) {
+            TestMount.inGroup(
+                Interruption.GROUP, cluster, folder.resolve("partitioned"), "-o", rescue)) {
       AtomicBoolean over = new AtomicBoolean();
       Job contended = Job.start(round % 2 == 0 ? partitioned : paused, "contended" + round, over);
       Job alone = Job.start(round % 2 == 0 ? paused : partitioned, "alone" + round, over);
@@ -110,11 +111,16 @@ try (TestMount paused = TestMount.of(cluster, folder.resolve("paused"), "-o", re
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(
-              () -> assertThat(job.mount().log()).anyMatch(line -> line.contains("rescued the unsent content")));
-      assertThat(folder.resolve("rescue")).isDirectoryRecursivelyContaining("glob:**/manifest.json");
+              () ->
+                  assertThat(job.mount().log())
+                      .anyMatch(line -> line.contains("rescued the unsent content")));
+      assertThat(folder.resolve("rescue"))
+          .isDirectoryRecursivelyContaining("glob:**/manifest.json");
       if (!hasFailed) {
-        String touchAll = "find '%s' -exec touch -h {} +".formatted(job.mount().path(job.directory()));
-        assertThat(Shell.run(Shell.LIMIT, List.of("env", "LC_ALL=C", "sh", "-c", touchAll)).text()).contains("Input/output error");
+        String touchAll =
+            "find '%s' -exec touch -h {} +".formatted(job.mount().path(job.directory()));
+        assertThat(Shell.run(Shell.LIMIT, List.of("env", "LC_ALL=C", "sh", "-c", touchAll)).text())
+            .contains("Input/output error");
       }
     }
     return job.recorder().judge(seen, true) + (hasFailed ? "; a call failed" : "");
