@@ -71,7 +71,11 @@ final class BlockServices {
                 pools.blockReaders(),
                 System::nanoTime));
     reclaimer =
-        new Reclaimer(table, blocks, ReclaimRecord.open(core.folder().layout().reclaimed()));
+        new Reclaimer(
+            table,
+            blocks,
+            ReclaimRecord.open(core.folder().layout().reclaimed()),
+            System::nanoTime);
     replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
     copies =
         new CopyService(

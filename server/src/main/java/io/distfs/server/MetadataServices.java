@@ -45,6 +45,10 @@ final class MetadataServices {
     duties = new LeaderDuties(parts, metadata, core.id());
   }
 
+  MetadataService service() {
+    return metadata;
+  }
+
   SystemCommands commands() {
     return commands;
   }

@@ -25,6 +25,7 @@ record OwnReport(
   /** Small files lie in the metadata, and take of the same disk: what they take counts as used. */
   @Override
   public ServerReport get() {
+    long reclaimed = reclaimer.doneUpTo(); // first: the usage must show these deletions
     boolean opening = !blocks.isOpen();
     BlockUsage usage = opening ? new BlockUsage(0, 0, 0, 0) : blocks.usage();
     long metadata = opening ? 0 : store.liveBytes() / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
@@ -34,7 +35,7 @@ record OwnReport(
             usage.usedBytes() + metadata,
             usage.blocks(),
             state.appliedIndex(),
-            reclaimer.doneUpTo(),
+            reclaimed,
             disk.isFull())
         .withOpening(opening);
   }

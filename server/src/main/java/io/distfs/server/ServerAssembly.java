@@ -273,6 +273,7 @@ public final class ServerAssembly implements AutoCloseable {
                 standing,
                 parts.logNotes(LogNotes.PERIOD)));
     BlockServices blockServices = new BlockServices(core, blocks, commands);
+    UpkeepServices upkeep = new UpkeepServices(core, blocks, metadata, blockServices);
     Exchange exchange =
         new ServerExchange(
             state,
@@ -322,6 +323,7 @@ public final class ServerAssembly implements AutoCloseable {
     members.schedule(chores);
     NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
+    upkeep.schedule(closing, chores);
 
     // From here on requests come in.
     serveAdmin(folder.layout(), identity, members.adminHandlers(upgrades, maintenance));
@@ -329,6 +331,7 @@ public final class ServerAssembly implements AutoCloseable {
         new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
     handlers.putAll(blockServices.handlers());
+    handlers.putAll(upkeep.handlers());
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.RAFT, raft.requests());

@@ -12,7 +12,8 @@ record ServerPools(
     ExecutorService blockWriters,
     ExecutorService copiers,
     ExecutorService verifier,
-    ExecutorService maintenance) {
+    ExecutorService maintenance,
+    ExecutorService builders) {
   private static final int READERS = 4;
   private static final int READS_QUEUED_MAX = 1024;
   private static final int BLOCK_READERS = 4;
@@ -30,6 +31,9 @@ record ServerPools(
   private static final int MAINTAINERS = 3;
   private static final int MAINTENANCE_QUEUED_MAX = 64;
 
+  /** A leader orders one at a time; the others are of its predecessors. */
+  private static final int BUILDS_QUEUED_MAX = 4;
+
   static ServerPools start(Closing closing) {
     return new ServerPools(
         Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX),
@@ -38,6 +42,7 @@ record ServerPools(
         Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
         Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX),
         Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX),
-        Pools.of(closing, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX));
+        Pools.of(closing, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
+        Pools.of(closing, "distfs-block-build", 1, BUILDS_QUEUED_MAX));
   }
 }

@@ -29,6 +29,8 @@ import picocli.CommandLine.HelpCommand;
       InfoCommand.class,
       StatCommand.class,
       VerifyCommand.class,
+      ScrubCommand.class,
+      CompactCommand.class,
       UpgradeCommand.class,
       TokenCommand.class,
       KeysCommand.class,

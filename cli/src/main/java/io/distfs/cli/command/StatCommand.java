@@ -2,6 +2,7 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.view.SpaceView;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.MaintenanceClient;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,7 +19,9 @@ final class StatCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (AdminClient client = new AdminClient(options.servers())) {
-      SpaceView view = new SpaceView(client.statistics());
+      SpaceView view =
+          new SpaceView(
+              client.statistics(), new MaintenanceClient(client).status().reclaimableBytes());
       options.print(view::json, view::text);
       return ExitCodes.OK;
     }

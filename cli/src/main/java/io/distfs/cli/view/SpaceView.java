@@ -5,8 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the filesystem has and what is left of it. Immutable. */
-public record SpaceView(FilesystemStatistics statistics) {
+/**
+ * What the filesystem has and what is left of it. Immutable.
+ *
+ * @param reclaimableBytes what compaction could free; negative if unknown
+ */
+public record SpaceView(FilesystemStatistics statistics, long reclaimableBytes) {
   /** {@code distfs stat} for people. */
   public String text() {
     long used = statistics.totalBytes() - statistics.freeBytes();
@@ -16,7 +20,11 @@ public record SpaceView(FilesystemStatistics statistics) {
         + Units.bytes(used)
         + " used, "
         + Units.bytes(statistics.freeBytes())
-        + " free\n"
+        + " free"
+        + (reclaimableBytes > 0
+            ? ", " + Units.bytes(reclaimableBytes) + " more after 'distfs compact'"
+            : "")
+        + "\n"
         + "inodes  "
         + Units.count(statistics.inodesUsed())
         + " used, "
@@ -30,6 +38,7 @@ public record SpaceView(FilesystemStatistics statistics) {
     json.put("totalBytes", statistics.totalBytes());
     json.put("usedBytes", statistics.totalBytes() - statistics.freeBytes());
     json.put("freeBytes", statistics.freeBytes());
+    json.put("reclaimableBytes", reclaimableBytes < 0 ? null : reclaimableBytes);
     json.put("inodesUsed", statistics.inodesUsed());
     json.put("inodesFree", statistics.inodesFree());
     return json;

@@ -22,20 +22,31 @@ final class Blocks {
         .put(Table.BLOCK, Keys.of(record.info().block().value()), record.encode());
   }
 
-  static void dropReference(Transition transition, BlockId block) {
+  /** Returns whether other extents keep the block. */
+  static boolean dropReference(Transition transition, BlockId block) {
+    return drop(transition, block, 1, false);
+  }
+
+  /** Drops the references of extents that compaction has pointed elsewhere. */
+  static void dropRepacked(Transition transition, BlockId block, int count) {
+    drop(transition, block, count, true);
+  }
+
+  private static boolean drop(Transition transition, BlockId block, int count, boolean repacked) {
     BlockRecord record = existing(transition, block);
-    if (record.references() > 1) {
-      put(transition, record.withReferences(record.references() - 1));
-      return;
+    if (record.references() > count) {
+      put(transition, record.withReferences(record.references() - count));
+      return true;
     }
     transition.transaction().delete(Table.BLOCK, Keys.of(block.value()));
     transition.counters().blocks--;
     transition.freed(record.info().length());
     for (ServerId server : record.info().servers()) {
       if (transition.level() < Level.MEMBERS || transition.cluster().server(server) != null) {
-        queueReclaim(transition, server, block);
+        queueReclaim(transition, server, block, repacked);
       }
     }
+    return false;
   }
 
   /** Number of the newest record in a server's reclaim queue, 0 if it never had one. */
@@ -73,11 +84,16 @@ final class Blocks {
   }
 
   static void queueReclaim(Transition transition, ServerId server, BlockId block) {
+    queueReclaim(transition, server, block, false);
+  }
+
+  private static void queueReclaim(
+      Transition transition, ServerId server, BlockId block, boolean repacked) {
     MetaTransaction transaction = transition.transaction();
     long sequence = reclaimSequence(transaction, server) + 1;
     transaction.put(Table.META, Keys.reclaimCounter(server), NumberCodec.encode(sequence));
     transaction.put(
-        Table.RECLAIM, Keys.reclaim(server, sequence), NumberCodec.encode(block.value()));
+        Table.RECLAIM, Keys.reclaim(server, sequence), ReclaimCodec.encode(block, repacked));
   }
 
   private static BlockRecord existing(Transition transition, BlockId block) {

@@ -249,7 +249,7 @@ final class ContentCheck {
     Inspection.checkLength(key, 2 * Long.BYTES);
     long number = Keys.numberAt(key, 0);
     long sequence = Keys.numberAt(key, Long.BYTES);
-    BlockId block = new BlockId(NumberCodec.decode(value));
+    BlockId block = ReclaimCodec.decode(sequence, value).block();
     String what = "reclaim record " + sequence + " of server " + number;
     boolean possible = number >= 1 && number <= ServerId.VALUE_MAX;
     ServerId server = possible ? new ServerId((int) number) : null;

@@ -12,6 +12,9 @@ import java.util.List;
  * (allocated and inline bytes, references of blocks). Stateless.
  */
 final class Contents {
+  /** Only shorter extents can fragment a file enough for compaction to merge them by itself. */
+  private static final int FRAGMENT_BYTES = 16 << 10;
+
   private Contents() {}
 
   /**
@@ -54,6 +57,9 @@ final class Contents {
       remove(transition, inode, segment);
       for (Segment piece : rest) {
         store(transition, inode, piece);
+        if (piece instanceof Extent) {
+          transition.noteChurn(inode.id, -piece.length());
+        }
       }
     }
   }
@@ -143,7 +149,12 @@ final class Contents {
   /** Puts a run into a hole. An extent's reference is counted already. */
   static void put(Transition transition, Inode inode, Segment segment) {
     switch (segment) {
-      case Extent extent -> store(transition, inode, extent);
+      case Extent extent -> {
+        store(transition, inode, extent);
+        if (extent.length() < FRAGMENT_BYTES) {
+          transition.noteChurn(inode.id, 0);
+        }
+      }
       case InlineSegment inline -> store(transition, inode, joined(transition, inode, inline));
     }
   }
@@ -185,7 +196,9 @@ final class Contents {
       case Extent extent -> {
         inode.allocatedBytes -= extent.length();
         transition.transaction().delete(Table.EXTENT, key);
-        Blocks.dropReference(transition, extent.block());
+        if (Blocks.dropReference(transition, extent.block())) {
+          transition.noteChurn(inode.id, extent.length());
+        }
       }
       case InlineSegment inline -> removeInline(transition, inode, key, inline.length());
     }

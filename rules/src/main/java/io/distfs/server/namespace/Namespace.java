@@ -2,11 +2,13 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Outcome;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The filesystem as a deterministic state machine over a store: the same entries in the same order
@@ -29,6 +31,7 @@ public final class Namespace {
   private volatile ClusterMap cluster;
   private volatile ServerStates serverStates;
   private BitSet repetitions = new BitSet();
+  private Map<InodeId, Long> churn = Map.of();
   private volatile int level;
 
   /**
@@ -113,12 +116,21 @@ public final class Namespace {
     }
     cluster = transition.cluster();
     repetitions = repeated;
+    churn = transition.churn();
     return outcomes;
   }
 
   /** Which commands of the last entry had their outcomes from before, by their place in it. */
   public BitSet repetitions() {
     return repetitions;
+  }
+
+  /**
+   * The files that the last entry fragmented or partly overwrote, each with the bytes that it left
+   * unreferenced in blocks that live on. A hint for compaction, not part of the state.
+   */
+  public Map<InodeId, Long> churn() {
+    return churn;
   }
 
   private static Timestamp timeAfter(Timestamp last, Timestamp clock) {

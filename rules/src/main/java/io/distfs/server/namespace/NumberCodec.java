@@ -1,6 +1,6 @@
 package io.distfs.server.namespace;
 
-/** Values that are one number: reclaim records and counters, nonces. Stateless. */
+/** Values that are one number: reclaim counters, nonces. Stateless. */
 final class NumberCodec {
   private static final int VERSION = 1;
 

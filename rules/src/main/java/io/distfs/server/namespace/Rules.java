@@ -43,6 +43,8 @@ final class Rules {
       case Mutation.AppendData wish -> ContentRule.append(transition, wish);
       case Mutation.Allocate wish -> AllocateRule.allocate(transition, wish);
       case Mutation.CloneRange wish -> CloneRule.clone(transition, wish);
+      case Mutation.GrantRepack _ -> RepackGrant.open(transition);
+      case Mutation.Repack wish -> RepackRule.repack(transition, wish);
       case Mutation.RelocateData wish -> ContentRule.relocate(transition, wish);
       case Mutation.PunchHole wish -> ContentRule.punch(transition, wish);
       case Mutation.OpenSession wish -> Sessions.open(transition, wish);

@@ -246,6 +246,10 @@ final class SessionCheck {
         Inspection.checkLength(key, 1 + Short.BYTES);
         NumberCodec.decode(value);
       }
+      case Keys.META_REPACK_GRANT_TAG -> {
+        Inspection.checkLength(key, 1);
+        RepackGrant.decode(value).check(inspection);
+      }
       case Keys.META_NONCE_TAG -> nonce(key, value);
       case Keys.META_ACCESS_TAG, Keys.META_TOKEN_TAG, Keys.META_KEY_TAG -> {} // see AccessCheck
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);

@@ -7,6 +7,8 @@ package io.distfs.server.namespace;
 public record Space(long totalBytes, long freeBytes) {
   private static final long COPY_RESERVE_BYTES_MAX = 1L << 30;
   private static final int COPY_RESERVE_SHARE = 16;
+  private static final long COMPACTION_RESERVE_BYTES_MAX = 64L << 20;
+  private static final int COMPACTION_RESERVE_SHARE = 64;
 
   /**
    * Free space that new data and reservations may take: an overwrite needs a new block before its
@@ -21,6 +23,11 @@ public record Space(long totalBytes, long freeBytes) {
    */
   public long usableBytes() {
     return totalBytes - copyReserveBytes();
+  }
+
+  /** The part of {@link #copyReserveBytes} that only compaction may take. */
+  long compactionReserveBytes() {
+    return Math.min(COMPACTION_RESERVE_BYTES_MAX, totalBytes / COMPACTION_RESERVE_SHARE);
   }
 
   /** What is left to overwrites. */

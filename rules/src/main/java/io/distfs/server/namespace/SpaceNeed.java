@@ -34,7 +34,8 @@ public record SpaceNeed(long newBytes, long replacedBytes, long keptBytes, long 
   /** What overwrites may take until they have given back as much: not what is reserved. */
   long overwriteBytes(Space space) {
     long slack = Math.min(reservedBytes, space.copyReserveBytes() / ROUNDING_PART);
-    return Math.max(0, space.freeBytes() - reservedBytes - slack);
+    return Math.max(
+        0, space.freeBytes() - reservedBytes - Math.max(slack, space.compactionReserveBytes()));
   }
 
   /**

@@ -214,8 +214,11 @@ public final class StateFacts {
         && !isInOpenGrant(block);
   }
 
-  /** Whether a live session may still name the block for the first time. */
+  /** Whether a live session or compaction may still name the block for the first time. */
   public boolean isInOpenGrant(BlockId block) {
+    if (RepackGrant.read(records.reader()).contains(block)) {
+      return true;
+    }
     byte[] from = Keys.tagged(Keys.SESSION_GRANTS_TAG, 0);
     byte[] to = Keys.tagged(Keys.SESSION_HELD_TAG, 0);
     try (MetaReader.Cursor cursor = records.reader().scan(Table.SESSION, from, to)) {
@@ -245,7 +248,7 @@ public final class StateFacts {
     try (MetaReader.Cursor cursor = records.reader().scan(Table.RECLAIM, from, to)) {
       while (reclaims.size() < countMax && cursor.next()) {
         long sequence = Keys.numberAt(cursor.key(), Long.BYTES);
-        reclaims.add(new Reclaim(sequence, new BlockId(NumberCodec.decode(cursor.value()))));
+        reclaims.add(ReclaimCodec.decode(sequence, cursor.value()));
       }
     }
     return reclaims;
@@ -274,6 +277,6 @@ public final class StateFacts {
     return blocks;
   }
 
-  /** A block to delete, and its number in the server's queue. */
-  public record Reclaim(long sequence, BlockId block) {}
+  /** A block to delete, its number in the server's queue, and whether compaction freed it. */
+  public record Reclaim(long sequence, BlockId block, boolean repacked) {}
 }

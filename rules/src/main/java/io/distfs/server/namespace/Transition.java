@@ -28,6 +28,7 @@ final class Transition {
   private final int level;
   private final Map<InodeId, Inode> inodes = new HashMap<>();
   private final List<Inode> dirty = new ArrayList<>();
+  private final Map<InodeId, Long> churn = new HashMap<>();
   private Counters counters;
   private Counters countersBefore;
   private @Nullable SessionState session;
@@ -131,6 +132,15 @@ final class Transition {
   /** Bytes of the blocks that lost their last reference by the command at work. */
   long freedBytes() {
     return freedBytes;
+  }
+
+  /** Adds to {@link Namespace#churn}. Only a hint, so it is not undone with a refused command. */
+  void noteChurn(InodeId inode, long deadBytes) {
+    churn.merge(inode, deadBytes, Long::sum);
+  }
+
+  Map<InodeId, Long> churn() {
+    return churn;
   }
 
   /** The command cuts one more piece of a file: E2BIG if it is one too many. */

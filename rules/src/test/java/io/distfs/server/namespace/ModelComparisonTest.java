@@ -62,6 +62,8 @@ class ModelComparisonTest {
       kinds.remove(Mutation.MarkStale.class);
       kinds.remove(Mutation.Together.class);
       kinds.remove(Mutation.Claim.class);
+      kinds.remove(Mutation.GrantRepack.class);
+      kinds.remove(Mutation.Repack.class);
       assertThat(SUCCEEDED.keySet())
           .as("successes by kind: %s", SUCCEEDED)
           .containsExactlyInAnyOrderElementsOf(kinds);

@@ -23,7 +23,10 @@ final class SpaceNeedTest {
 
   @Test
   void overwritesTakeWhatIsLeftToThemButNotWhatIsReserved() {
-    assertThat(room(0, 400, 0, 0)).isEqualTo(new Answer.Room(300, 0));
+    assertThat(room(0, 376, 0, 0))
+        .as("25 are kept for compaction")
+        .isEqualTo(new Answer.Refused(Errno.ENOSPC));
+    assertThat(room(0, 375, 0, 0)).isEqualTo(new Answer.Room(300, 0));
     assertThat(room(0, 75, 0, 300)).isEqualTo(new Answer.Room(0, 0));
     assertThat(room(0, 76, 0, 300)).isEqualTo(new Answer.Refused(Errno.ENOSPC));
     assertThat(room(0, 1, 0, 400)).isEqualTo(new Answer.Refused(Errno.ENOSPC));

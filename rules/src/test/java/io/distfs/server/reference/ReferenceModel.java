@@ -214,6 +214,8 @@ public final class ReferenceModel {
           Mutation.MarkStale _,
           Mutation.ChangeSettings _,
           Mutation.Claim _,
+          Mutation.GrantRepack _,
+          Mutation.Repack _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");
       case Mutation.RaiseLevel _ -> throw new IllegalStateException("the model has one level");

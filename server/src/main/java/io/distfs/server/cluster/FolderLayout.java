@@ -20,6 +20,7 @@ import java.nio.file.Path;
  * ended          why this folder must never be a server again
  * survived       ID of the cluster, if it kept its quorum although a server recovered it
  * reclaimed      up to where deletions are done for ever
+ * scrub.json     how far the periodic scrub is
  * agreed         all servers of the cluster begin together, and this one had not voted then
  * began          this server may have voted: without raft/ and meta/ it must not begin again
  * next/          what is to take the places of these, while the folder is recovered
@@ -99,6 +100,11 @@ public record FolderLayout(Path root) {
   /** {@code blocks.txt}. */
   public Path blockRecord() {
     return root.resolve("blocks.txt");
+  }
+
+  /** {@code scrub.json}. */
+  public Path scrub() {
+    return root.resolve("scrub.json");
   }
 
   /** {@code reclaimed}. */

@@ -32,7 +32,7 @@ public final class LocalBlockTable implements BlockTable {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       return new StateFacts(snapshot)
           .reclaims(self, after, countMax).stream()
-              .map(reclaim -> new Reclaim(reclaim.sequence(), reclaim.block()))
+              .map(reclaim -> new Reclaim(reclaim.sequence(), reclaim.block(), reclaim.repacked()))
               .toList();
     }
   }
@@ -55,6 +55,13 @@ public final class LocalBlockTable implements BlockTable {
   public long reservedBytes() {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       return new StateFacts(snapshot).reservedBytes();
+    }
+  }
+
+  @Override
+  public void secureState() {
+    if (state.clusterMap().servers().size() == 1) { // else another server has the log too
+      state.flush();
     }
   }
 }

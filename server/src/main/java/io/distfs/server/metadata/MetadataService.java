@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class MetadataService {
   private final LongSupplier nanoClock;
   private final int sessionMillis;
   private final MetadataRoom room = new MetadataRoom();
+  private volatile BooleanSupplier isCompacting = () -> false;
 
   /**
    * What the service works with.
@@ -108,6 +110,11 @@ public final class MetadataService {
             batcher.redirectQueued();
           }
         });
+  }
+
+  /** While the condition holds, an overwrite without space is told to wait instead of ENOSPC. */
+  public void holdOverwritesWhile(BooleanSupplier compacting) {
+    isCompacting = compacting;
   }
 
   Batcher batcher() {
@@ -329,7 +336,12 @@ public final class MetadataService {
   /** Tells no two writers of the same space, until the reports show what the first one took. */
   private Answer promised(SpaceNeed need, Space space) {
     if (!need.fits(space, 0)) {
-      return need.room(space);
+      Answer answer = need.room(space);
+      if (answer instanceof Answer.Refused && isCompacting.getAsBoolean()) {
+        // Clients of every version retry this up to their deadline, but ENOSPC only for seconds.
+        throw new FsException(Errno.EAGAIN, "compaction is freeing space; try again");
+      }
+      return answer;
     }
     long left = promises.take(need, space, board.reportedNanos(), nanoClock.getAsLong());
     if (left < 0) {

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -161,6 +162,16 @@ public final class MetadataState implements ReplicatedState {
   /** From now on it hears of each entry. */
   public void onApplied(AppliedCommands listener) {
     applied.add(listener);
+  }
+
+  /** Tells the listener of each entry's {@link Namespace#churn}; it must not block. */
+  public void onChurn(BiConsumer<InodeId, Long> listener) {
+    onApplied((_, _) -> position.namespace().churn().forEach(listener));
+  }
+
+  /** Makes the state as applied durable without the log. */
+  public void flush() {
+    store.flush();
   }
 
   /** What was summed up at marked entries. */

@@ -29,9 +29,15 @@ public interface BlockTable {
    */
   void withRubbishTest(Consumer<Predicate<BlockId>> user);
 
+  /**
+   * Makes the applied state survive the loss of this server's log. A recovery from an earlier state
+   * would need the blocks that compaction has freed since, for data that was never overwritten.
+   */
+  void secureState();
+
   /** Bytes reserved in files of all servers, for which room is promised. */
   long reservedBytes();
 
-  /** One block to delete here. */
-  record Reclaim(long sequence, BlockId block) {}
+  /** One block to delete here, and whether compaction freed it. */
+  record Reclaim(long sequence, BlockId block, boolean repacked) {}
 }

@@ -43,6 +43,8 @@ class ReclaimerTest {
   private final List<BlockTable.Reclaim> queue = new ArrayList<>();
   private final Set<BlockId> named = new HashSet<>();
   private long newest;
+  private long nanos;
+  private int secured;
   private BlockStore store;
   private Reclaimer reclaimer;
 
@@ -66,6 +68,11 @@ class ReclaimerTest {
     @Override
     public void withRubbishTest(Consumer<Predicate<BlockId>> user) {
       throw new AssertionError("nothing is swept here");
+    }
+
+    @Override
+    public void secureState() {
+      secured++;
     }
 
     @Override
@@ -95,7 +102,7 @@ class ReclaimerTest {
   }
 
   private void start() {
-    reclaimer = new Reclaimer(new Queue(), store, ReclaimRecord.open(record()));
+    reclaimer = new Reclaimer(new Queue(), store, ReclaimRecord.open(record()), () -> nanos);
   }
 
   @Test
@@ -103,6 +110,29 @@ class ReclaimerTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       assertThat(lossAfter(seed, false)).as("step of seed %d that lost a block", seed).isZero();
     }
+  }
+
+  @Test
+  void repackedBlockGetsAGracePeriodThatHoldsUpNothingElse() {
+    BlockId repacked = new BlockId(1);
+    BlockId moved = new BlockId(2);
+    comeBack(repacked);
+    comeBack(moved);
+    queue.add(new BlockTable.Reclaim(++newest, repacked, true));
+    leave(moved);
+    comeBack(moved);
+    nanos += Reclaimer.GRACE_NANOS - 1;
+    reclaimer.step();
+    assertThat(named).contains(moved);
+    assertThat(store.contains(repacked)).isTrue();
+    assertThat(reclaimer.doneUpTo()).isZero();
+
+    nanos++;
+    reclaimer.step();
+    assertThat(store.contains(repacked)).isFalse();
+    assertThat(store.contains(moved)).isTrue();
+    assertThat(reclaimer.doneUpTo()).isEqualTo(2);
+    assertThat(secured).isOne();
   }
 
   /** Else the test above would say nothing. */
@@ -145,7 +175,7 @@ class ReclaimerTest {
   private void leave(BlockId block) {
     if (named.remove(block)) {
       newest++;
-      queue.add(new BlockTable.Reclaim(newest, block));
+      queue.add(new BlockTable.Reclaim(newest, block, false));
     }
   }
 

@@ -164,6 +164,9 @@ public record Footprint(
           Mutation.RaiseLevel _ ->
           noInodes(MutationKind.MAINTENANCE);
       case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
+      case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
+      case Mutation.Repack _ ->
+          noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
       case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
       case Mutation.Access access -> noInodes(kindOf(access.change()));
@@ -220,7 +223,11 @@ public record Footprint(
   }
 
   private static Footprint noInodes(MutationKind kind) {
-    return new Footprint(kind, List.of(), List.of(), List.of(), List.of(), List.of(), Cost.NONE);
+    return noInodes(kind, Cost.NONE);
+  }
+
+  private static Footprint noInodes(MutationKind kind, Cost cost) {
+    return new Footprint(kind, List.of(), List.of(), List.of(), List.of(), List.of(), cost);
   }
 
   private static Footprint attributes(MutationKind kind, InodeId inode, Cost cost) {

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InodeFlags;
@@ -420,6 +421,30 @@ public sealed interface Mutation {
     public Placement {
       before = List.copyOf(before);
       after = List.copyOf(after);
+    }
+  }
+
+  /**
+   * By the leader: opens a range of block IDs for {@link Repack} and closes the previous one.
+   * Outcome {@link Result.Granted}.
+   */
+  record GrantRepack() implements Mutation {}
+
+  /**
+   * By the leader: points extents of a file at a new block that holds the same bytes. Changes no
+   * attribute, version or time, and so needs no lease. Outcome None; ESTALE if the block's ID is
+   * not above all used ones of the open {@link GrantRepack}.
+   *
+   * @param block durable on every server that it lists; deleted if no extent comes to reference it
+   * @param sources extents as they were read, ascending and disjoint; the block is their
+   *     concatenation
+   */
+  record Repack(InodeId inode, BlockInfo block, List<Extent> sources) implements Mutation {
+    /** Extents that one command visits at most: its sources may have been split since. */
+    public static final int VISITS_MAX = 4096;
+
+    public Repack {
+      sources = List.copyOf(sources);
     }
   }
 

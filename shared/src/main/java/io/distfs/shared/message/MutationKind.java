@@ -42,6 +42,7 @@ public enum MutationKind {
   MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, "maintenance"),
   PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, "replica placement"),
   HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "healing"),
+  REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "compaction"),
   ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
   ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
   SPONSOR_KEY(FeatureLevel.SPONSORED_KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),

@@ -5,6 +5,8 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.maintenance.ScrubReport;
+import io.distfs.shared.maintenance.ScrubRequest;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -109,6 +111,55 @@ public final class MaintenanceCodec {
                     reader.count8("activities", ENTRIES_MAX, Long.BYTES),
                     MaintenanceCodec::readActivity),
                 reader.i64()));
+  }
+
+  /** The request {@code SCRUB}. */
+  public static ByteBuffer encodeScrub(ScrubRequest request) {
+    WireWriter writer = new WireWriter();
+    writer.i64(request.id());
+    writer.i64(request.appliedIndex());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeScrub}. */
+  public static ScrubRequest decodeScrub(ByteBuffer bytes) {
+    return Decoding.decode(
+        "scrub request", bytes, reader -> new ScrubRequest(reader.i64(), reader.i64()));
+  }
+
+  /** The response to {@code SCRUB}. */
+  public static ByteBuffer encodeScrubReport(ScrubReport report) {
+    WireWriter writer = new WireWriter();
+    writer.flag(report.finished());
+    writer.i64(report.bytesRead());
+    writer.i64(report.bytesLeft());
+    writer.i64(report.secondsLeft());
+    writer.i64(report.damaged());
+    writer.i64(report.repaired());
+    writer.count16("blocks", report.lost().size(), ScrubReport.LOST_MAX);
+    report.lost().forEach(block -> IdCodec.write(writer, block));
+    writeLine(writer, report.failure());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeScrubReport}. */
+  public static ScrubReport decodeScrubReport(ByteBuffer bytes) {
+    return Decoding.decode(
+        "scrub report",
+        bytes,
+        reader ->
+            new ScrubReport(
+                reader.flag("finished"),
+                reader.i64(),
+                reader.i64(),
+                reader.i64(),
+                reader.i64(),
+                reader.i64(),
+                Decoding.readAll(
+                    reader,
+                    reader.count16("blocks", ScrubReport.LOST_MAX, Long.BYTES),
+                    IdCodec::readBlock),
+                reader.text("failure")));
   }
 
   private static Activity readActivity(WireReader reader) {

@@ -53,6 +53,8 @@ public final class MutationCodec {
   private static final int TOGETHER = 61;
   private static final int CLAIM = 62;
   private static final int MARK_STALE = 63;
+  private static final int GRANT_REPACK = 70;
+  private static final int REPACK = 71;
 
   private MutationCodec() {}
 
@@ -72,6 +74,8 @@ public final class MutationCodec {
       case Mutation.AppendData append -> DataMutationCodec.write(writer, append);
       case Mutation.Allocate allocate -> DataMutationCodec.write(writer, allocate);
       case Mutation.CloneRange clone -> DataMutationCodec.write(writer, clone);
+      case Mutation.GrantRepack _ -> {}
+      case Mutation.Repack repack -> RepackCodec.write(writer, repack);
       case Mutation.RelocateData relocate -> InodeMutationCodec.write(writer, relocate);
       case Mutation.PunchHole punch -> InodeMutationCodec.write(writer, punch);
       case Mutation.OpenSession open -> SessionMutationCodec.write(writer, open);
@@ -133,6 +137,8 @@ public final class MutationCodec {
       case APPEND_DATA -> DataMutationCodec.readAppendData(reader);
       case ALLOCATE -> DataMutationCodec.readAllocate(reader);
       case CLONE_RANGE -> DataMutationCodec.readCloneRange(reader);
+      case GRANT_REPACK -> new Mutation.GrantRepack();
+      case REPACK -> RepackCodec.readRepack(reader);
       case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
       case PUNCH_HOLE -> InodeMutationCodec.readPunchHole(reader);
       case OPEN_SESSION -> SessionMutationCodec.readOpenSession(reader);
@@ -185,6 +191,8 @@ public final class MutationCodec {
       case Mutation.AppendData _ -> APPEND_DATA;
       case Mutation.Allocate _ -> ALLOCATE;
       case Mutation.CloneRange _ -> CLONE_RANGE;
+      case Mutation.GrantRepack _ -> GRANT_REPACK;
+      case Mutation.Repack _ -> REPACK;
       case Mutation.RelocateData _ -> RELOCATE_DATA;
       case Mutation.PunchHole _ -> PUNCH_HOLE;
       case Mutation.OpenSession _ -> OPEN_SESSION;

@@ -17,10 +17,13 @@ import static io.distfs.shared.wire.Values.USER;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.AttributeChange.TimeChange;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
@@ -167,6 +170,13 @@ final class MutationSamples {
                     List.of(new ServerId(1), new ServerId(4)),
                     List.of(new ServerId(1), new ServerId(2))))));
     all.put("admit-server", new Mutation.AdmitServer(NONCE, new HostPort("127.0.0.1", 7403)));
+    all.put("grant-repack", new Mutation.GrantRepack());
+    all.put(
+        "repack",
+        new Mutation.Repack(
+            new InodeId(34),
+            new BlockInfo(new BlockId(9), 4096, 0x1234_5678, List.of(new ServerId(2)), 1),
+            List.of(new Extent(65_536, 4096, new BlockId(7), 8192))));
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));

@@ -73,6 +73,7 @@ final class Samples {
     all.addAll(blocks());
     all.addAll(cluster());
     all.addAll(locks());
+    all.addAll(MaintenanceSamples.all());
     all.addAll(AccessSamples.all());
     all.addAll(HealingSamples.all());
     all.addAll(LeaseSamples.all());

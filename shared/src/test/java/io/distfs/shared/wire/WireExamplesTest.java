@@ -14,8 +14,19 @@ import org.junit.jupiter.api.Test;
 class WireExamplesTest {
   private static final List<String> GROUPS =
       List.of(
-          "command", "outcome", "query", "answer", "session", "block", "cluster", "verify", "lock",
-          "access", "healing", "lease");
+          "command",
+          "outcome",
+          "query",
+          "answer",
+          "session",
+          "block",
+          "cluster",
+          "verify",
+          "lock",
+          "maintenance",
+          "access",
+          "healing",
+          "lease");
 
   @Test
   void everyExampleIsWhatTheCodecWrites() {

@@ -1,0 +1,29 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import java.util.function.BiConsumer;
+
+/** The extents of all files and the blocks that they reference, as of one point in the log. */
+public interface ExtentTable {
+  /** Visits the extents of these inodes, in order of inode and offset. */
+  void forEach(Inodes inodes, BiConsumer<InodeId, Extent> visitor);
+
+  /** The row of a block that an extent of this table references. */
+  Referenced referenced(BlockId block);
+
+  /** A block's length, and how many extents of all files reference it. */
+  record Referenced(int length, long references) {}
+
+  /** The inode numbers {@code from <= n < to}, compared unsigned. */
+  record Inodes(long from, long to) {
+    /** Every file. */
+    public static final Inodes ALL = new Inodes(0, -1);
+
+    /** One file. */
+    public static Inodes of(InodeId inode) {
+      return new Inodes(inode.value(), inode.value() + 1);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What compaction and scrub read of files and their extents. Thread-safe if its reader is. */
+public final class StoredExtents implements ExtentTable {
+  private static final int ROWS_PER_CHECK = 4096;
+
+  private final Records records;
+  private final Runnable check;
+
+  /** Over a view of the state. */
+  public StoredExtents(MetaReader reader) {
+    this(reader, () -> {});
+  }
+
+  /** With a check that runs now and then during a scan, and ends it by throwing. */
+  public StoredExtents(MetaReader reader, Runnable check) {
+    this.records = new Records(reader);
+    this.check = check;
+  }
+
+  @Override
+  public void forEach(Inodes inodes, BiConsumer<InodeId, Extent> visitor) {
+    try (MetaReader.Cursor cursor =
+        records.reader().scan(Table.EXTENT, Keys.of(inodes.from()), Keys.of(inodes.to()))) {
+      for (long rows = 0; cursor.next(); rows++) {
+        if (rows % ROWS_PER_CHECK == 0) {
+          check.run();
+        }
+        byte[] key = cursor.key();
+        visitor.accept(new InodeId(Keys.numberAt(key, 0)), decode(key, cursor.value()));
+      }
+    }
+  }
+
+  @Override
+  public Referenced referenced(BlockId block) {
+    BlockRecord record = records.block(block);
+    if (record == null) {
+      throw new CorruptStateException("an extent names block " + block + ", not in the table");
+    }
+    return new Referenced(record.info().length(), record.references());
+  }
+
+  /** Every block that exists has a lower ID. */
+  public long blockLimit() {
+    return records.counters().nextBlock;
+  }
+
+  /** The attributes of an inode, or null if it is gone. */
+  public @Nullable Attributes attributes(InodeId id) {
+    Inode inode = records.inode(id);
+    return inode == null ? null : inode.attributes();
+  }
+
+  /** A path of an inode for people; its number if it has no name, or none is found soon. */
+  public String path(InodeId id) {
+    try {
+      return FileName.printable(
+          ((Answer.Bytes) PathReader.path(records, id)).bytes().toByteArray());
+    } catch (Refusal e) {
+      return "inode " + id;
+    }
+  }
+
+  /** What overwrites have left of an extent that was read earlier. */
+  public List<Extent> remainsOf(InodeId inode, Extent earlier) {
+    return endingIn(inode, earlier, Mutation.Repack.VISITS_MAX).stream()
+        .filter(found -> isPartOf(found, earlier))
+        .toList();
+  }
+
+  /** The first extents whose last byte lies in the file range of another. */
+  List<Extent> endingIn(InodeId inode, Extent range, int countMax) {
+    byte[] unchanged = records.reader().get(Table.EXTENT, Keys.segment(inode, range));
+    if (countMax > 0 && Arrays.equals(unchanged, SegmentCodec.encodeExtent(range))) {
+      return List.of(range); // the usual case, for a fraction of what a cursor costs
+    }
+    List<Extent> found = new ArrayList<>();
+    try (MetaReader.Cursor cursor =
+        records
+            .reader()
+            .scan(
+                Table.EXTENT,
+                Keys.of(inode.value(), range.offset()),
+                Keys.of(inode.value(), range.end()))) {
+      while (found.size() < countMax && cursor.next()) {
+        found.add(decode(cursor.key(), cursor.value()));
+      }
+    }
+    return found;
+  }
+
+  /** Whether an extent lies inside another and maps to the same bytes of the same block. */
+  static boolean isPartOf(Extent part, Extent whole) {
+    return part.offset() >= whole.offset()
+        && part.end() <= whole.end()
+        && part.block().equals(whole.block())
+        && part.blockOffset() - whole.blockOffset() == part.offset() - whole.offset();
+  }
+
+  private static Extent decode(byte[] key, byte[] value) {
+    return SegmentCodec.decodeExtent(Keys.numberAt(key, Long.BYTES), value);
+  }
+}

@@ -1,0 +1,95 @@
+package io.distfs.server.compaction;
+
+import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.BlockWriter;
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.replication.ReplicaReader;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.wire.RepackCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Carries out {@link BlockBuild} orders. Every source is verified against its row, or damage would
+ * get a valid checksum. Thread-safe; blocks on disk and network.
+ */
+public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
+  /** Extents of one block that are nearer to each other than this are read together. */
+  private static final int GAP_BYTES_MAX = 256 << 10;
+
+  /** An extent and its offset in the new block. */
+  private record Part(Extent source, int target) {
+    int end() {
+      return source.blockOffset() + source.length();
+    }
+  }
+
+  /** Serves {@code BLOCK_BUILD} on a pool. */
+  public RequestHandler handler(Executor pool) {
+    return PooledHandler.ofHeaders(
+        pool, header -> RepackCodec.encodeChecksum(build(RepackCodec.decodeBuild(header))));
+  }
+
+  private int build(BlockBuild order) {
+    if (order.length() < 1 || order.length() > Extent.BLOCK_BYTES_MAX) {
+      throw new FsException(Errno.EINVAL, "order for a block of " + order.length() + " bytes");
+    }
+    BlockPiece.Hint hint =
+        new BlockPiece.Hint(
+            order.inode(), order.sources().getFirst().offset(), System.currentTimeMillis());
+    try (BlockWriter writer = store.begin(order.block(), (int) order.length(), hint)) {
+      writer.write(0, gather(order));
+      return writer.commit().join().checksum();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof FsException known ? known : e;
+    }
+  }
+
+  private ByteBuffer gather(BlockBuild order) {
+    Map<BlockId, BlockInfo> rows = new HashMap<>();
+    order.rows().forEach(row -> rows.put(row.block(), row));
+    Map<BlockInfo, List<Part>> parts = new HashMap<>();
+    int length = 0;
+    for (Extent source : order.sources()) {
+      Part part = new Part(source, length);
+      BlockInfo row = rows.get(source.block());
+      if (row == null || part.end() > row.length()) {
+        throw new FsException(Errno.EINVAL, source + " does not lie in a block of the order");
+      }
+      parts.computeIfAbsent(row, _ -> new ArrayList<>()).add(part);
+      length += source.length();
+    }
+    ByteBuffer data = ByteBuffer.allocate(length);
+    parts.forEach((row, ofRow) -> copy(row, ofRow, data));
+    return data;
+  }
+
+  private void copy(BlockInfo row, List<Part> parts, ByteBuffer into) {
+    parts.sort(Comparator.comparingInt(part -> part.source().blockOffset()));
+    for (int next = 0; next < parts.size(); ) {
+      int first = next;
+      int from = parts.get(first).source().blockOffset();
+      int to = from;
+      while (next < parts.size() && parts.get(next).source().blockOffset() - to < GAP_BYTES_MAX) {
+        to = Math.max(to, parts.get(next++).end());
+      }
+      ByteBuffer span = replicas.read(row, from, to - from);
+      for (Part part : parts.subList(first, next)) {
+        into.put(part.target(), span, part.source().blockOffset() - from, part.source().length());
+      }
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package io.distfs.server.compaction;
+
+import io.distfs.server.namespace.ExtentTable;
+import io.distfs.server.namespace.StoredExtents;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over some files: plans, and carries the plans out. One thread works; any reads its
+ * progress.
+ */
+final class CompactionPass {
+  /** Sparse blocks are emptied in groups, within which neighbouring extents meet and merge. */
+  private static final long GROUP_BYTES_MAX = 32L << 20;
+
+  /** A group frees nothing until it is all copied, so it is small when space is low. */
+  private static final long GROUP_BYTES_MIN = 1L << 20;
+
+  /** After so many failures in a row the cause is not in single blocks. */
+  private static final int FAILURES_MAX = 32;
+
+  private final CompactionContext context;
+  private final Repacker repacker;
+  private final boolean throttled;
+  private volatile long bytesLeft;
+  private long scanNanos;
+  private long blocksWritten;
+  private long headroomBytes;
+  private int failuresInARow;
+  private @Nullable FsException skipped;
+
+  /** A throttled pass rests as long as it works, unless space is low. */
+  CompactionPass(CompactionContext context, Repacker repacker, boolean throttled) {
+    this.context = context;
+    this.repacker = repacker;
+    this.throttled = throttled;
+  }
+
+  /** Bytes to copy in the current phase. */
+  long bytesLeft() {
+    return bytesLeft;
+  }
+
+  /** Time spent on reading the metadata. */
+  long scanNanos() {
+    return scanNanos;
+  }
+
+  boolean hasWritten() {
+    return blocksWritten > 0;
+  }
+
+  /** Throws why some blocks had to be left as they are, if any were. */
+  void requireComplete() {
+    if (skipped != null) {
+      throw skipped;
+    }
+  }
+
+  /** Measures what an eager pass over all files would free. */
+  long reclaimableBytes() {
+    return emptySparse(ExtentTable.Inodes.ALL, 0);
+  }
+
+  /** Empties the blocks with less than that share live. Returns the bytes that were reclaimable. */
+  long emptySparse(ExtentTable.Inodes inodes, int percent) {
+    long limit = scan(StoredExtents::blockLimit); // or writers could keep the pass going for ever
+    long reclaimable = 0;
+    for (long next = 0; next < limit; ) {
+      long from = next;
+      long before = blocksWritten;
+      SparsePlanner.Plan plan =
+          scan(table -> SparsePlanner.plan(table, inodes, from, limit, percent));
+      bytesLeft = plan.liveBytes();
+      for (Iterator<List<SparsePlanner.Owned>> blocks = plan.blocks().iterator();
+          blocks.hasNext(); ) {
+        nextGroup(blocks).forEach(this::rewrite);
+      }
+      if (!plan.partial() || blocksWritten == before) {
+        reclaimable += plan.reclaimableBytes();
+        next = plan.end();
+      }
+    }
+    bytesLeft = 0;
+    return reclaimable;
+  }
+
+  private Map<InodeId, List<Extent>> nextGroup(Iterator<List<SparsePlanner.Owned>> blocks) {
+    Map<InodeId, List<Extent>> files = new LinkedHashMap<>();
+    long room =
+        Math.clamp(context.capacity().headroomBytes() / 8, GROUP_BYTES_MIN, GROUP_BYTES_MAX);
+    while (room > 0 && blocks.hasNext()) {
+      for (SparsePlanner.Owned owned : blocks.next()) {
+        files.computeIfAbsent(owned.inode(), _ -> new ArrayList<>()).add(owned.extent());
+        room -= owned.extent().length();
+      }
+    }
+    files.values().forEach(extents -> extents.sort(Comparator.comparingLong(Extent::offset)));
+    return files;
+  }
+
+  /**
+   * Rewrites the windows with more mergeable extents than the threshold, in the files that the
+   * filter accepts. That takes space before it frees any, so it returns false if space stays low.
+   */
+  boolean defragment(ExtentTable.Inodes inodes, int threshold, Predicate<InodeId> filter) {
+    for (long next = inodes.from(); ; ) {
+      ExtentTable.Inodes rest = new ExtentTable.Inodes(next, inodes.to());
+      Map<InodeId, Long> files = scan(table -> FragmentPlanner.files(table, rest, threshold));
+      long left = files.values().stream().mapToLong(Long::longValue).sum();
+      for (Map.Entry<InodeId, Long> file : files.entrySet()) {
+        bytesLeft = left;
+        if (filter.test(file.getKey()) && !defragmentFile(file.getKey(), threshold)) {
+          return false;
+        }
+        left -= file.getValue();
+        next = file.getKey().value() + 1;
+      }
+      bytesLeft = 0;
+      if (files.size() < FragmentPlanner.FILES_MAX) {
+        return true;
+      }
+    }
+  }
+
+  private boolean defragmentFile(InodeId inode, int threshold) {
+    long size =
+        scan(
+            table -> Optional.ofNullable(table.attributes(inode)).map(Attributes::size).orElse(0L));
+    long before = blocksWritten;
+    for (long next = 0; next < size; ) {
+      if (headroomBytes <= 0 && !makeHeadroom(inode, blocksWritten > before)) {
+        return false;
+      }
+      long from = next;
+      next = size;
+      for (List<Extent> window :
+          scan(table -> FragmentPlanner.windows(table, inode, from, threshold))) {
+        rewrite(inode, window);
+        next = window.getLast().end();
+        headroomBytes =
+            Math.min(
+                headroomBytes - FragmentPlanner.bytes(window), context.capacity().headroomBytes());
+        if (headroomBytes <= 0) {
+          break;
+        }
+      }
+    }
+    if (blocksWritten > before) {
+      emptySparse(ExtentTable.Inodes.of(inode), SparsePlanner.EAGER_PERCENT);
+    }
+    return true;
+  }
+
+  /** Reports lag, so the pass counts its own writes and measures again when they are used up. */
+  private boolean makeHeadroom(InodeId inode, boolean leftSparseBlocks) {
+    if (leftSparseBlocks) {
+      long left = bytesLeft;
+      emptySparse(ExtentTable.Inodes.of(inode), SparsePlanner.EAGER_PERCENT);
+      bytesLeft = left;
+    }
+    if (hasWritten()) {
+      context.awaitDeletions();
+    }
+    headroomBytes = context.capacity().headroomBytes() - Extent.BLOCK_BYTES_MAX;
+    return headroomBytes > 0;
+  }
+
+  private void rewrite(InodeId inode, List<Extent> extents) {
+    for (int next = 0; next < extents.size(); ) {
+      int first = next;
+      int bytes = 0;
+      while (next < extents.size()
+          && next - first < Mutation.SEGMENTS_MAX
+          && bytes + extents.get(next).length() <= Extent.BLOCK_BYTES_MAX) {
+        bytes += extents.get(next++).length();
+      }
+      long began = System.nanoTime();
+      writeBlock(inode, extents.subList(first, next));
+      long left = bytesLeft;
+      bytesLeft = Math.max(0, left - bytes);
+      if (throttled && !context.capacity().isLow()) {
+        context.rest(System.nanoTime() - began);
+      }
+    }
+  }
+
+  /** Halves what finds no space or has a damaged source, so that the rest still moves. */
+  private void writeBlock(InodeId inode, List<Extent> extents) {
+    while (true) {
+      try {
+        blocksWritten += repacker.repack(inode, extents) ? 1 : 0;
+        failuresInARow = 0;
+        return;
+      } catch (FsException e) {
+        boolean full = e.errno() == Errno.ENOSPC;
+        if (!full && e.errno() != Errno.EIO) {
+          throw e;
+        }
+        List<List<Extent>> halves = full ? halveByCount(extents) : halveBySource(extents);
+        if (!halves.isEmpty()) {
+          halves.forEach(half -> writeBlock(inode, half));
+          return;
+        }
+        if (!full || !repacker.isFreeing()) {
+          skipped = e;
+          if (++failuresInARow == FAILURES_MAX) {
+            throw e;
+          }
+          return;
+        }
+        context.pause();
+      }
+    }
+  }
+
+  private static List<List<Extent>> halveByCount(List<Extent> extents) {
+    int half = extents.size() / 2;
+    return half == 0 || FragmentPlanner.bytes(extents) <= Repacker.SMALL_BYTES
+        ? List.of()
+        : List.of(extents.subList(0, half), extents.subList(half, extents.size()));
+  }
+
+  private static List<List<Extent>> halveBySource(List<Extent> extents) {
+    List<BlockId> blocks = extents.stream().map(Extent::block).distinct().toList();
+    Set<BlockId> first = Set.copyOf(blocks.subList(0, blocks.size() / 2));
+    return first.isEmpty()
+        ? List.of()
+        : List.copyOf(
+            extents.stream()
+                .collect(Collectors.partitioningBy(extent -> first.contains(extent.block())))
+                .values());
+  }
+
+  private <T> T scan(Function<StoredExtents, T> reading) {
+    long began = System.nanoTime();
+    try {
+      return context.extents(reading);
+    } finally {
+      scanNanos += System.nanoTime() - began;
+    }
+  }
+}

@@ -1,0 +1,256 @@
+package io.distfs.server.compaction;
+
+import io.distfs.server.maintenance.Job;
+import io.distfs.server.namespace.ExtentTable;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.TimeToGo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what the leader compacts, and when. Three tasks, each for a thread of its own, so that a
+ * survey of hours holds up neither a busy file nor a command. Thread-safe otherwise.
+ */
+public final class Compactor {
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+
+  /** Files whose overwrites are counted; the survey finds the others. */
+  private static final int BUSY_FILES_MAX = 4096;
+
+  /** A file is scanned when its dead bytes reach this part of its data. */
+  private static final int DEAD_PART = 4;
+
+  private static final int DEAD_PART_LOW = 128;
+  private static final long DEAD_BYTES_MIN = 1 << 20;
+  private static final int COMMANDS_MAX = 16;
+
+  /** Merging the extents of a file that is still being written would be undone at once. */
+  private static final Duration IDLE = Duration.ofMinutes(1);
+
+  private static final Duration RETRY_MIN = Duration.ofSeconds(5);
+  private static final Duration RETRY_MAX = Duration.ofMinutes(30);
+
+  private final CompactionContext context;
+  private final Repacker repacker;
+  private final ConcurrentMap<InodeId, Long> deadBytes = new ConcurrentHashMap<>();
+  private final AtomicLong changes = new AtomicLong();
+  private final Queue<CompactJob> commands = new ArrayBlockingQueue<>(COMMANDS_MAX);
+  private final Set<CompactionPass> running = ConcurrentHashMap.newKeySet();
+  private volatile Measurement reclaimable = new Measurement(-1, -1);
+  private volatile @Nullable String obstacle;
+  private volatile long secondsLeft = -1;
+
+  // Each confined to the thread of the task that uses it.
+  private final TimeToGo timeToGo = new TimeToGo();
+  private final SurveySchedule schedule = new SurveySchedule();
+  private long retryNanos = RETRY_MIN.toNanos();
+  private long changesSeen;
+
+  private record Measurement(long term, long bytes) {}
+
+  /** A compactor that works while this server leads. */
+  public Compactor(CompactionContext context) {
+    this.context = context;
+    this.repacker = new Repacker(context);
+  }
+
+  /** Takes a hint from the thread that applies the log; see {@link MetadataState#onChurn}. */
+  public void noteChurn(InodeId inode, long bytes) {
+    if (bytes > 0) {
+      if (deadBytes.size() >= BUSY_FILES_MAX) {
+        deadBytes.clear(); // the busy ones are back at once
+      }
+      deadBytes.merge(inode, bytes, Long::sum);
+    }
+    changes.incrementAndGet();
+  }
+
+  /** Whether compaction has freed space that writers do not see yet. */
+  public boolean isFreeing() {
+    return repacker.isFreeing();
+  }
+
+  /** What {@code distfs compact} would free, as of the last survey; -1 before the first. */
+  public long reclaimableBytes() {
+    Measurement last = reclaimable;
+    return last.term() == context.raft().term() ? last.bytes() : -1;
+  }
+
+  /** Queues a command for one inode, or for all files if that is 0. */
+  public Job start(long inode) {
+    CompactJob job =
+        new CompactJob(
+            context,
+            repacker,
+            inode == 0 ? ExtentTable.Inodes.ALL : ExtentTable.Inodes.of(new InodeId(inode)));
+    if (!commands.offer(job)) {
+      throw new FsException(
+          Errno.EBUSY, COMMANDS_MAX + " compactions are queued already; try again later");
+    }
+    return job;
+  }
+
+  /** The line for {@code distfs status}, if there is work. */
+  public List<Activity> activities() {
+    long left = bytesLeft();
+    if (left > 0 || !commands.isEmpty()) {
+      return List.of(
+          new Activity(
+              "compact", "rewriting sparse and fragmented blocks", left, secondsLeft, false));
+    }
+    String reason = obstacle;
+    return reason == null
+        ? List.of()
+        : List.of(new Activity("compact", "paused: " + reason, 0, -1, false));
+  }
+
+  /** Samples the progress for the time to go; about once a second, on one thread. */
+  public void sample() {
+    secondsLeft = timeToGo.seconds(bytesLeft(), System.nanoTime());
+  }
+
+  private long bytesLeft() {
+    return running.stream().mapToLong(CompactionPass::bytesLeft).sum()
+        + commands.stream().mapToLong(CompactJob::bytesLeft).sum();
+  }
+
+  /** Task: runs the queued commands. */
+  public void runCommands() {
+    for (CompactJob job = commands.peek(); job != null; job = commands.peek()) {
+      try {
+        job.run(bytes -> reclaimable = new Measurement(context.raft().term(), bytes));
+      } finally {
+        commands.remove();
+        changes.incrementAndGet();
+      }
+    }
+  }
+
+  /** Task: empties the sparse blocks of files that are being overwritten. */
+  public void compactBusyFiles() {
+    long now = changes.get();
+    if (now == changesSeen || !context.isActive()) {
+      return;
+    }
+    changesSeen = now;
+    for (Map.Entry<InodeId, Long> file : deadBytes.entrySet()) {
+      InodeId inode = file.getKey();
+      if (file.getValue() < DEAD_BYTES_MIN) {
+        continue;
+      }
+      boolean low = context.capacity().isLow();
+      long data = attributes(inode).map(known -> known.content().allocatedBytes()).orElse(0L);
+      if (file.getValue() >= data / (low ? DEAD_PART_LOW : DEAD_PART)) {
+        deadBytes.remove(inode);
+        run(
+            new CompactionPass(context, repacker, false),
+            pass -> pass.emptySparse(ExtentTable.Inodes.of(inode), percent(low)));
+      }
+    }
+  }
+
+  /** Task: scans all extents when that is due, for sparse blocks and idle, fragmented files. */
+  public void survey() {
+    if (!context.isActive() || !context.board().isComplete(context.state().clusterMap())) {
+      return;
+    }
+    Capacity capacity = context.capacity();
+    var situation =
+        new SurveySchedule.Situation(
+            context.raft().term(), changes.get(), capacity.isLow(), capacity.usable().size());
+    if (!schedule.isDue(situation, System.nanoTime())) {
+      return;
+    }
+    CompactionPass pass = new CompactionPass(context, repacker, true);
+    AtomicBoolean putOff = new AtomicBoolean();
+    OptionalLong repeat = OptionalLong.of(retryNanos);
+    retryNanos = Math.min(RETRY_MAX.toNanos(), 2 * retryNanos);
+    try {
+      if (run(pass, _ -> putOff.set(!surveyAll(pass, situation)))) {
+        retryNanos = RETRY_MIN.toNanos();
+        repeat = putOff.get() ? OptionalLong.of(IDLE.toNanos()) : OptionalLong.empty();
+        obstacle = null;
+      }
+    } finally {
+      schedule.ended(situation, System.nanoTime(), pass.scanNanos(), repeat);
+    }
+  }
+
+  /** Returns false if a fragmented file was passed over because it is in use. */
+  private boolean surveyAll(CompactionPass pass, SurveySchedule.Situation situation) {
+    long freedBefore = repacker.freedBytes();
+    long found = pass.emptySparse(ExtentTable.Inodes.ALL, percent(situation.low()));
+    reclaimable =
+        new Measurement(
+            situation.term(), Math.max(0, found - (repacker.freedBytes() - freedBefore)));
+    AtomicBoolean allIdle = new AtomicBoolean(true);
+    if (!situation.low()) {
+      pass.defragment(
+          ExtentTable.Inodes.ALL,
+          FragmentPlanner.LAZY_EXTENTS,
+          inode -> {
+            boolean idle = isIdle(inode);
+            allIdle.compareAndSet(true, idle);
+            return idle;
+          });
+    }
+    return allIdle.get();
+  }
+
+  private boolean isIdle(InodeId inode) {
+    long now = Instant.now().getEpochSecond();
+    return attributes(inode)
+        .filter(known -> Math.abs(now - known.times().ctime().seconds()) >= IDLE.toSeconds())
+        .isPresent();
+  }
+
+  /** Returns whether the pass did all that it planned. */
+  private boolean run(CompactionPass pass, Consumer<CompactionPass> work) {
+    running.add(pass);
+    try {
+      work.accept(pass);
+      pass.requireComplete();
+      return true;
+    } catch (FsException e) {
+      if (context.isActive()) {
+        if (obstacle == null) {
+          LOG.info("compaction is paused: {}", e.detail());
+        }
+        obstacle = e.detail();
+      }
+      return false;
+    } finally {
+      running.remove(pass);
+      if (pass.hasWritten()) {
+        changes.incrementAndGet();
+      }
+    }
+  }
+
+  private Optional<Attributes> attributes(InodeId inode) {
+    return context.extents(table -> Optional.ofNullable(table.attributes(inode)));
+  }
+
+  private static int percent(boolean low) {
+    return low ? SparsePlanner.EAGER_PERCENT : SparsePlanner.LAZY_PERCENT;
+  }
+}

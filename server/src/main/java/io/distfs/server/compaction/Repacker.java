@@ -1,0 +1,233 @@
+package io.distfs.server.compaction;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.ring.Ring;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/**
+ * Rewrites extents into a new block. Thread-safe.
+ *
+ * <pre>
+ *  ID from the grant --> every holder builds and fsyncs the block --> Repack(sources)
+ *                                   +--- too few, or they disagree --> Repack(nothing): deletes it
+ * </pre>
+ *
+ * Safety rests on the state machine alone, which compares each extent. A block whose command is
+ * lost with the leadership is swept once its ID is closed.
+ */
+final class Repacker {
+  /** Grace period, deletion and the next report: after that the freed space is known. */
+  private static final long FREEING_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+  /** A server that refuses a longer block may only lack the space in one run. */
+  static final int SMALL_BYTES = 256 << 10;
+
+  private final CompactionContext context;
+  private final AtomicLong freedBytes = new AtomicLong();
+  private volatile long freeingUntilNanos = System.nanoTime();
+
+  /** Held from drawing an ID to its commit, since IDs must reach the log in ascending order. */
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  @GuardedBy("turn")
+  private long nextBlock;
+
+  @GuardedBy("turn")
+  private long grantEnd;
+
+  @GuardedBy("turn")
+  private long grantTerm;
+
+  @GuardedBy("turn")
+  private Placement placement;
+
+  private record Placement(long epoch, Ring ring) {
+    static Placement of(ClusterMap map) {
+      return new Placement(map.epoch(), Ring.of(map));
+    }
+  }
+
+  Repacker(CompactionContext context) {
+    this.context = context;
+    this.placement = Placement.of(context.state().clusterMap());
+  }
+
+  /** Space freed so far less space taken, of one replica. */
+  long freedBytes() {
+    return freedBytes.get();
+  }
+
+  /** Whether blocks were freed so recently that their space is still to come. */
+  boolean isFreeing() {
+    return System.nanoTime() - freeingUntilNanos < 0;
+  }
+
+  /**
+   * Rewrites what is left of these extents: ascending, and one block's worth at most.
+   *
+   * @return whether any extent was moved
+   * @throws FsException ENOSPC; EIO for a source without an intact replica; others that may pass
+   */
+  boolean repack(InodeId inode, List<Extent> planned) {
+    turn.lock();
+    try {
+      List<Extent> live =
+          context.extents(
+              table ->
+                  planned.stream()
+                      .flatMap(extent -> table.remainsOf(inode, extent).stream())
+                      .limit(Mutation.Repack.VISITS_MAX)
+                      .toList());
+      boolean moved = false;
+      for (int from = 0; from < live.size(); from += Mutation.SEGMENTS_MAX) {
+        moved |=
+            repackLive(
+                inode, live.subList(from, Math.min(live.size(), from + Mutation.SEGMENTS_MAX)));
+      }
+      return moved;
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  @GuardedBy("turn")
+  private boolean repackLive(InodeId inode, List<Extent> extents) {
+    Map<BlockId, BlockInfo> rows = rowsOf(extents);
+    List<Extent> sources =
+        extents.stream().filter(extent -> rows.containsKey(extent.block())).toList();
+    if (sources.isEmpty()) {
+      return false;
+    }
+    Capacity capacity = context.capacity();
+    if (placement.epoch() != capacity.map().epoch()) {
+      placement = Placement.of(capacity.map());
+    }
+    BlockBuild order = new BlockBuild(drawId(), inode, sources, List.copyOf(rows.values()));
+    List<ServerId> holders = capacity.holders(placement.ring(), order.block(), order.length());
+    BlockInfo built;
+    try {
+      built = build(order, holders, capacity);
+    } catch (FsException e) {
+      commit(
+          new Mutation.Repack(
+              inode,
+              new BlockInfo(order.block(), (int) order.length(), 0, holders, holders.size()),
+              List.of()));
+      if (e.errno() == Errno.EIO && !rowsOf(sources).equals(rows)) {
+        return repackLive(inode, sources); // a source was deleted or moved under the builders
+      }
+      throw e;
+    }
+    commit(new Mutation.Repack(inode, built, sources));
+    return context.facts(facts -> account(facts, order));
+  }
+
+  private Map<BlockId, BlockInfo> rowsOf(List<Extent> extents) {
+    return context.facts(
+        facts ->
+            extents.stream()
+                .map(Extent::block)
+                .distinct()
+                .map(facts::block)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toMap(BlockInfo::block, row -> row)));
+  }
+
+  /** Each holder builds its own replica: in parallel, and mostly from its own disk. */
+  private BlockInfo build(BlockBuild order, List<ServerId> holders, Capacity capacity) {
+    List<CompletableFuture<Integer>> builds =
+        holders.stream().map(holder -> context.builders().apply(holder, order)).toList();
+    List<ServerId> durable = new ArrayList<>();
+    Set<Integer> checksums = new HashSet<>();
+    FsException failure = null;
+    for (int i = 0; i < holders.size(); i++) {
+      try {
+        checksums.add(context.awaitFrom(holders.get(i), builds.get(i)));
+        durable.add(holders.get(i));
+      } catch (FsException e) {
+        failure = new FsException(e.errno(), "server " + holders.get(i) + ": " + e.detail(), e);
+      }
+    }
+    boolean mayShrink = order.length() > SMALL_BYTES && order.sources().size() > 1;
+    if (failure != null
+        && (durable.size() < capacity.replicasNeeded()
+            || (failure.errno() == Errno.ENOSPC && mayShrink))) {
+      throw failure;
+    }
+    if (checksums.size() != 1) {
+      throw new FsException(
+          Errno.EIO,
+          "servers %s built block %s with different checksums; test their memory"
+              .formatted(durable, order.block()));
+    }
+    return new BlockInfo(
+        order.block(),
+        (int) order.length(),
+        checksums.iterator().next(),
+        durable,
+        capacity.map().replicas());
+  }
+
+  private boolean account(StateFacts facts, BlockBuild order) {
+    if (facts.block(order.block()) == null) {
+      return false;
+    }
+    long freed =
+        order.rows().stream()
+            .filter(row -> facts.block(row.block()) == null)
+            .mapToLong(row -> SparsePlanner.allocated(row.length()))
+            .sum();
+    freedBytes.addAndGet(freed - SparsePlanner.allocated(order.length()));
+    if (freed > 0) {
+      freeingUntilNanos = System.nanoTime() + FREEING_NANOS;
+    }
+    return true;
+  }
+
+  @GuardedBy("turn")
+  private BlockId drawId() {
+    long term = context.raft().term();
+    if (nextBlock == grantEnd || grantTerm != term) {
+      Result.Granted grant = (Result.Granted) commit(new Mutation.GrantRepack());
+      nextBlock = grant.first();
+      grantEnd = grant.first() + grant.count();
+      grantTerm = term;
+    }
+    return new BlockId(nextBlock++);
+  }
+
+  @GuardedBy("turn")
+  private Result commit(Mutation mutation) {
+    context.requireActive();
+    Outcome outcome = context.await(context.commands().propose(mutation));
+    if (outcome.errno() != Errno.OK) {
+      grantEnd = nextBlock; // another leader has replaced the grant in between
+      throw new FsException(
+          Errno.EAGAIN, mutation.getClass().getSimpleName() + " was refused: " + outcome.errno());
+    }
+    return outcome.result();
+  }
+}

@@ -1,0 +1,142 @@
+package io.distfs.server.compaction;
+
+import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.server.namespace.ExtentTable;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.stream.Collectors;
+
+/** Picks the blocks whose emptying frees the most space for each byte copied. Pure. */
+final class SparsePlanner {
+  /**
+   * Background work empties a block with less than this share live: it copies less than it frees.
+   */
+  static final int LAZY_PERCENT = 50;
+
+  /** On command and when space is low: up to nine bytes copied for one freed. */
+  static final int EAGER_PERCENT = 90;
+
+  /** Bounds of one plan, which then takes about 15 MiB of the heap. */
+  static final int EXTENTS_MAX = 131_072;
+
+  static final int BLOCKS_MAX = 16_384;
+
+  private static final Comparator<Candidate> EMPTIEST_FIRST =
+      Comparator.comparingDouble((Candidate each) -> (double) each.usage().bytes() / each.length())
+          .thenComparing(each -> each.usage().block());
+
+  private final ExtentTable table;
+  private final int percent;
+  private final PriorityQueue<Candidate> best = new PriorityQueue<>(EMPTIEST_FIRST.reversed());
+  private long extents;
+  private long liveBytes;
+  private long reclaimableBytes;
+  private boolean partial;
+
+  private record Candidate(BlockCensus.Usage usage, int length) {}
+
+  /** An extent with its file. */
+  record Owned(InodeId inode, Extent extent) {}
+
+  /**
+   * What to do in one range of block IDs.
+   *
+   * @param blocks for each block to empty, best first, all extents that reference it
+   * @param end the first block ID that was not looked at
+   * @param partial whether more blocks below {@code end} qualify than a plan holds
+   * @param liveBytes to copy for all that qualify
+   * @param reclaimableBytes what {@link #EAGER_PERCENT} would free
+   */
+  record Plan(
+      List<List<Owned>> blocks, long end, boolean partial, long liveBytes, long reclaimableBytes) {}
+
+  private SparsePlanner(ExtentTable table, int percent) {
+    this.table = table;
+    this.percent = percent;
+  }
+
+  /** Plans for the blocks {@code from <= id < to} that only these inodes reference. */
+  static Plan plan(ExtentTable table, ExtentTable.Inodes inodes, long from, long to, int percent) {
+    SparsePlanner planner = new SparsePlanner(table, percent);
+    long end = planner.choose(BlockCensus.take(table, inodes, from, to));
+    List<List<Owned>> blocks = planner.best.isEmpty() ? List.of() : planner.collectOwners(inodes);
+    return new Plan(blocks, end, planner.partial, planner.liveBytes, planner.reclaimableBytes);
+  }
+
+  private long choose(BlockCensus census) {
+    census.forEach(this::consider);
+    return census.end();
+  }
+
+  private void consider(BlockCensus.Usage usage) {
+    if (!isBelow(usage, Extent.BLOCK_BYTES_MAX, EAGER_PERCENT) || usage.extents() > EXTENTS_MAX) {
+      return;
+    }
+    ExtentTable.Referenced row = table.referenced(usage.block());
+    long gain = allocated(row.length()) - allocated(usage.bytes());
+    if (row.references() != usage.extents()
+        || gain <= 0
+        || !isBelow(usage, row.length(), EAGER_PERCENT)) {
+      return;
+    }
+    reclaimableBytes += gain;
+    if (isBelow(usage, row.length(), percent)) {
+      liveBytes += usage.bytes();
+      extents += usage.extents();
+      best.add(new Candidate(usage, row.length()));
+      while (extents > EXTENTS_MAX || best.size() > BLOCKS_MAX) {
+        extents -= best.remove().usage().extents();
+        partial = true;
+      }
+    }
+  }
+
+  private List<List<Owned>> collectOwners(ExtentTable.Inodes inodes) {
+    Map<BlockId, List<Owned>> owners = new HashMap<>();
+    best.forEach(each -> owners.put(each.usage().block(), new ArrayList<>(each.usage().extents())));
+    table.forEach(
+        inodes,
+        (inode, extent) -> {
+          List<Owned> ofBlock = owners.get(extent.block());
+          if (ofBlock != null) {
+            ofBlock.add(new Owned(inode, extent));
+          }
+        });
+    List<List<Owned>> blocks = new ArrayList<>();
+    for (Candidate candidate : best.stream().sorted(EMPTIEST_FIRST).toList()) {
+      List<Owned> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
+      if (allocatedAfter(ofBlock) < allocated(candidate.length())) {
+        blocks.add(ofBlock);
+      }
+    }
+    return blocks;
+  }
+
+  /** Each file gets a block of its own, so many small clones can take more than they shared. */
+  private static long allocatedAfter(List<Owned> owners) {
+    Map<InodeId, Long> bytes =
+        owners.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Owned::inode, Collectors.summingLong(each -> each.extent().length())));
+    return bytes.values().stream().mapToLong(SparsePlanner::allocated).sum();
+  }
+
+  private static boolean isBelow(BlockCensus.Usage usage, long length, int percent) {
+    return 100L * usage.bytes() < percent * length;
+  }
+
+  /** What a block of that length takes of a block file. */
+  static long allocated(long bytes) {
+    return Math.ceilDiv(bytes, BlockStoreSettings.UNIT_BYTES_DEFAULT)
+        * BlockStoreSettings.UNIT_BYTES_DEFAULT;
+  }
+}
