@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.CommittedContent;
@@ -20,7 +21,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,9 +142,7 @@ public final class Files {
    */
   public int write(OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken) {
     int length = source.remaining();
-    if (offset > DATA_END_MAX - length) {
-      throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
-    }
+    requireWithinLimit(offset, length);
     OpenInode file = descriptor.file();
 
     if (behind.leases().areRequired()) {
@@ -153,20 +154,7 @@ public final class Files {
     long errorsBefore = file.errors().now();
     Lock shared = changes.acquire(file.order().readLock());
     try {
-      long at = offset;
-      while (source.hasRemaining()) {
-        int take = Math.min(WRITE_BYTES_MAX, source.remaining());
-        ByteBuffer part = source.slice(source.position(), take);
-        file.write(
-            at,
-            part,
-            from -> {
-              admitChange(file.inode());
-              descriptor.tellLoss(from);
-            });
-        source.position(source.position() + take);
-        at = at < 0 ? at : at + take;
-      }
+buffer(file, offset, source, from -> {admitChange(file.inode()); descriptor.tellLoss(from);});
       taken.run();
       file.publish(errorsBefore);
     } finally {
@@ -175,6 +163,43 @@ public final class Files {
     }
     throttle.afterWrite();
     return length;
+  }
+
+  /** As {@link io.distfs.client.vfs.Vfs#writeBack}. Earlier losses are left for fsync to report. */
+  public void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
+    requireWithinLimit(offset, source.remaining());
+    OpenInode file = descriptor.file();
+    Lock shared = changes.acquire(file.order().readLock());
+    try {
+      buffer(file, offset, source, _ -> {});
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  /** As {@link io.distfs.client.vfs.Vfs#flushWriteBack}. */
+  public void flushWriteBack(InodeId inode, Duration limit) {
+    OpenInode file = open.find(inode);
+    if (file != null) {
+      file.flushSoon();
+      Waiting.until(file.content().flushed().copy().completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS));
+    }
+  }
+
+  private static void requireWithinLimit(long offset, int length) {
+    if (offset > DATA_END_MAX - length) {
+      throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
+    }
+  }
+
+  private static void buffer(OpenInode file, long offset, ByteBuffer source, LongConsumer tellLoss) {
+    long at = offset;
+    while (source.hasRemaining()) {
+      int take = Math.min(WRITE_BYTES_MAX, source.remaining());
+      file.write(at, source.slice(source.position(), take), tellLoss);
+      source.position(source.position() + take);
+      at = at < 0 ? at : at + take;
+    }
   }
 
   /** lseek(2) with SEEK_DATA, or with SEEK_HOLE. */
@@ -284,8 +309,10 @@ public final class Files {
    */
   public void flush(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    // It is on only while each sign of life is answered with room for more than a write buffer.
-    if (behind.isOn() && !file.isSmall() && !room.wasTight() && opens.mayCloseAhead()) {
+    // Pages written back without a write lease stay invisible to others until they are committed.
+boolean isVisible = behind.leases().has(file.inode()) || !file.isBuffered();
+// It is on only while each sign of life is answered with room for more than a write buffer.
+    if (isVisible && behind.isOn() && !file.isSmall() && !room.wasTight() && opens.mayCloseAhead()) {
       closed.close(file);
     } else {
       file.emptyBuffer();

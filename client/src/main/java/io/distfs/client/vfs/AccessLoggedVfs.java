@@ -234,6 +234,17 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public void writeBack(OpenFile file, long offset, ByteBuffer source) {
+    int given = source.remaining();
+    int _ = log.logged(() -> {inner.writeBack(file, offset, source); return given;}, String::valueOf, "write", file.inode(), offset, given + " bytes");
+  }
+
+  @Override
+  public void flushWriteBack(InodeId inode, Duration limit) {
+    inner.flushWriteBack(inode, limit);
+  }
+
+  @Override
   public boolean dropPrivileges(InodeId inode, Supplier<Credentials> writer) {
     return log.logged(
         () -> inner.dropPrivileges(inode, writer), String::valueOf, "dropprivileges", inode);

@@ -174,6 +174,21 @@ public interface Vfs extends AutoCloseable {
   }
 
   /**
+   * Buffers dirty pages of a shared mapping. Unlike {@link #write} it waits only for memory, so it
+   * works during an outage or a recall; {@link #flushWriteBack} must follow. Repeat it after
+   * ETIMEDOUT.
+   */
+  default void writeBack(OpenFile file, long offset, ByteBuffer source) {
+    int _ = write(file, offset, source);
+  }
+
+  /**
+   * Sends what {@link #writeBack} has buffered, and waits up to the limit until other clients see it.
+   * Sending goes on after that; a failure is reported by {@link #sync}.
+   */
+  default void flushWriteBack(InodeId inode, Duration limit) {}
+
+  /**
    * Somebody without CAP_FSETID writes to or truncates the file: the set-user-id bit goes, the
    * set-group-id bit where the group may execute or the writer is not in it, and file capabilities.
    * Cheap where there are none.

@@ -76,6 +76,11 @@ public final class KilledCallers implements AutoCloseable {
     FOR_A_NAME,
     /** To close a file. */
     TO_CLOSE,
+    /**
+     * A page that waits out an outage. There is no deadline, so any signal frees a caller that
+     * cannot be inspected: the kernel repeats an interrupted page fault.
+     */
+    FOR_A_PAGE,
     /** Anything else. */
     ELSE
   }
@@ -85,6 +90,12 @@ public final class KilledCallers implements AutoCloseable {
     private int pid;
     private Asks asks = Asks.ELSE;
     private volatile long unique;
+    private volatile long abandoned;
+
+    /** Whether the caller of the current request has been freed without its result. */
+    boolean isAbandoned() {
+      return abandoned == unique;
+    }
 
     /** The worker begins with a request. */
     public void begin(long newUnique, int newPid, Asks newAsks) {
@@ -140,17 +151,20 @@ public final class KilledCallers implements AutoCloseable {
         int pid = slot.pid;
         Asks asks = slot.asks;
         if (slot.unique != unique
-            || pid == 0
-            || !isKilled(pid)
+            || !(pid == 0 ? asks == Asks.FOR_A_PAGE : isKilled(pid))
             || (asks == Asks.TO_CLOSE && mayStillClose(pid))) {
           return false; // the next look finds it ended, or killed
         }
-        LOG.info("process {} was killed; its request ends without it", pid);
+        if (pid != 0) {
+LOG.info("process {} was killed; its request ends without it", pid);
+}
+slot.abandoned = unique;
         answer.accept(asks == Asks.FOR_A_NAME ? FailedLookups.UNJUDGED : Errno.EINTR, unique);
         return true;
       }
     }
-    return true;
+    // It may have moved to a new slot during the loop.
+    return slots.stream().noneMatch(slot -> slot.unique == unique);
   }
 
   private boolean mayStillClose(int pid) {

@@ -2,14 +2,16 @@ package io.distfs.mount.adapter;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -38,6 +40,12 @@ public final class LeasedKernel implements AutoCloseable {
   /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
   private static final long READ_MILLIS_MAX = 30;
 
+  /**
+   * How long a recall waits for the commit of mapped pages. If two mounts have dirty pages, each
+   * commit needs the other mount's response first.
+   */
+  private static final Duration WRITE_BACK_MAX = Duration.ofSeconds(1);
+
   private final Vfs vfs;
   private final FuseSettings settings;
   private final Invalidation kernel;
@@ -45,7 +53,11 @@ public final class LeasedKernel implements AutoCloseable {
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-recall").factory());
+      NotificationPool.create("fuse-recall");
+  private final ConcurrentMap<InodeId, Recalls> recalls = new ConcurrentHashMap<>();
+
+  /** The recalls in progress for one file, and whether they made the kernel write pages back. */
+  private record Recalls(int count, boolean wroteBack) {}
 
   private record Attempt(InodeId inode, CompletableFuture<Void> over) {}
 
@@ -79,8 +91,39 @@ public final class LeasedKernel implements AutoCloseable {
    * still have old pages.
    */
   long recalled(InodeId inode) {
-    pages.drop(inode);
+    recalls.merge(inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
+    try {
+      pages.drop(inode);
+    } finally {
+      if (endRecall(inode)) {
+        vfs.flushWriteBack(inode, WRITE_BACK_MAX);
+      }
+    }
     return told.waitNanos(inode);
+  }
+
+  /** Returns whether pages were written back meanwhile. */
+  private boolean endRecall(InodeId inode) {
+    Recalls left = Objects.requireNonNull(
+        recalls.computeIfPresent(inode, (_, old) -> new Recalls(old.count - 1, old.wroteBack)));
+    recalls.computeIfPresent(inode, (_, now) -> now.count == 0 ? null : now);
+    return left.wroteBack;
+  }
+
+  /**
+   * Whether the file's pages are being invalidated. The kernel then writes dirty ones back one at a
+   * time, so each must not wait for a commit of its own.
+   */
+  boolean isRecalling(InodeId inode) {
+    return recalls.containsKey(inode);
+  }
+
+  /** Pages went to {@link Vfs#writeBack}: a recall in progress flushes them all at its end. */
+  void wroteBack(InodeId inode) {
+    Recalls now = recalls.computeIfPresent(inode, (_, old) -> new Recalls(old.count, true));
+    if (now == null || now.count == 0) {
+      vfs.flushWriteBack(inode, WRITE_BACK_MAX);
+    }
   }
 
   /** Returns when the reads are answered that are under way, or after a moment. */
@@ -108,12 +151,26 @@ public final class LeasedKernel implements AutoCloseable {
       if (readsUnderLease(file, offset, room.duplicate(), reply)) {
         return;
       }
-      try (var _ = pages.locked(inode, offset, length)) {
-        Waiting.pause(Duration.ofMillis(tries));
-      }
+      pauseRead(inode, offset, length, Duration.ofMillis(tries));
     }
     reply.accept(vfs.read(file, offset, room));
-    pages.drop(inode, offset, offset + length);
+    dropAfterResponse(inode, offset, length);
+  }
+
+  /** Waits between two attempts to read pages, without holding up a recall. */
+  void pauseRead(InodeId inode, long offset, int length, Duration time) {
+    try (var _ = pages.locked(inode, offset, length)) {
+      Waiting.pause(time);
+    }
+  }
+
+  /** Does not throw: a request that already has its response must not be retried. */
+  private void dropAfterResponse(InodeId inode, long offset, int length) {
+    try {
+      pages.drop(inode, offset, offset  + length);
+    } catch (FsException e) {
+      LOG.warn("the kernel still caches pages without a lease: {}", e.getMessage());
+    }
   }
 
   private boolean readsUnderLease(
@@ -150,7 +207,7 @@ public final class LeasedKernel implements AutoCloseable {
       write.run();
     }
     if (isDoubtful.getAsBoolean() || !vfs.mayKeepContent(inode, begun)) {
-      pages.drop(inode, offset, offset + length);
+      dropAfterResponse(inode, offset, length);
     }
   }
 

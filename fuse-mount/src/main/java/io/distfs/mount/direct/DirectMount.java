@@ -6,7 +6,9 @@ import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
+import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -29,6 +31,7 @@ public final class DirectMount implements FuseAdapter {
   private final HeldLookups lookups = new HeldLookups();
   private final Notifications notifications;
   private final LeasedKernel leased;
+private final MappedIo mapped;
 
   private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs) {
     this.device = device;
@@ -42,7 +45,8 @@ public final class DirectMount implements FuseAdapter {
 
     this.notifications = new Notifications(device, negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
-    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
+    this.mapped = new MappedIo(vfs, leased, killed);
+PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
     vfs.onInvalidate(new LockedPages(vfs, pageCache, notifications, leased));
     UserFilter users = new UserFilter(settings.options().contains("allow_root"), Accounts.own());
     Dispatcher dispatcher =
@@ -50,7 +54,7 @@ public final class DirectMount implements FuseAdapter {
             vfs,
             settings,
             new Dispatcher.Parts(
-                negotiation, lookups, waits, killed, users, notifications, leased, pageCache));
+                negotiation, lookups, waits, killed, users, notifications, leased, pageCache, mapped, new RacingOpens(vfs, settings), new RefusedCreates()));
     this.workers = new Workers(device, dispatcher, killed, settings.threads());
   }
 
@@ -133,6 +137,7 @@ public final class DirectMount implements FuseAdapter {
   @Override
   public void close() {
     waits.endAll();
+mapped.close();
     notifications.close();
     leased.close();
     killed.close();

@@ -11,7 +11,9 @@ import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.LeasedKernel;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
+import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
@@ -54,13 +56,13 @@ final class Dispatcher implements Workers.Dispatch {
       UserFilter users,
       Notifications notifications,
       LeasedKernel leased,
-      PageCachePolicy pageCache) {}
+      PageCachePolicy pageCache, MappedIo mapped, RacingOpens opens, RefusedCreates refusedCreates) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
     Beliefs beliefs = parts.leased().beliefs(names);
     Replies replies = new Replies(beliefs, parts.lookups());
-    NamelessInodes nameless = new NamelessInodes(vfs, parts.notifications(), System::nanoTime);
+    NamelessInodes nameless = new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);
     this.nodes = new NodeOperations(vfs, replies, parts, open, nameless);
     this.names = new NameOperations(vfs, replies, new SetIdCallers(vfs, parts.negotiation()));

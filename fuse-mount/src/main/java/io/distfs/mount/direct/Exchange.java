@@ -4,6 +4,8 @@ import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -210,7 +212,12 @@ final class Exchange {
     return send(0, bytes);
   }
 
-  boolean ok() {
+  /** This read or write, in a form that stays valid after the next request is received. */
+MappedIo.Request detach(Vfs.OpenFile file, long offset) {
+return new MappedIo.Request(unique(), pid(), file, offset, new DetachedResponse(new ShortReplies(device), unique()));
+}
+
+boolean ok() {
     return send(0, 0);
   }
 

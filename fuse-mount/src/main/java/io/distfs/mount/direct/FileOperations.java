@@ -19,7 +19,9 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.LeasedKernel;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
+import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.mount.adapter.UncachedReads;
 import io.distfs.mount.adapter.WritesUnderWay;
 import io.distfs.shared.error.Errno;
@@ -97,6 +99,9 @@ final class FileOperations {
   private final HandleTable<OpenFile> files;
   private final Notifications notifications;
   private final LeasedKernel leased;
+private final MappedIo mapped;
+private final RacingOpens opens;
+private final RefusedCreates refusedCreates;
   private final NamelessInodes nameless;
   private final WritesUnderWay writes = new WritesUnderWay();
   private final UncachedWriters uncached = new UncachedWriters();
@@ -121,6 +126,9 @@ final class FileOperations {
     this.files = files;
     this.notifications = parts.notifications();
     this.leased = parts.leased();
+this.mapped = parts.mapped();
+this.opens = parts.opens();
+this.refusedCreates = parts.refusedCreates();
     this.callers = new SetIdCallers(vfs, parts.negotiation());
     this.passesCache = parts.negotiation().has(Feature.DIRECT_IO_ALLOW_MMAP);
     this.closesAlone = !parts.negotiation().has(Feature.POSIX_LOCKS);
@@ -149,7 +157,8 @@ final class FileOperations {
     FileName name = exchange.nameAt(CREATE_IN.byteSize());
     int flags = exchange.intAt(CREATE_FLAGS);
     NewMode mode = newMode(exchange);
-    OpenFile file = vfs.create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
+    var call = new RacingOpens.Create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
+OpenFile file = opens.create(call, existing -> refusedCreates.add(exchange, name, existing));
     handOut(
         file,
         flags,
@@ -255,8 +264,12 @@ final class FileOperations {
       boolean _ = exchange.reply(UncachedReads.read(vfs, file, offset, exchange.bodyRoom(size)));
     } else {
       uncached.paging(file.inode());
-      writes.await(file.inode(), offset, size);
-      leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
+      try {
+writes.await(file.inode(), offset, size);
+leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
+} catch (FsException e) {
+mapped.readFailed(exchange.detach(file, offset), size, e);
+}
     }
   }
 
@@ -265,15 +278,22 @@ final class FileOperations {
     OpenFile file = files.get(handle);
     pageCache.used(handle);
     long offset = exchange.longAt(WRITE_OFFSET);
-    if (isUncached(file.openFlags()) && (exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) == 0) {
+    if ((exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) != 0) {
+ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE)).slice();
+mapped.writeBack(exchange.detach(file, offset), data, () -> writePages(exchange, handle, file, offset));
+} else if (isUncached(file.openFlags())) {
       int count = write(exchange, file);
       if (uncached.isPaged(file.inode())) {
         notifications.dropWritten(file.inode(), offset, count);
       }
       written(exchange, count);
-      return;
-    }
-    leased.write(
+      } else {
+writePages(exchange, handle, file, offset);
+}
+}
+
+private void writePages(Exchange exchange, long handle, OpenFile file, long offset) {
+leased.write(
         file.inode(),
         offset,
         exchange.intAt(WRITE_SIZE),

@@ -65,6 +65,7 @@ final class NodeOperations {
   private final HandleTable<OpenFile> files;
   private final NamelessInodes nameless;
   private final SetIdCallers callers;
+private final RefusedCreates refusedCreates;
   private final UnansweredLookups unanswered = new UnansweredLookups(System::nanoTime);
 
   /** Whether the kernel leaves it to the filesystem to take set-id bits from a changed file. */
@@ -81,6 +82,7 @@ final class NodeOperations {
     this.nameless = nameless;
     this.files = files;
     this.vfs = vfs;
+this.refusedCreates = parts.refusedCreates();
     this.replies = replies;
     this.lookups = parts.lookups();
   }
@@ -93,7 +95,12 @@ final class NodeOperations {
       return;
     }
     FileName name = FileName.of(bytes);
-    if (vfs.isKnownAbsent(parent, name)) {
+    Attributes raced = refusedCreates.take(exchange, name);
+if (raced != null) {
+replies.doubtful(exchange, raced);
+return;
+}
+if (vfs.isKnownAbsent(parent, name)) {
       replies.absent(exchange);
       return;
     }

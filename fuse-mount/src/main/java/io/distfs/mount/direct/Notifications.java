@@ -12,6 +12,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -71,7 +71,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private final boolean expires;
 
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-notify").factory());
+      NotificationPool.create("fuse-notify");
 
   /**
    * Over the device.

@@ -12,7 +12,7 @@ import java.lang.foreign.MemorySegment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers without a body, from threads that are no workers. Thread-safe. */
+/** Responses of at most a page, from threads that are no workers. Thread-safe. */
 final class ShortReplies {
   private static final long LENGTH = at(OUT_HEADER, "len");
   private static final long ERROR = at(OUT_HEADER, "error");
@@ -28,12 +28,17 @@ final class ShortReplies {
 
   /** Answers a request; false, and harmless, if somebody else has. */
   boolean send(long unique, Errno errno) {
+return send(unique, errno, new byte[0]);
+}
+
+boolean send(long unique, Errno errno, byte[] body) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment header = arena.allocate(OUT_HEADER);
-      header.set(JAVA_INT, LENGTH, (int) OUT_HEADER.byteSize());
-      header.set(JAVA_INT, ERROR, -errno.number());
-      header.set(JAVA_LONG, UNIQUE, unique);
-      int refused = device.write(LibC.state(arena), header, header.byteSize());
+      MemorySegment message = arena.allocate(OUT_HEADER.byteSize() + body.length, Long.BYTES);
+message.asSlice(OUT_HEADER.byteSize()).copyFrom(MemorySegment.ofArray(body));
+      message.set(JAVA_INT, LENGTH, (int) message.byteSize());
+      message.set(JAVA_INT, ERROR, -errno.number());
+      message.set(JAVA_LONG, UNIQUE, unique);
+      int refused = device.write(LibC.state(arena), message, message.byteSize());
       if (refused != 0) {
         LOG.debug("request {} was answered already: {}", unique, Errno.of(refused));
       }

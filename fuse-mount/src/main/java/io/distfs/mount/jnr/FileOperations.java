@@ -4,9 +4,12 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.LeasedKernel;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
+import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.mount.adapter.UncachedReads;
 import io.distfs.mount.adapter.WritesUnderWay;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -34,13 +37,15 @@ final class FileOperations {
   private final PageCachePolicy pageCache;
   private final KernelPages kernel;
   private final LeasedKernel leased;
+private final MappedIo mapped;
+private final RacingOpens opens;
   private final WritesUnderWay writes = new WritesUnderWay();
 
   /** What the kernel has cached of files: when it may stay, and how it is told to go. */
-  record Pages(PageCachePolicy policy, KernelPages kernel, LeasedKernel leased) {}
+  record Pages(PageCachePolicy policy, KernelPages kernel, LeasedKernel leased, MappedIo mapped) {}
 
   FileOperations(
-      Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, Pages pages) {
+      Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, Pages pages, RacingOpens opens) {
     this.vfs = vfs;
     this.replies = replies;
     this.callers = callers;
@@ -48,6 +53,8 @@ final class FileOperations {
     this.pageCache = pages.policy();
     this.kernel = pages.kernel();
     this.leased = pages.leased();
+this.mapped = pages.mapped();
+this.opens = opens;
   }
 
   void register(OperationTable table) {
@@ -67,7 +74,7 @@ final class FileOperations {
         "open",
         () -> {
           int flags = FileInfoLayout.openFlags(fileInfo);
-          OpenFile file = vfs.open(new InodeId(inode), flags, callers.of(request));
+          OpenFile file = opens.open(new InodeId(inode), flags, callers.of(request));
           handOut(
               file,
               fileInfo,
@@ -92,7 +99,8 @@ final class FileOperations {
           Credentials caller =
               (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);
           NewMode masked = NewMode.of((int) mode);
-          OpenFile file = vfs.create(new InodeId(parent), fileName, masked, flags, caller);
+          var call = new RacingOpens.Create(new InodeId(parent), fileName, masked, flags, caller);
+OpenFile file = opens.create(call, _ -> {});
           handOut(
               file, fileInfo, (attributes, _) -> replies.created(request, attributes, fileInfo));
         });
@@ -138,8 +146,12 @@ final class FileOperations {
           if (pageCache.bypassed()) {
             replies.data(request, address, UncachedReads.read(vfs, file, offset, room));
           } else {
-            writes.await(file.inode(), offset, bytes);
-            leased.read(file, offset, room, count -> replies.data(request, address, count));
+            try {
+writes.await(file.inode(), offset, bytes);
+leased.read(file, offset, room, count -> replies.data(request, address, count));
+} catch (FsException e) {
+mapped.readFailed(detach(request, file, offset), (int) bytes, e);
+}
           }
         });
   }
@@ -154,16 +166,25 @@ final class FileOperations {
           pageCache.used(handle);
           int flags = FileInfoLayout.openFlags(fileInfo);
           ByteBuffer bytes = Memory.buffer(data, size);
-          leased.write(
+          Runnable write = () -> leased.write(
               file.inode(),
               offset,
               (int) size,
               () -> replies.written(request, written(file, flags, offset, bytes)),
               () -> false);
+if (FileInfoLayout.isWriteBack(fileInfo)) {
+mapped.writeBack(detach(request, file, offset), bytes.slice(), write);
+} else {
+write.run();
+}
         });
   }
 
-  private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
+  private MappedIo.Request detach(long request, OpenFile file, long offset) {
+return new MappedIo.Request(CurrentRequest.unique(), callers.thread(request), file, offset, new DetachedResponse(replies, request));
+}
+
+private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
     int count;
     try (WritesUnderWay.Write write = writes.begin(file.inode(), offset, bytes.remaining())) {
       count = vfs.write(file, (flags & O_APPEND) != 0 ? Vfs.AT_END : offset, bytes, write::close);

@@ -7,9 +7,12 @@ import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.LeasedKernel;
 import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
+import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.lang.foreign.Arena;
@@ -38,6 +41,7 @@ public final class FuseMount implements FuseAdapter {
   private final SessionLoop loop;
   private final KernelPages kernel;
   private final LeasedKernel leased;
+private final MappedIo mapped;
 
   private FuseMount(FuseSettings settings, Vfs vfs) {
     fuse = FuseLibrary.load();
@@ -47,12 +51,15 @@ public final class FuseMount implements FuseAdapter {
     channel = mounted(fuse.fuse_mount(mountPoint, arguments), settings);
     kernel = new KernelPages(fuse, channel);
     leased = new LeasedKernel(vfs, settings, kernel::send);
-    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
-    FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel, leased);
+    KilledCallers killed = new KilledCallers(new InterruptedAnswer(fuse, channel)::send);
+mapped = new MappedIo(vfs, leased, killed);
+PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
+    FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel, leased, mapped);
     OperationTable operations = operations(pages, runtime, settings, vfs, locks);
     session = fuse.fuse_lowlevel_new(arguments, operations.address(), Operation.TABLE_BYTES, 0);
     fuse.fuse_opt_free_args(arguments);
     if (session == 0) {
+killed.close();
       fuse.fuse_unmount(mountPoint, channel);
       throw new FsException(
           Errno.EINVAL, "libfuse refuses the options " + String.join(",", settings.options()));
@@ -61,8 +68,7 @@ public final class FuseMount implements FuseAdapter {
     loop =
         new SessionLoop(
             new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
-            locks,
-            settings.threads());
+            locks, killed, settings.threads());
     vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
   }
 
@@ -103,7 +109,8 @@ public final class FuseMount implements FuseAdapter {
       LOG.error("a lock is still being asked for; what libfuse holds stays until the end");
       return;
     }
-    leased.close();
+    mapped.close();
+leased.close();
     kernel.close();
     fuse.fuse_session_remove_chan(channel);
     fuse.fuse_session_destroy(session);
@@ -157,7 +164,7 @@ public final class FuseMount implements FuseAdapter {
     OperationTable table = new OperationTable(runtime);
     new InodeOperations(vfs, replies, callers, files).register(table);
     new NamespaceOperations(vfs, replies, callers).register(table);
-    new FileOperations(vfs, replies, callers, files, pages).register(table);
+    new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings)).register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
     new DirectoryOperations(vfs, replies).register(table);
     new XattrOperations(vfs, replies, callers).register(table);

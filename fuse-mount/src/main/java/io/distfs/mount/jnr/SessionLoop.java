@@ -55,10 +55,10 @@ final class SessionLoop {
    */
   record Session(LibFuse fuse, long address, long channel, List<Object> keptAlive) {}
 
-  SessionLoop(Session session, LockThreads locks, int threadCount) {
+  SessionLoop(Session session, LockThreads locks, KilledCallers killed, int threadCount) {
     this.session = session;
     this.locks = locks;
-    this.killed = new KilledCallers(new InterruptedAnswer(session.fuse(), session.channel())::send);
+    this.killed = killed;
     this.threadCount = threadCount;
     this.threads = new AtomicInteger(threadCount);
   }

@@ -16,6 +16,8 @@ public final class MemoryFaults {
   private volatile CountDownLatch writeStall = new CountDownLatch(0);
   private final AtomicInteger stalledWrites = new AtomicInteger();
   private volatile boolean silent;
+private volatile boolean disconnected;
+private final AtomicInteger timeouts = new AtomicInteger();
   private volatile boolean forgetful;
   private volatile boolean leaseless;
 
@@ -62,7 +64,24 @@ public final class MemoryFaults {
     silent = newSilent;
   }
 
-  /** The next read fails with that. */
+  /** Whether reads and writes time out, as in an outage with a full write buffer. */
+public void disconnect(boolean newDisconnected) {
+disconnected = newDisconnected;
+}
+
+/** How many reads and writes have timed out. */
+public int timeouts() {
+return timeouts.get();
+}
+
+private void requireConnection() {
+if (disconnected) {
+timeouts.incrementAndGet();
+throw new FsException(Errno.ETIMEDOUT, "no server responds");
+}
+}
+
+/** The next read fails with that. */
   public void failOnce(Error newError) {
     error.set(newError);
   }
@@ -74,6 +93,7 @@ public final class MemoryFaults {
   }
 
   void beforeRead() {
+requireConnection();
     beforeAnswer();
     Error wanted = error.getAndSet(null);
     if (wanted != null) {
@@ -86,6 +106,7 @@ public final class MemoryFaults {
   }
 
   void beforeWrite() {
+requireConnection();
     int _ = stalledWrites.incrementAndGet();
     try {
       await(writeStall);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,38 @@ final class OutageIT {
                   "cd \"$0\"; for i in $(seq 20); do df .; ls; mkdir new; done; echo ended",
                   mount.point().toString()));
       assertThat(others.text()).contains("Connection timed out").contains("ended");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void mappingsSurviveAnOutageBeyondTheDeadline() throws Exception {
+    String script =
+        """
+        import mmap, os, sys
+        file = os.open(sys.argv[1], os.O_RDWR | os.O_CREAT)
+        os.ftruncate(file, 1 << 20)
+        os.fsync(file)
+        pages = mmap.mmap(file, 0)
+        pages[:] = b'x' * len(pages)
+        print('stored', flush=True)
+        sys.stdin.read()
+        assert pages[:] == b'x' * len(pages)
+        pages.flush()
+        """;
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount mount = shortDeadlineMount(cluster)) {
+      Process program = new ProcessBuilder("python3", "-c", script, mount.path("f").toString()).start();
+      assertThat(program.inputReader().readLine()).isEqualTo("stored");
+      cluster.killAll();
+      assertThat(Shell.run(BOUND, List.of("df", mount.point().toString())).status()).isNotZero();
+
+      program.getOutputStream().close();
+      assertThat(program.waitFor(12, TimeUnit.SECONDS)).as("ended in the outage").isFalse();
+      cluster.startAll();
+
+      assertThat(program.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      assertThat(program.exitValue()).isZero();
     }
   }
 

@@ -2,6 +2,8 @@ package io.distfs.integration.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The same call from two mounts at the same moment: one wins, the others are told. */
 final class RacesIT {
@@ -75,6 +79,35 @@ final class RacesIT {
   /** The working folder as a racer sees it. */
   private Path seenBy(int racer) {
     return racer % 2 == 0 ? work.byOne() : work.byOther();
+  }
+
+  /** Each commit needs the other mount's lease, whose recall has dirty pages to commit as well. */
+  @Test
+  void dirtyMappingsOfDifferentPagesOnBothMountsLoseNothing() {
+    String script =
+        """
+        import mmap, os, sys
+        HALF = 1 << 20
+        files = [os.open(path + '/array', os.O_RDWR | os.O_CREAT) for path in sys.argv[1:]]
+        os.ftruncate(files[0], 2 * HALF)
+        halves = [mmap.mmap(files[side], HALF, offset=side * HALF) for side in (0, 1)]
+        halves[0][:] = b'a' * HALF
+        halves[1][:] = b'b' * HALF
+        os.pwrite(files[1], b'end', 2 * HALF)
+        for half in halves:
+            half.flush()
+        for file in files:
+            assert os.pread(file, 3 * HALF, 0) == b'a' * HALF + b'b' * HALF + b'end'
+        """;
+    Shell.ok(List.of("python3", "-c", script, work.byOne().toString(), work.byOther().toString()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"644, 0, 0", "644, 1000, 1000", "666, 1000, 1001", "600, 1000, 1001"})
+  void createOfANameThatComesAndGoesFailsOnlyForLackOfPermission(String mode, String user, String otherUser) {
+    Path script = Checkout.file("tests-integration/src/test/resources/tools/create_race.py");
+    String command = "python3 '%s' '%s' '%s' %s %s %s".formatted(script, work.byOne(), work.byOther(), mode, user, otherUser);
+    assertThat(Shell.bash(command)).isEmpty();
   }
 
   @Test

@@ -1,0 +1,179 @@
+package io.distfs.mount.adapter;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.RawFile;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps page faults and write-back of mapped pages from failing during an outage: the first would
+ * kill the program, and after the second the kernel would discard the stores. Such a request is
+ * retried until the servers return, on a virtual thread, so that the workers stay free for calls
+ * that have a deadline. Thread-safe.
+ */
+public final class MappedIo implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MappedIo.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN, Errno.EAGAIN);
+
+  /**
+   * Further requests are retried by their worker. A read holds one page; a write holds up to 1 MiB,
+   * and the kernel keeps at most 64 of those in flight.
+   */
+  private static final int DEFERRED_MAX = 4096;
+
+  private final Vfs vfs;
+  private final LeasedKernel leased;
+  private final KilledCallers killed;
+  private final Semaphore deferred = new Semaphore(DEFERRED_MAX);
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /** Responds to one FUSE request, from any thread. */
+  public interface Response {
+    /** To a read. */
+    void data(byte[] bytes);
+
+    /** To a write. */
+    void written(int count);
+
+    void error(Errno errno);
+  }
+
+  /**
+   * A FUSE request to read or write pages.
+   *
+   * @param thread the caller; 0 if it is not known
+   */
+  public record Request(long unique, int thread, Vfs.OpenFile file, long offset, Response response) {}
+
+  public MappedIo(Vfs vfs, LeasedKernel leased, KilledCallers killed) {
+    this.vfs = vfs;
+    this.leased = leased;
+    this.killed = killed;
+  }
+
+  /** Takes over a read of the page cache that has failed without a response, or rethrows. */
+  public void readFailed(Request request, int length, FsException failure) {
+    InodeId inode = request.file.inode();
+    BooleanSupplier isFault = () -> BlockedCaller.mayBeFaulting(request.thread, inode);
+    // Readahead may fail: the kernel then requests the one page that it needs.
+    if (length > RawFile.pageBytes() || !isOutage(failure) || !isFault.getAsBoolean()) {
+      throw failure;
+    }
+    byte[] page = new byte[length];
+    defer(
+        request,
+        isFault,
+        () -> {
+          leased.pauseRead(inode, request.offset, length, RETRY_INTERVAL);
+          leased.read(
+              request.file,
+              request.offset,
+              ByteBuffer.wrap(page),
+              count -> request.response.data(Arrays.copyOf(page, count)));
+        });
+  }
+
+  /**
+   * Accepts dirty pages from the kernel and responds.
+   *
+   * @param write writes the same bytes as write(2) would, and responds unless it throws
+   */
+  public void writeBack(Request request, ByteBuffer data, Runnable write) {
+    boolean isDone = !leased.isRecalling(request.file.inode()) && attempt(write);
+    if (isDone || attempt(() -> buffer(request, data.duplicate()))) {
+      return;
+    }
+    byte[] copy = new byte[data.remaining()];
+    data.get(copy);
+    defer(
+        request,
+        () -> true,
+        () -> {
+          Waiting.pause(RETRY_INTERVAL);
+          buffer(request, ByteBuffer.wrap(copy));
+        });
+  }
+
+  private void buffer(Request request, ByteBuffer data) {
+    int count = data.remaining();
+    vfs.writeBack(request.file, request.offset, data);
+    leased.wroteBack(request.file.inode());
+    request.response.written(count);
+  }
+
+  private void defer(Request request, BooleanSupplier mustSucceed, Runnable operation) {
+    KilledCallers.Slot slot = killed.slot();
+    slot.begin(request.unique, request.thread, KilledCallers.Asks.FOR_A_PAGE);
+    if (!deferred.tryAcquire()) {
+      retry(request, slot, mustSucceed, operation);
+      return;
+    }
+    threads.execute(
+        () -> {
+          try {
+            retry(request, slot, mustSucceed, operation);
+          } finally {
+            deferred.release();
+          }
+        });
+  }
+
+  private void retry(Request request, KilledCallers.Slot slot, BooleanSupplier mustSucceed, Runnable operation) {
+    try {
+      while (!attempt(operation)) {
+        if (threads.isShutdown() || slot.isAbandoned() || !mustSucceed.getAsBoolean()) {
+          request.response.error(Errno.ETIMEDOUT);
+          return;
+        }
+      }
+    } catch (RuntimeException | Error e) { // the top of a thread: the kernel needs a response
+      LOG.warn("mapped pages of inode {} at {} failed", request.file.inode(), request.offset, e);
+      request.response.error(e instanceof FsException known ? known.errno() : Errno.EIO);
+    } finally {
+      killed.remove(slot);
+    }
+  }
+
+  /** False if it failed only because servers are unreachable. */
+  private static boolean attempt(Runnable operation) {
+    try {
+      operation.run();
+      return true;
+    } catch (FsException e) {
+      if (!isOutage(e)) {
+        throw e;
+      }
+      LOG.debug("mapped pages wait for the servers: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private static boolean isOutage(FsException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof FsException known
+          && OUTAGE.contains(known.errno())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** After the unmount: returns when no thread will respond any more. */
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

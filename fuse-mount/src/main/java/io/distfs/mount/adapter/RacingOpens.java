@@ -1,0 +1,110 @@
+package io.distfs.mount.adapter;
+
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes open(2) while other mounts create and remove the same name. The kernel repeats its
+ * lookup after ESTALE, but only once, and can lose the race again. Thread-safe.
+ */
+public final class RacingOpens {
+  /** Each lost round means that another mount has created and removed the file once more. */
+  private static final int ROUNDS_MAX = 100;
+
+  private static final int O_ACCMODE = 3;
+  private static final int O_RDONLY = 0;
+  private static final int O_WRONLY = 1;
+  private static final int O_TRUNC = 01000;
+  private static final int OWNER_READ = 0400;
+  private static final int OWNER_WRITE = 0200;
+  private static final int SET_IDS = 06000;
+
+  private final Vfs vfs;
+  private final boolean unshared;
+
+  /** The arguments of {@link Vfs#create}. */
+  public record Create(InodeId parent, FileName name, NewMode mode, int flags, Credentials caller) {}
+
+  public RacingOpens(Vfs vfs, FuseSettings settings) {
+    this.vfs = vfs;
+    this.unshared = settings.unshared();
+  }
+
+  /**
+   * As {@link Vfs#open}. Under leases the kernel uses no stale entry, so a file without links was
+   * removed during this very call. It is opened all the same, as on a local filesystem.
+   */
+  public Vfs.OpenFile open(InodeId inode, int flags, Credentials caller) {
+    try {
+      return vfs.open(inode, flags, caller);
+    } catch (FsException e) {
+      if (e.errno() != Errno.ESTALE || unshared || !vfs.hasLeases()) {
+        throw e;
+      }
+      return vfs.openNameless(inode, flags, caller);
+    }
+  }
+
+  /**
+   * As {@link Vfs#create}. The kernel checks no permissions on the result, so a file that another
+   * mount created first is opened here only for root or its owner.
+   *
+   * @param onRefused receives any other such file, before ESTALE sends the kernel back to check it
+   */
+  public Vfs.OpenFile create(Create call, Consumer<Attributes> onRefused) {
+    for (int round = 1; ; round++) {
+      FsException lostRace;
+      try {
+        return vfs.create(call.parent, call.name, call.mode, call.flags, call.caller);
+      } catch (FsException e) {
+        if (e.errno() != Errno.ESTALE || round == ROUNDS_MAX) {
+          throw e;
+        }
+        lostRace = e;
+      }
+      Attributes existing = unless(Errno.ENOENT, () -> vfs.lookup(call.parent, call.name));
+      if (existing == null) {
+        continue;
+      }
+      if (!isPermitted(existing, call)) {
+        onRefused.accept(existing);
+        throw lostRace;
+      }
+      Vfs.OpenFile file = unless(Errno.ESTALE, () -> vfs.open(existing.inode(), call.flags, call.caller));
+      if (file != null) {
+        return file;
+      }
+    }
+  }
+
+  /** For the owner, neither ACLs nor groups nor fs.protected_regular matter. */
+  private static boolean isPermitted(Attributes file, Create call) {
+    int access = call.flags & O_ACCMODE;
+    boolean writes = access != O_RDONLY || (call.flags & O_TRUNC) != 0;
+    int needed = (access == O_WRONLY ? 0 : OWNER_READ) | (writes ? OWNER_WRITE : 0);
+    return file.type() == FileType.REGULAR
+        && (call.caller.isRoot()
+            || (file.uid() == call.caller.uid() && (file.mode() & (needed | SET_IDS)) == needed));
+  }
+
+  private static <T> @Nullable T unless(Errno gone, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (FsException e) {
+      if (e.errno() != gone) {
+        throw e;
+      }
+      return null;
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.distfs.mount.jnr;
+
+import io.distfs.mount.adapter.MappedIo;
+import io.distfs.shared.error.Errno;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+
+/** Responds to a read or write without the memory of the worker that received it. */
+record DetachedResponse(Replies replies, long request) implements MappedIo.Response {
+  @Override
+  public void data(byte[] bytes) {
+    try (Arena arena = Arena.ofConfined()) {
+      replies.data(request, arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes).address(), bytes.length);
+    }
+  }
+
+  @Override
+  public void written(int count) {
+    replies.written(request, count);
+  }
+
+  @Override
+  public void error(Errno errno) {
+    replies.error(request, errno);
+  }
+}
