@@ -154,7 +154,14 @@ public final class Files {
     long errorsBefore = file.errors().now();
     Lock shared = changes.acquire(file.order().readLock());
     try {
-buffer(file, offset, source, from -> {admitChange(file.inode()); descriptor.tellLoss(from);});
+      buffer(
+          file,
+          offset,
+          source,
+          from -> {
+            admitChange(file.inode());
+            descriptor.tellLoss(from);
+          });
       taken.run();
       file.publish(errorsBefore);
     } finally {
@@ -182,7 +189,11 @@ buffer(file, offset, source, from -> {admitChange(file.inode()); descriptor.tell
     OpenInode file = open.find(inode);
     if (file != null) {
       file.flushSoon();
-      Waiting.until(file.content().flushed().copy().completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS));
+      Waiting.until(
+          file.content()
+              .flushed()
+              .copy()
+              .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS));
     }
   }
 
@@ -192,7 +203,8 @@ buffer(file, offset, source, from -> {admitChange(file.inode()); descriptor.tell
     }
   }
 
-  private static void buffer(OpenInode file, long offset, ByteBuffer source, LongConsumer tellLoss) {
+  private static void buffer(
+      OpenInode file, long offset, ByteBuffer source, LongConsumer tellLoss) {
     long at = offset;
     while (source.hasRemaining()) {
       int take = Math.min(WRITE_BYTES_MAX, source.remaining());
@@ -310,9 +322,13 @@ buffer(file, offset, source, from -> {admitChange(file.inode()); descriptor.tell
   public void flush(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
     // Pages written back without a write lease stay invisible to others until they are committed.
-boolean isVisible = behind.leases().has(file.inode()) || !file.isBuffered();
-// It is on only while each sign of life is answered with room for more than a write buffer.
-    if (isVisible && behind.isOn() && !file.isSmall() && !room.wasTight() && opens.mayCloseAhead()) {
+    boolean isVisible = behind.leases().has(file.inode()) || !file.isBuffered();
+    // It is on only while each sign of life is answered with room for more than a write buffer.
+    if (isVisible
+        && behind.isOn()
+        && !file.isSmall()
+        && !room.wasTight()
+        && opens.mayCloseAhead()) {
       closed.close(file);
     } else {
       file.emptyBuffer();

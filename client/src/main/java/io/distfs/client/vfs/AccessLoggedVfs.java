@@ -236,7 +236,17 @@ public final class AccessLoggedVfs implements Vfs {
   @Override
   public void writeBack(OpenFile file, long offset, ByteBuffer source) {
     int given = source.remaining();
-    int _ = log.logged(() -> {inner.writeBack(file, offset, source); return given;}, String::valueOf, "write", file.inode(), offset, given + " bytes");
+    int _ =
+        log.logged(
+            () -> {
+              inner.writeBack(file, offset, source);
+              return given;
+            },
+            String::valueOf,
+            "write",
+            file.inode(),
+            offset,
+            given + " bytes");
   }
 
   @Override

@@ -310,16 +310,16 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
-public void writeBack(OpenFile file, long offset, ByteBuffer source) {
-opened.writeBack(file, offset, source);
-}
+  public void writeBack(OpenFile file, long offset, ByteBuffer source) {
+    opened.writeBack(file, offset, source);
+  }
 
-@Override
-public void flushWriteBack(InodeId inode, Duration limit) {
-files.flushWriteBack(inode, limit);
-}
+  @Override
+  public void flushWriteBack(InodeId inode, Duration limit) {
+    files.flushWriteBack(inode, limit);
+  }
 
-@Override
+  @Override
   public void allocate(OpenFile file, int mode, long offset, long length) {
     files.awaitClosed();
     opened.allocate(file, mode, offset, length);

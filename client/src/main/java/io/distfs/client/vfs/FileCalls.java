@@ -63,15 +63,15 @@ final class FileCalls {
   }
 
   void writeBack(Vfs.OpenFile file, long offset, ByteBuffer source) {
-OpenHandle handle = sound(file);
-if (offset < 0) {
-throw new FsException(Errno.EINVAL, "offset " + offset);
-}
-handle.requireChangeable();
-files.writeBack(handle.descriptor(), offset, source);
-}
+    OpenHandle handle = sound(file);
+    if (offset < 0) {
+      throw new FsException(Errno.EINVAL, "offset " + offset);
+    }
+    handle.requireChangeable();
+    files.writeBack(handle.descriptor(), offset, source);
+  }
 
-void allocate(Vfs.OpenFile file, int mode, long offset, long length) {
+  void allocate(Vfs.OpenFile file, int mode, long offset, long length) {
     OpenHandle handle = sound(file);
     if ((mode & ~Mutation.Allocate.KEEP_SIZE) != 0) {
       handle.requireChangeable();

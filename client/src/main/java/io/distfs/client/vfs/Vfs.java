@@ -183,8 +183,8 @@ public interface Vfs extends AutoCloseable {
   }
 
   /**
-   * Sends what {@link #writeBack} has buffered, and waits up to the limit until other clients see it.
-   * Sending goes on after that; a failure is reported by {@link #sync}.
+   * Sends what {@link #writeBack} has buffered, and waits up to the limit until other clients see
+   * it. Sending goes on after that; a failure is reported by {@link #sync}.
    */
   default void flushWriteBack(InodeId inode, Duration limit) {}
 

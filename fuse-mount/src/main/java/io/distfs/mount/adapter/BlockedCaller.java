@@ -36,7 +36,8 @@ final class BlockedCaller {
         long argument = Long.parseUnsignedLong(fields[i].substring("0x".length()), 16);
         Path descriptor = task.resolve("fdinfo/" + argument);
         if (Files.exists(descriptor)
-            && Files.readAllLines(descriptor).contains("ino:\t" + Long.toUnsignedString(inode.value()))) {
+            && Files.readAllLines(descriptor)
+                .contains("ino:\t" + Long.toUnsignedString(inode.value()))) {
           return false;
         }
       }

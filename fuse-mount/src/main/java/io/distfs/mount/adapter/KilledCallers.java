@@ -156,9 +156,9 @@ public final class KilledCallers implements AutoCloseable {
           return false; // the next look finds it ended, or killed
         }
         if (pid != 0) {
-LOG.info("process {} was killed; its request ends without it", pid);
-}
-slot.abandoned = unique;
+          LOG.info("process {} was killed; its request ends without it", pid);
+        }
+        slot.abandoned = unique;
         answer.accept(asks == Asks.FOR_A_NAME ? FailedLookups.UNJUDGED : Errno.EINTR, unique);
         return true;
       }

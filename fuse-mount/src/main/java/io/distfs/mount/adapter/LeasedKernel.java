@@ -52,8 +52,7 @@ public final class LeasedKernel implements AutoCloseable {
   private final ToldNames told;
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
-  private final ExecutorService threads =
-      NotificationPool.create("fuse-recall");
+  private final ExecutorService threads = NotificationPool.create("fuse-recall");
   private final ConcurrentMap<InodeId, Recalls> recalls = new ConcurrentHashMap<>();
 
   /** The recalls in progress for one file, and whether they made the kernel write pages back. */
@@ -91,7 +90,8 @@ public final class LeasedKernel implements AutoCloseable {
    * still have old pages.
    */
   long recalled(InodeId inode) {
-    recalls.merge(inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
+    recalls.merge(
+        inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
     try {
       pages.drop(inode);
     } finally {
@@ -104,8 +104,9 @@ public final class LeasedKernel implements AutoCloseable {
 
   /** Returns whether pages were written back meanwhile. */
   private boolean endRecall(InodeId inode) {
-    Recalls left = Objects.requireNonNull(
-        recalls.computeIfPresent(inode, (_, old) -> new Recalls(old.count - 1, old.wroteBack)));
+    Recalls left =
+        Objects.requireNonNull(
+            recalls.computeIfPresent(inode, (_, old) -> new Recalls(old.count - 1, old.wroteBack)));
     recalls.computeIfPresent(inode, (_, now) -> now.count == 0 ? null : now);
     return left.wroteBack;
   }
@@ -167,7 +168,7 @@ public final class LeasedKernel implements AutoCloseable {
   /** Does not throw: a request that already has its response must not be retried. */
   private void dropAfterResponse(InodeId inode, long offset, int length) {
     try {
-      pages.drop(inode, offset, offset  + length);
+      pages.drop(inode, offset, offset + length);
     } catch (FsException e) {
       LOG.warn("the kernel still caches pages without a lease: {}", e.getMessage());
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class MappedIo implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MappedIo.class);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
-private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN, Errno.EAGAIN);
+  private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN, Errno.EAGAIN);
 
   /**
    * Further requests are retried by their worker. A read holds one page; a write holds up to 1 MiB,
@@ -56,7 +56,8 @@ private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN
    *
    * @param thread the caller; 0 if it is not known
    */
-  public record Request(long unique, int thread, Vfs.OpenFile file, long offset, Response response) {}
+  public record Request(
+      long unique, int thread, Vfs.OpenFile file, long offset, Response response) {}
 
   public MappedIo(Vfs vfs, LeasedKernel leased, KilledCallers killed) {
     this.vfs = vfs;
@@ -131,7 +132,8 @@ private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN
         });
   }
 
-  private void retry(Request request, KilledCallers.Slot slot, BooleanSupplier mustSucceed, Runnable operation) {
+  private void retry(
+      Request request, KilledCallers.Slot slot, BooleanSupplier mustSucceed, Runnable operation) {
     try {
       while (!attempt(operation)) {
         if (threads.isShutdown() || slot.isAbandoned() || !mustSucceed.getAsBoolean()) {
@@ -163,8 +165,7 @@ private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN
 
   private static boolean isOutage(FsException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof FsException known
-          && OUTAGE.contains(known.errno())) {
+      if (cause instanceof FsException known && OUTAGE.contains(known.errno())) {
         return true;
       }
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounded pools for notifications to the kernel. One that invalidates pages blocks while any of them
- * is locked, so a pool reuses an idle thread, else grows, and queues only at its limit.
+ * Bounded pools for notifications to the kernel. One that invalidates pages blocks while any of
+ * them is locked, so a pool reuses an idle thread, else grows, and queues only at its limit.
  */
 public final class NotificationPool {
   /** Twice the workers, each of which can keep pages locked. */

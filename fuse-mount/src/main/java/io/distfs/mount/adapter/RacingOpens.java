@@ -33,7 +33,8 @@ public final class RacingOpens {
   private final boolean unshared;
 
   /** The arguments of {@link Vfs#create}. */
-  public record Create(InodeId parent, FileName name, NewMode mode, int flags, Credentials caller) {}
+  public record Create(
+      InodeId parent, FileName name, NewMode mode, int flags, Credentials caller) {}
 
   public RacingOpens(Vfs vfs, FuseSettings settings) {
     this.vfs = vfs;
@@ -80,7 +81,8 @@ public final class RacingOpens {
         onRefused.accept(existing);
         throw lostRace;
       }
-      Vfs.OpenFile file = unless(Errno.ESTALE, () -> vfs.open(existing.inode(), call.flags, call.caller));
+      Vfs.OpenFile file =
+          unless(Errno.ESTALE, () -> vfs.open(existing.inode(), call.flags, call.caller));
       if (file != null) {
         return file;
       }

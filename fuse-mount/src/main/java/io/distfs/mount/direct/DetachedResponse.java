@@ -16,7 +16,11 @@ record DetachedResponse(ShortReplies replies, long unique) implements MappedIo.R
 
   @Override
   public void written(int count) {
-    data(ByteBuffer.allocate((int) WRITE_OUT.byteSize()).order(ByteOrder.nativeOrder()).putInt(count).array());
+    data(
+        ByteBuffer.allocate((int) WRITE_OUT.byteSize())
+            .order(ByteOrder.nativeOrder())
+            .putInt(count)
+            .array());
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class DirectMount implements FuseAdapter {
   private final HeldLookups lookups = new HeldLookups();
   private final Notifications notifications;
   private final LeasedKernel leased;
-private final MappedIo mapped;
+  private final MappedIo mapped;
 
   private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs) {
     this.device = device;
@@ -46,7 +46,7 @@ private final MappedIo mapped;
     this.notifications = new Notifications(device, negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
     this.mapped = new MappedIo(vfs, leased, killed);
-PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
+    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
     vfs.onInvalidate(new LockedPages(vfs, pageCache, notifications, leased));
     UserFilter users = new UserFilter(settings.options().contains("allow_root"), Accounts.own());
     Dispatcher dispatcher =
@@ -54,7 +54,17 @@ PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnC
             vfs,
             settings,
             new Dispatcher.Parts(
-                negotiation, lookups, waits, killed, users, notifications, leased, pageCache, mapped, new RacingOpens(vfs, settings), new RefusedCreates()));
+                negotiation,
+                lookups,
+                waits,
+                killed,
+                users,
+                notifications,
+                leased,
+                pageCache,
+                mapped,
+                new RacingOpens(vfs, settings),
+                new RefusedCreates()));
     this.workers = new Workers(device, dispatcher, killed, settings.threads());
   }
 
@@ -137,7 +147,7 @@ PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnC
   @Override
   public void close() {
     waits.endAll();
-mapped.close();
+    mapped.close();
     notifications.close();
     leased.close();
     killed.close();

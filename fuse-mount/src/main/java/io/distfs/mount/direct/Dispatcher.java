@@ -56,13 +56,17 @@ final class Dispatcher implements Workers.Dispatch {
       UserFilter users,
       Notifications notifications,
       LeasedKernel leased,
-      PageCachePolicy pageCache, MappedIo mapped, RacingOpens opens, RefusedCreates refusedCreates) {}
+      PageCachePolicy pageCache,
+      MappedIo mapped,
+      RacingOpens opens,
+      RefusedCreates refusedCreates) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
     Beliefs beliefs = parts.leased().beliefs(names);
     Replies replies = new Replies(beliefs, parts.lookups());
-    NamelessInodes nameless = new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
+    NamelessInodes nameless =
+        new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);
     this.nodes = new NodeOperations(vfs, replies, parts, open, nameless);
     this.names = new NameOperations(vfs, replies, new SetIdCallers(vfs, parts.negotiation()));

@@ -213,11 +213,12 @@ final class Exchange {
   }
 
   /** This read or write, in a form that stays valid after the next request is received. */
-MappedIo.Request detach(Vfs.OpenFile file, long offset) {
-return new MappedIo.Request(unique(), pid(), file, offset, new DetachedResponse(new ShortReplies(device), unique()));
-}
+  MappedIo.Request detach(Vfs.OpenFile file, long offset) {
+    return new MappedIo.Request(
+        unique(), pid(), file, offset, new DetachedResponse(new ShortReplies(device), unique()));
+  }
 
-boolean ok() {
+  boolean ok() {
     return send(0, 0);
   }
 

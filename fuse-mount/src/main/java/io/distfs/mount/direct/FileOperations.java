@@ -99,9 +99,9 @@ final class FileOperations {
   private final HandleTable<OpenFile> files;
   private final Notifications notifications;
   private final LeasedKernel leased;
-private final MappedIo mapped;
-private final RacingOpens opens;
-private final RefusedCreates refusedCreates;
+  private final MappedIo mapped;
+  private final RacingOpens opens;
+  private final RefusedCreates refusedCreates;
   private final NamelessInodes nameless;
   private final WritesUnderWay writes = new WritesUnderWay();
   private final UncachedWriters uncached = new UncachedWriters();
@@ -126,9 +126,9 @@ private final RefusedCreates refusedCreates;
     this.files = files;
     this.notifications = parts.notifications();
     this.leased = parts.leased();
-this.mapped = parts.mapped();
-this.opens = parts.opens();
-this.refusedCreates = parts.refusedCreates();
+    this.mapped = parts.mapped();
+    this.opens = parts.opens();
+    this.refusedCreates = parts.refusedCreates();
     this.callers = new SetIdCallers(vfs, parts.negotiation());
     this.passesCache = parts.negotiation().has(Feature.DIRECT_IO_ALLOW_MMAP);
     this.closesAlone = !parts.negotiation().has(Feature.POSIX_LOCKS);
@@ -157,8 +157,9 @@ this.refusedCreates = parts.refusedCreates();
     FileName name = exchange.nameAt(CREATE_IN.byteSize());
     int flags = exchange.intAt(CREATE_FLAGS);
     NewMode mode = newMode(exchange);
-    var call = new RacingOpens.Create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
-OpenFile file = opens.create(call, existing -> refusedCreates.add(exchange, name, existing));
+    var call =
+        new RacingOpens.Create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
+    OpenFile file = opens.create(call, existing -> refusedCreates.add(exchange, name, existing));
     handOut(
         file,
         flags,
@@ -265,11 +266,11 @@ OpenFile file = opens.create(call, existing -> refusedCreates.add(exchange, name
     } else {
       uncached.paging(file.inode());
       try {
-writes.await(file.inode(), offset, size);
-leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
-} catch (FsException e) {
-mapped.readFailed(exchange.detach(file, offset), size, e);
-}
+        writes.await(file.inode(), offset, size);
+        leased.read(file, offset, exchange.bodyRoom(size), exchange::reply);
+      } catch (FsException e) {
+        mapped.readFailed(exchange.detach(file, offset), size, e);
+      }
     }
   }
 
@@ -279,21 +280,22 @@ mapped.readFailed(exchange.detach(file, offset), size, e);
     pageCache.used(handle);
     long offset = exchange.longAt(WRITE_OFFSET);
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) != 0) {
-ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE)).slice();
-mapped.writeBack(exchange.detach(file, offset), data, () -> writePages(exchange, handle, file, offset));
-} else if (isUncached(file.openFlags())) {
+      ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE)).slice();
+      mapped.writeBack(
+          exchange.detach(file, offset), data, () -> writePages(exchange, handle, file, offset));
+    } else if (isUncached(file.openFlags())) {
       int count = write(exchange, file);
       if (uncached.isPaged(file.inode())) {
         notifications.dropWritten(file.inode(), offset, count);
       }
       written(exchange, count);
-      } else {
-writePages(exchange, handle, file, offset);
-}
-}
+    } else {
+      writePages(exchange, handle, file, offset);
+    }
+  }
 
-private void writePages(Exchange exchange, long handle, OpenFile file, long offset) {
-leased.write(
+  private void writePages(Exchange exchange, long handle, OpenFile file, long offset) {
+    leased.write(
         file.inode(),
         offset,
         exchange.intAt(WRITE_SIZE),

@@ -31,7 +31,7 @@ final class NamelessInodes implements NamelessReferences {
   private static final long RECENT_NANOS = 1_000_000_000;
 
   private final Vfs vfs;
-private final RacingOpens opens;
+  private final RacingOpens opens;
   private final Notifications notifications;
   private final LongSupplier nanoClock;
 
@@ -45,7 +45,7 @@ private final RacingOpens opens;
 
   NamelessInodes(Vfs vfs, RacingOpens opens, Notifications notifications, LongSupplier nanoClock) {
     this.vfs = vfs;
-this.opens = opens;
+    this.opens = opens;
     this.notifications = notifications;
     this.nanoClock = nanoClock;
   }

@@ -65,7 +65,7 @@ final class NodeOperations {
   private final HandleTable<OpenFile> files;
   private final NamelessInodes nameless;
   private final SetIdCallers callers;
-private final RefusedCreates refusedCreates;
+  private final RefusedCreates refusedCreates;
   private final UnansweredLookups unanswered = new UnansweredLookups(System::nanoTime);
 
   /** Whether the kernel leaves it to the filesystem to take set-id bits from a changed file. */
@@ -82,7 +82,7 @@ private final RefusedCreates refusedCreates;
     this.nameless = nameless;
     this.files = files;
     this.vfs = vfs;
-this.refusedCreates = parts.refusedCreates();
+    this.refusedCreates = parts.refusedCreates();
     this.replies = replies;
     this.lookups = parts.lookups();
   }
@@ -96,11 +96,11 @@ this.refusedCreates = parts.refusedCreates();
     }
     FileName name = FileName.of(bytes);
     Attributes raced = refusedCreates.take(exchange, name);
-if (raced != null) {
-replies.doubtful(exchange, raced);
-return;
-}
-if (vfs.isKnownAbsent(parent, name)) {
+    if (raced != null) {
+      replies.doubtful(exchange, raced);
+      return;
+    }
+    if (vfs.isKnownAbsent(parent, name)) {
       replies.absent(exchange);
       return;
     }

@@ -70,8 +70,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private final Device device;
   private final boolean expires;
 
-  private final ExecutorService threads =
-      NotificationPool.create("fuse-notify");
+  private final ExecutorService threads = NotificationPool.create("fuse-notify");
 
   /**
    * Over the device.

@@ -34,7 +34,8 @@ final class RefusedCreates {
 
   /** The file for this lookup, once; null if it does not follow a refused create. */
   @Nullable Attributes take(Exchange lookup, FileName name) {
-    Found found = pending.isEmpty() ? null : pending.remove(new Lookup(lookup.pid(), lookup.node(), name));
+    Found found =
+        pending.isEmpty() ? null : pending.remove(new Lookup(lookup.pid(), lookup.node(), name));
     return found != null && System.nanoTime() - found.nanos < VALID_NANOS ? found.file : null;
   }
 }

@@ -28,13 +28,13 @@ final class ShortReplies {
 
   /** Answers a request; false, and harmless, if somebody else has. */
   boolean send(long unique, Errno errno) {
-return send(unique, errno, new byte[0]);
-}
+    return send(unique, errno, new byte[0]);
+  }
 
-boolean send(long unique, Errno errno, byte[] body) {
+  boolean send(long unique, Errno errno, byte[] body) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(OUT_HEADER.byteSize() + body.length, Long.BYTES);
-message.asSlice(OUT_HEADER.byteSize()).copyFrom(MemorySegment.ofArray(body));
+      message.asSlice(OUT_HEADER.byteSize()).copyFrom(MemorySegment.ofArray(body));
       message.set(JAVA_INT, LENGTH, (int) message.byteSize());
       message.set(JAVA_INT, ERROR, -errno.number());
       message.set(JAVA_LONG, UNIQUE, unique);

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Callers {
   private static final long GID = 4;
-private static final long PID = 8;
+  private static final long PID = 8;
 
   private final LibFuse fuse;
 
@@ -19,11 +19,11 @@ private static final long PID = 8;
   }
 
   /** The calling thread; 0 if it is in another pid namespace. */
-int thread(long request) {
-return Memory.getInt(fuse.fuse_req_ctx(request) + PID);
-}
+  int thread(long request) {
+    return Memory.getInt(fuse.fuse_req_ctx(request) + PID);
+  }
 
-/** User and group. */
+  /** User and group. */
   Credentials of(long request) {
     long context = fuse.fuse_req_ctx(request);
     return new Credentials(Memory.getInt(context), Memory.getInt(context + GID), List.of());

@@ -10,7 +10,8 @@ record DetachedResponse(Replies replies, long request) implements MappedIo.Respo
   @Override
   public void data(byte[] bytes) {
     try (Arena arena = Arena.ofConfined()) {
-      replies.data(request, arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes).address(), bytes.length);
+      replies.data(
+          request, arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes).address(), bytes.length);
     }
   }
 

@@ -13,7 +13,7 @@ final class FileInfoLayout {
   static final long BYTES = 40;
   private static final long FLAGS = 0;
   private static final long WRITEPAGE = 16;
-private static final long BITS = 20;
+  private static final long BITS = 20;
   private static final long HANDLE = 24;
   private static final long LOCK_OWNER = 32;
   private static final int DIRECT_IO = 1;
@@ -27,11 +27,11 @@ private static final long BITS = 20;
   }
 
   /** Whether a write is the kernel's write-back of mapped pages. */
-static boolean isWriteBack(long address) {
-return Memory.getInt(address + WRITEPAGE) != 0;
-}
+  static boolean isWriteBack(long address) {
+    return Memory.getInt(address + WRITEPAGE) != 0;
+  }
 
-/** The handle given at open. */
+  /** The handle given at open. */
   static long handle(long address) {
     return Memory.getLong(address + HANDLE);
   }

@@ -37,15 +37,20 @@ final class FileOperations {
   private final PageCachePolicy pageCache;
   private final KernelPages kernel;
   private final LeasedKernel leased;
-private final MappedIo mapped;
-private final RacingOpens opens;
+  private final MappedIo mapped;
+  private final RacingOpens opens;
   private final WritesUnderWay writes = new WritesUnderWay();
 
   /** What the kernel has cached of files: when it may stay, and how it is told to go. */
   record Pages(PageCachePolicy policy, KernelPages kernel, LeasedKernel leased, MappedIo mapped) {}
 
   FileOperations(
-      Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, Pages pages, RacingOpens opens) {
+      Vfs vfs,
+      Replies replies,
+      Callers callers,
+      HandleTable<OpenFile> files,
+      Pages pages,
+      RacingOpens opens) {
     this.vfs = vfs;
     this.replies = replies;
     this.callers = callers;
@@ -53,8 +58,8 @@ private final RacingOpens opens;
     this.pageCache = pages.policy();
     this.kernel = pages.kernel();
     this.leased = pages.leased();
-this.mapped = pages.mapped();
-this.opens = opens;
+    this.mapped = pages.mapped();
+    this.opens = opens;
   }
 
   void register(OperationTable table) {
@@ -100,7 +105,7 @@ this.opens = opens;
               (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);
           NewMode masked = NewMode.of((int) mode);
           var call = new RacingOpens.Create(new InodeId(parent), fileName, masked, flags, caller);
-OpenFile file = opens.create(call, _ -> {});
+          OpenFile file = opens.create(call, _ -> {});
           handOut(
               file, fileInfo, (attributes, _) -> replies.created(request, attributes, fileInfo));
         });
@@ -147,11 +152,11 @@ OpenFile file = opens.create(call, _ -> {});
             replies.data(request, address, UncachedReads.read(vfs, file, offset, room));
           } else {
             try {
-writes.await(file.inode(), offset, bytes);
-leased.read(file, offset, room, count -> replies.data(request, address, count));
-} catch (FsException e) {
-mapped.readFailed(detach(request, file, offset), (int) bytes, e);
-}
+              writes.await(file.inode(), offset, bytes);
+              leased.read(file, offset, room, count -> replies.data(request, address, count));
+            } catch (FsException e) {
+              mapped.readFailed(detach(request, file, offset), (int) bytes, e);
+            }
           }
         });
   }
@@ -166,25 +171,32 @@ mapped.readFailed(detach(request, file, offset), (int) bytes, e);
           pageCache.used(handle);
           int flags = FileInfoLayout.openFlags(fileInfo);
           ByteBuffer bytes = Memory.buffer(data, size);
-          Runnable write = () -> leased.write(
-              file.inode(),
-              offset,
-              (int) size,
-              () -> replies.written(request, written(file, flags, offset, bytes)),
-              () -> false);
-if (FileInfoLayout.isWriteBack(fileInfo)) {
-mapped.writeBack(detach(request, file, offset), bytes.slice(), write);
-} else {
-write.run();
-}
+          Runnable write =
+              () ->
+                  leased.write(
+                      file.inode(),
+                      offset,
+                      (int) size,
+                      () -> replies.written(request, written(file, flags, offset, bytes)),
+                      () -> false);
+          if (FileInfoLayout.isWriteBack(fileInfo)) {
+            mapped.writeBack(detach(request, file, offset), bytes.slice(), write);
+          } else {
+            write.run();
+          }
         });
   }
 
   private MappedIo.Request detach(long request, OpenFile file, long offset) {
-return new MappedIo.Request(CurrentRequest.unique(), callers.thread(request), file, offset, new DetachedResponse(replies, request));
-}
+    return new MappedIo.Request(
+        CurrentRequest.unique(),
+        callers.thread(request),
+        file,
+        offset,
+        new DetachedResponse(replies, request));
+  }
 
-private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
+  private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
     int count;
     try (WritesUnderWay.Write write = writes.begin(file.inode(), offset, bytes.remaining())) {
       count = vfs.write(file, (flags & O_APPEND) != 0 ? Vfs.AT_END : offset, bytes, write::close);

@@ -41,7 +41,7 @@ public final class FuseMount implements FuseAdapter {
   private final SessionLoop loop;
   private final KernelPages kernel;
   private final LeasedKernel leased;
-private final MappedIo mapped;
+  private final MappedIo mapped;
 
   private FuseMount(FuseSettings settings, Vfs vfs) {
     fuse = FuseLibrary.load();
@@ -52,14 +52,14 @@ private final MappedIo mapped;
     kernel = new KernelPages(fuse, channel);
     leased = new LeasedKernel(vfs, settings, kernel::send);
     KilledCallers killed = new KilledCallers(new InterruptedAnswer(fuse, channel)::send);
-mapped = new MappedIo(vfs, leased, killed);
-PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
+    mapped = new MappedIo(vfs, leased, killed);
+    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
     FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel, leased, mapped);
     OperationTable operations = operations(pages, runtime, settings, vfs, locks);
     session = fuse.fuse_lowlevel_new(arguments, operations.address(), Operation.TABLE_BYTES, 0);
     fuse.fuse_opt_free_args(arguments);
     if (session == 0) {
-killed.close();
+      killed.close();
       fuse.fuse_unmount(mountPoint, channel);
       throw new FsException(
           Errno.EINVAL, "libfuse refuses the options " + String.join(",", settings.options()));
@@ -68,7 +68,9 @@ killed.close();
     loop =
         new SessionLoop(
             new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
-            locks, killed, settings.threads());
+            locks,
+            killed,
+            settings.threads());
     vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
   }
 
@@ -110,7 +112,7 @@ killed.close();
       return;
     }
     mapped.close();
-leased.close();
+    leased.close();
     kernel.close();
     fuse.fuse_session_remove_chan(channel);
     fuse.fuse_session_destroy(session);
@@ -164,7 +166,8 @@ leased.close();
     OperationTable table = new OperationTable(runtime);
     new InodeOperations(vfs, replies, callers, files).register(table);
     new NamespaceOperations(vfs, replies, callers).register(table);
-    new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings)).register(table);
+    new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings))
+        .register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
     new DirectoryOperations(vfs, replies).register(table);
     new XattrOperations(vfs, replies, callers).register(table);

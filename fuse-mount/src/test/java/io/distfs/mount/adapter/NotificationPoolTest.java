@@ -16,10 +16,11 @@ class NotificationPoolTest {
     CompletableFuture<Void> unblocked = new CompletableFuture<>();
     Queue<Thread> ranOn = new ConcurrentLinkedQueue<>();
     int capacity = NotificationPool.THREADS_MAX + NotificationPool.QUEUED_MAX;
-    Runnable task = () -> {
-      unblocked.join();
-      ranOn.add(Thread.currentThread());
-    };
+    Runnable task =
+        () -> {
+          unblocked.join();
+          ranOn.add(Thread.currentThread());
+        };
     try (ExecutorService pool = NotificationPool.create("test")) {
       try {
         for (int i = 0; i < capacity; i++) {

@@ -16,8 +16,8 @@ public final class MemoryFaults {
   private volatile CountDownLatch writeStall = new CountDownLatch(0);
   private final AtomicInteger stalledWrites = new AtomicInteger();
   private volatile boolean silent;
-private volatile boolean disconnected;
-private final AtomicInteger timeouts = new AtomicInteger();
+  private volatile boolean disconnected;
+  private final AtomicInteger timeouts = new AtomicInteger();
   private volatile boolean forgetful;
   private volatile boolean leaseless;
 
@@ -65,23 +65,23 @@ private final AtomicInteger timeouts = new AtomicInteger();
   }
 
   /** Whether reads and writes time out, as in an outage with a full write buffer. */
-public void disconnect(boolean newDisconnected) {
-disconnected = newDisconnected;
-}
+  public void disconnect(boolean newDisconnected) {
+    disconnected = newDisconnected;
+  }
 
-/** How many reads and writes have timed out. */
-public int timeouts() {
-return timeouts.get();
-}
+  /** How many reads and writes have timed out. */
+  public int timeouts() {
+    return timeouts.get();
+  }
 
-private void requireConnection() {
-if (disconnected) {
-timeouts.incrementAndGet();
-throw new FsException(Errno.ETIMEDOUT, "no server responds");
-}
-}
+  private void requireConnection() {
+    if (disconnected) {
+      timeouts.incrementAndGet();
+      throw new FsException(Errno.ETIMEDOUT, "no server responds");
+    }
+  }
 
-/** The next read fails with that. */
+  /** The next read fails with that. */
   public void failOnce(Error newError) {
     error.set(newError);
   }
@@ -93,7 +93,7 @@ throw new FsException(Errno.ETIMEDOUT, "no server responds");
   }
 
   void beforeRead() {
-requireConnection();
+    requireConnection();
     beforeAnswer();
     Error wanted = error.getAndSet(null);
     if (wanted != null) {
@@ -106,7 +106,7 @@ requireConnection();
   }
 
   void beforeWrite() {
-requireConnection();
+    requireConnection();
     int _ = stalledWrites.incrementAndGet();
     try {
       await(writeStall);

@@ -35,7 +35,7 @@ public final class MemoryVfs implements Vfs {
   private long lastOpen;
   private int greatestTransfer;
   private int writeCount;
-private final AtomicInteger commits = new AtomicInteger();
+  private final AtomicInteger commits = new AtomicInteger();
   private volatile InvalidationListener invalidations = (_, _) -> {};
   private int copyCount;
 
@@ -239,27 +239,27 @@ private final AtomicInteger commits = new AtomicInteger();
   @Override
   public int write(OpenFile file, long offset, ByteBuffer source) {
     faults.beforeWrite();
-commits.incrementAndGet();
-return writeNow(file, offset, source);
-}
+    commits.incrementAndGet();
+    return writeNow(file, offset, source);
+  }
 
-@Override
-public void writeBack(OpenFile file, long offset, ByteBuffer source) {
-faults.beforeWrite();
-int _ = writeNow(file, offset, source);
-}
+  @Override
+  public void writeBack(OpenFile file, long offset, ByteBuffer source) {
+    faults.beforeWrite();
+    int _ = writeNow(file, offset, source);
+  }
 
-@Override
-public void flushWriteBack(InodeId inode, Duration limit) {
-commits.incrementAndGet();
-}
+  @Override
+  public void flushWriteBack(InodeId inode, Duration limit) {
+    commits.incrementAndGet();
+  }
 
-/** Recalls a file's lease; returns how many commits a real client would have waited for. */
-public int recall(InodeId inode) {
-int before = commits.get();
-long _ = invalidations.recalled(inode);
-return commits.get() - before;
-}
+  /** Recalls a file's lease; returns how many commits a real client would have waited for. */
+  public int recall(InodeId inode) {
+    int before = commits.get();
+    long _ = invalidations.recalled(inode);
+    return commits.get() - before;
+  }
 
   private synchronized int writeNow(OpenFile file, long offset, ByteBuffer source) {
     Node node = tree.node(file.inode());

@@ -101,7 +101,8 @@ class MappedIoTest {
   }
 
   private void assertAllStored() throws Exception {
-    assertThat(Shell.run(mounted.root, "dd if=f iflag=direct bs=64K status=none | tr -s y")).isEqualTo("y");
+    assertThat(Shell.run(mounted.root, "dd if=f iflag=direct bs=64K status=none | tr -s y"))
+        .isEqualTo("y");
   }
 
   /** Starts a program that maps the file; its second part runs when its input is closed. */
@@ -119,7 +120,10 @@ class MappedIoTest {
         """
             .formatted(first, second);
     Process program =
-        new ProcessBuilder("python3", "-c", script).directory(mounted.root.toFile()).redirectErrorStream(true).start();
+        new ProcessBuilder("python3", "-c", script)
+            .directory(mounted.root.toFile())
+            .redirectErrorStream(true)
+            .start();
     assertThat(program.inputReader().readLine()).isEqualTo("ready");
     return program;
   }

@@ -89,7 +89,8 @@ final class OutageIT {
         """;
     try (TestCluster cluster = TestCluster.start(folder, 1);
         TestMount mount = shortDeadlineMount(cluster)) {
-      Process program = new ProcessBuilder("python3", "-c", script, mount.path("f").toString()).start();
+      Process program =
+          new ProcessBuilder("python3", "-c", script, mount.path("f").toString()).start();
       assertThat(program.inputReader().readLine()).isEqualTo("stored");
       cluster.killAll();
       assertThat(Shell.run(BOUND, List.of("df", mount.point().toString())).status()).isNotZero();

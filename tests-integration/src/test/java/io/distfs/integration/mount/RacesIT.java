@@ -104,9 +104,12 @@ final class RacesIT {
 
   @ParameterizedTest
   @CsvSource({"644, 0, 0", "644, 1000, 1000", "666, 1000, 1001", "600, 1000, 1001"})
-  void createOfANameThatComesAndGoesFailsOnlyForLackOfPermission(String mode, String user, String otherUser) {
+  void createOfANameThatComesAndGoesFailsOnlyForLackOfPermission(
+      String mode, String user, String otherUser) {
     Path script = Checkout.file("tests-integration/src/test/resources/tools/create_race.py");
-    String command = "python3 '%s' '%s' '%s' %s %s %s".formatted(script, work.byOne(), work.byOther(), mode, user, otherUser);
+    String command =
+        "python3 '%s' '%s' '%s' %s %s %s"
+            .formatted(script, work.byOne(), work.byOther(), mode, user, otherUser);
     assertThat(Shell.bash(command)).isEmpty();
   }
 
