@@ -4,27 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The product as it is shows nothing old in any {@link Scene}, and loses or refuses nothing. */
 final class ScenesTest {
+  /**
+   * Scenarios mostly wait for timeouts, so they overlap. Each needs its own in-process server,
+   * because it may restart the leader or stall its log.
+   */
+  private static final int CONCURRENT = 4;
+
   @TempDir private Path folder;
 
-  @ParameterizedTest
-  @EnumSource(names = "ANSWER_AFTER_RECALL")
-  void nothingOldIsSeen(Scene scene) {
-    assertThat(scene.play(folder.resolve("data")).old()).isEmpty();
+  @TestFactory
+  Stream<DynamicTest> nothingOldIsSeen() {
+    Map<Scene, Future<Verdict>> verdicts = new EnumMap<>(Scene.class);
+    try (ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT)) {
+      for (Scene scene : Scene.values()) {
+        verdicts.put(scene, pool.submit(() -> scene.play(folder.resolve(scene.name()))));
+      }
+    }
+    return verdicts.entrySet().stream()
+        .map(played -> DynamicTest.dynamicTest(played.getKey().name(), () -> assertThat(played.getValue().get().old()).isEmpty()));
   }
 
-  @Tag("full")
-  @ParameterizedTest
-  @EnumSource
-  void nothingOldIsSeenInAnyScene(Scene scene) {
-    nothingOldIsSeen(scene);
-  }
 
   @Tag("full")
   @ParameterizedTest
