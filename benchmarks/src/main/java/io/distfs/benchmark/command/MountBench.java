@@ -47,11 +47,15 @@ public final class MountBench implements Callable<Integer> {
   @Option(names = "--tree", paramLabel = "FILE.tar", description = "Archive for the tree group.")
   private @Nullable Path archive;
 
+  @Option(names = "--second-mount", paramLabel = "DIRECTORY", description = "The same directory through another mount, for the shared group.")
+  private @Nullable Path secondMount;
+
   @Option(
       names = "--only",
       split = ",",
       description =
-          "Groups to run: big, small, list, cached, append, tree (default: all that can run).")
+          "Groups to run: big, small, list, cached, append, tree, shared (default: all that can"
++ " run).")
   private Set<String> only = new TreeSet<>();
 
   @Option(
@@ -90,12 +94,15 @@ public final class MountBench implements Callable<Integer> {
     if (only.isEmpty() && archive == null) {
       groups.remove("tree");
     }
+    if (only.isEmpty() && secondMount == null) {
+      groups.remove("shared");
+    }
     Suite suite =
         new Suite(
             new Target(work, coldCommand),
             quick ? Suite.Sizes.QUICK : Suite.Sizes.FULL,
             warmUpSeconds,
-            new Suite.Given(archive, serverPid == null ? null : new ProcessCpu(serverPid)),
+            new Suite.Given(archive, serverPid == null ? null : new ProcessCpu(serverPid), secondMount == null ? null : secondMount.resolve(work.getFileName())),
             new Report(label, System.out));
     return suite.run(groups) ? 0 : EXIT_INCOMPLETE;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Suite {
   /** The groups there are. */
   public static final List<String> GROUPS =
-      List.of("big", "small", "list", "cached", "append", "tree");
+      List.of("big", "small", "list", "cached", "append", "tree", "shared");
 
   private static final int RANDOM_READ_THREADS = 16;
   private static final int CREATE_THREADS = 8;
@@ -23,7 +23,8 @@ public final class Suite {
   private final WarmUp warmUp;
   private final @Nullable Path archive;
   private final @Nullable ProcessCpu server;
-  private final Report report;
+  private final @Nullable Path secondMount;
+private final Report report;
 
   /** How much each workload does. */
   public record Sizes(int bigMebibytes, int files, int appends, int seconds) {
@@ -39,8 +40,9 @@ public final class Suite {
    *
    * @param archive what the tree workload unpacks; null: it cannot run
    * @param server the process whose CPU time is told, null for none
+   * @param secondMount the target directory as another mount shows it; null if there is none
    */
-  public record Given(@Nullable Path archive, @Nullable ProcessCpu server) {}
+  public record Given(@Nullable Path archive, @Nullable ProcessCpu server, @Nullable Path secondMount) {}
 
   /**
    * A suite on this target; the tree workload needs an archive.
@@ -53,7 +55,8 @@ public final class Suite {
     this.warmUp = new WarmUp(target.directory(), warmUpSeconds);
     this.archive = given.archive();
     this.server = given.server();
-    this.report = report;
+    this.secondMount = given.secondMount();
+this.report = report;
   }
 
   /** Runs the groups named; returns whether all of them finished. */
@@ -77,6 +80,7 @@ public final class Suite {
         case "cached" -> cached();
         case "append" -> append();
         case "tree" -> tree();
+case "shared" -> shared();
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
       return true;
@@ -165,5 +169,15 @@ public final class Suite {
       throw new IOException("no archive given: --tree FILE.tar");
     }
     new TreeWorkload(archive, target.directory().resolve("tree")).run(report);
+  }
+
+  private void shared() throws IOException, InterruptedException, ExecutionException {
+    if (secondMount == null) {
+      throw new IOException("no second mount given: --second-mount DIRECTORY");
+    }
+    SharedDirectoryWorkload shared = new SharedDirectoryWorkload(target.directory(), secondMount, sizes.files());
+    warmUp.smallFiles(1);
+    shared.alternate("create_4k_2m_alternating", report);
+    shared.contend("create_4k_2m_concurrent", report);
   }
 }
