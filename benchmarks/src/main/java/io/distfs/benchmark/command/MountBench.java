@@ -47,7 +47,10 @@ public final class MountBench implements Callable<Integer> {
   @Option(names = "--tree", paramLabel = "FILE.tar", description = "Archive for the tree group.")
   private @Nullable Path archive;
 
-  @Option(names = "--second-mount", paramLabel = "DIRECTORY", description = "The same directory through another mount, for the shared group.")
+  @Option(
+      names = "--second-mount",
+      paramLabel = "DIRECTORY",
+      description = "The same directory through another mount, for the shared group.")
   private @Nullable Path secondMount;
 
   @Option(
@@ -55,7 +58,7 @@ public final class MountBench implements Callable<Integer> {
       split = ",",
       description =
           "Groups to run: big, small, list, cached, append, tree, shared (default: all that can"
-+ " run).")
+              + " run).")
   private Set<String> only = new TreeSet<>();
 
   @Option(
@@ -102,7 +105,10 @@ public final class MountBench implements Callable<Integer> {
             new Target(work, coldCommand),
             quick ? Suite.Sizes.QUICK : Suite.Sizes.FULL,
             warmUpSeconds,
-            new Suite.Given(archive, serverPid == null ? null : new ProcessCpu(serverPid), secondMount == null ? null : secondMount.resolve(work.getFileName())),
+            new Suite.Given(
+                archive,
+                serverPid == null ? null : new ProcessCpu(serverPid),
+                secondMount == null ? null : secondMount.resolve(work.getFileName())),
             new Report(label, System.out));
     return suite.run(groups) ? 0 : EXIT_INCOMPLETE;
   }

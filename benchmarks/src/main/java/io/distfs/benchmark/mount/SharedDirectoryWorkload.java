@@ -24,21 +24,26 @@ final class SharedDirectoryWorkload {
   }
 
   /** One thread, which switches mounts after every file. */
-  void alternate(String name, Report report) throws IOException, InterruptedException, ExecutionException {
+  void alternate(String name, Report report)
+      throws IOException, InterruptedException, ExecutionException {
     run(name, 1, report);
   }
 
   /** One thread per mount. */
-  void contend(String name, Report report) throws IOException, InterruptedException, ExecutionException {
+  void contend(String name, Report report)
+      throws IOException, InterruptedException, ExecutionException {
     run(name, mounts.size(), report);
   }
 
-  private void run(String name, int threads, Report report) throws IOException, InterruptedException, ExecutionException {
+  private void run(String name, int threads, Report report)
+      throws IOException, InterruptedException, ExecutionException {
     Path directory = Files.createTempDirectory(mounts.getFirst(), name);
-    List<Path> views = mounts.stream().map(mount -> mount.resolve(directory.getFileName())).toList();
+    List<Path> views =
+        mounts.stream().map(mount -> mount.resolve(directory.getFileName())).toList();
     if (!Files.isDirectory(views.getLast())) {
       Files.delete(directory);
-      throw new IOException(views.getLast() + " does not exist; --second-mount must show the same directory");
+      throw new IOException(
+          views.getLast() + " does not exist; --second-mount must show the same directory");
     }
     long begin = System.nanoTime();
     Threads.runEach(

@@ -24,7 +24,7 @@ public final class Suite {
   private final @Nullable Path archive;
   private final @Nullable ProcessCpu server;
   private final @Nullable Path secondMount;
-private final Report report;
+  private final Report report;
 
   /** How much each workload does. */
   public record Sizes(int bigMebibytes, int files, int appends, int seconds) {
@@ -42,7 +42,8 @@ private final Report report;
    * @param server the process whose CPU time is told, null for none
    * @param secondMount the target directory as another mount shows it; null if there is none
    */
-  public record Given(@Nullable Path archive, @Nullable ProcessCpu server, @Nullable Path secondMount) {}
+  public record Given(
+      @Nullable Path archive, @Nullable ProcessCpu server, @Nullable Path secondMount) {}
 
   /**
    * A suite on this target; the tree workload needs an archive.
@@ -56,7 +57,7 @@ private final Report report;
     this.archive = given.archive();
     this.server = given.server();
     this.secondMount = given.secondMount();
-this.report = report;
+    this.report = report;
   }
 
   /** Runs the groups named; returns whether all of them finished. */
@@ -80,7 +81,7 @@ this.report = report;
         case "cached" -> cached();
         case "append" -> append();
         case "tree" -> tree();
-case "shared" -> shared();
+        case "shared" -> shared();
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
       return true;
@@ -175,7 +176,8 @@ case "shared" -> shared();
     if (secondMount == null) {
       throw new IOException("no second mount given: --second-mount DIRECTORY");
     }
-    SharedDirectoryWorkload shared = new SharedDirectoryWorkload(target.directory(), secondMount, sizes.files());
+    SharedDirectoryWorkload shared =
+        new SharedDirectoryWorkload(target.directory(), secondMount, sizes.files());
     warmUp.smallFiles(1);
     shared.alternate("create_4k_2m_alternating", report);
     shared.contend("create_4k_2m_concurrent", report);

@@ -36,9 +36,12 @@ final class ScenesTest {
       }
     }
     return verdicts.entrySet().stream()
-        .map(played -> DynamicTest.dynamicTest(played.getKey().name(), () -> assertThat(played.getValue().get().old()).isEmpty()));
+        .map(
+            played ->
+                DynamicTest.dynamicTest(
+                    played.getKey().name(),
+                    () -> assertThat(played.getValue().get().old()).isEmpty()));
   }
-
 
   @Tag("full")
   @ParameterizedTest
