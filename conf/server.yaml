@@ -28,6 +28,12 @@
 # How long other mounts wait for the locks and files of an unresponsive one; takes effect once all servers have the same value.
 #session-timeout: 20s
 
+# How long a server may be unresponsive before its blocks are copied to others. The leader's value counts. Reloaded on SIGHUP.
+#heal-after: 10m
+
+# Failure domain, such as rack-a. The replicas of a block go to different domains where possible; with none, the server is its own. Reloaded on SIGHUP.
+#domain: none
+
 # Address for the dashboard, metrics and probes, or off; auto is 127.0.0.1 with the port of 'listen' plus 1000.
 #http: auto
 

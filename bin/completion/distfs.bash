@@ -15,14 +15,20 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status servers copies info stat verify upgrade token keys generate-completion help
+    _distfs_words "status servers copies heal rebalance info stat verify upgrade token keys generate-completion help
       --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
-    _distfs_words "pair remove --servers --json --help"
-  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == copies ]]; then
-    _distfs_words "auto --servers --json --help"
+    _distfs_words "pair drain remove quiet --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == drain ]]; then
+    _distfs_words "--wait --timeout --dry-run --cancel --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == remove ]]; then
+    _distfs_words "--lost --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance ]]; then
+    _distfs_words "--wait --timeout --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == copies ]]; then
+    _distfs_words "auto -y --yes --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then
     _distfs_words "remove --servers --json --help"
   else

@@ -4,16 +4,8 @@ import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.repair.CopyMessages;
-import io.distfs.server.repair.Inventory;
-import io.distfs.server.repair.LostCopiesService;
-import io.distfs.server.repair.Repair;
-import io.distfs.server.replication.BlockFetch;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.BlockTable;
-import io.distfs.server.replication.CopyService;
 import io.distfs.server.replication.ReclaimRecord;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.replication.ReplicaReader;
@@ -25,17 +17,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Wires the services for blocks: transfers, repair and deletion. */
+/** Wires the services for blocks: transfers and deletion. */
 final class BlockServices {
   private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
-  private static final Duration REPAIR_PERIOD = Duration.ofMillis(100);
+
   private static final Duration RECLAIM_PERIOD = Duration.ofSeconds(1);
 
   /** Overwriting goes no faster than what is overwritten gives its space back. */
   private static final Duration RECLAIM_PERIOD_SCARCE = Duration.ofMillis(100);
-
-  private static final Duration INVENTORY_PERIOD = Duration.ofMillis(100);
-  private static final Duration SWEEP_PERIOD = Duration.ofMinutes(10);
 
   /** Space is scarce where less than an eighth is free and less than this. */
   private static final int SCARCE_PART = 8;
@@ -48,12 +37,8 @@ final class BlockServices {
   private final BlockService transfers;
   private final Reclaimer reclaimer;
   private final ReplicaReader replicas;
-  private final CopyService copies;
-  private final Repair repair;
-  private final LostCopiesService lostCopies;
-  private final Inventory inventory;
 
-  BlockServices(ServerCore core, BlockStore blocks, SystemCommands commands) {
+  BlockServices(ServerCore core, BlockStore blocks) {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
@@ -77,30 +62,14 @@ final class BlockServices {
             ReclaimRecord.open(core.folder().layout().reclaimed()),
             System::nanoTime);
     replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
-    copies =
-        new CopyService(
-            core.peers(),
-            reclaimer,
-            new BlockFetch(core.rpc(), blocks),
-            pools.copiers(),
-            transfers::idleNanos);
-    CopyMessages messages = new CopyMessages(core.peers(), core.rpc(), core.raft()::leader);
-    repair =
-        new Repair(
-            new Repair.Parts(
-                core.raft(),
-                state,
-                core.board(),
-                commands,
-                core.parts().copies(messages),
-                System::nanoTime));
-    lostCopies = new LostCopiesService(state, commands, pools.readers());
-    inventory =
-        new Inventory(core.id(), state::snapshot, blocks::contains, messages, System::nanoTime);
   }
 
-  Repair repair() {
-    return repair;
+  BlockService transfers() {
+    return transfers;
+  }
+
+  Sweeper sweeper() {
+    return new Sweeper(table, blocks);
   }
 
   ReplicaReader replicas() {
@@ -122,8 +91,7 @@ final class BlockServices {
     handlers.put(MessageKind.BLOCK_READ, transfers::read);
     handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
     handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
-    handlers.put(MessageKind.BLOCK_COPY, copies::copy);
-    handlers.put(MessageKind.COPIES_LOST, lostCopies::lost);
+
     handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockReaders()));
     return handlers;
   }
@@ -131,8 +99,7 @@ final class BlockServices {
   /** Starts the background tasks; those that need the block store wait until it is open. */
   void schedule(Closing closing, Chores chores) {
     chores.every(IDLE_PERIOD, "abandoning idle blocks", transfers::giveUpIdle);
-    Chores repairs = closing.add("repairs", new Chores("distfs-repair"));
-    repairs.every(REPAIR_PERIOD, "repairing lacking copies", repair::run);
+
     CompletableFuture<Void> opened = blocks.opened();
     Chores deletions = closing.add("deletions", new Chores("distfs-deletions", opened));
     deletions.every(RECLAIM_PERIOD, "deleting blocks", this::drain);
@@ -142,17 +109,6 @@ final class BlockServices {
         RECLAIM_PERIOD,
         "releasing empty block files",
         () -> blocks.giveBackEmptyFiles(table.reservedBytes()));
-    // Each looks at every block, which takes long.
-    Chores sweeps = closing.add("sweeps", new Chores("distfs-sweeps", opened));
-    sweeps.every(SWEEP_PERIOD, "sweeping blocks", new Sweeper(table, blocks)::sweep);
-    Chores inventories = closing.add("inventories", new Chores("distfs-inventory", opened));
-    inventories.every(INVENTORY_PERIOD, "checking for missing replicas", this::lookForLostCopies);
-  }
-
-  private void lookForLostCopies() {
-    if (core.state().level() >= Level.PLACE_BLOCKS) { // before it the leader refuses to be told
-      inventory.run();
-    }
   }
 
   private void drain() {

@@ -38,6 +38,15 @@ final class Chores implements AutoCloseable {
     var _ = begin.thenRun(() -> begin(pause, name, chore));
   }
 
+  /** Runs a chore once, as soon as the thread is free. */
+  void soon(String name, Runnable chore) {
+    try {
+      thread.execute(() -> round(name, chore));
+    } catch (RejectedExecutionException e) {
+      LOG.debug("{} is not run: the server is stopping", name);
+    }
+  }
+
   private void begin(Duration pause, String name, Runnable chore) {
     try {
       var _ =

@@ -64,7 +64,13 @@ final class MemberServices {
     admission =
         new Admission(
             new Admission.Parts(
-                raft, raft, parts.state(), parts.commands(), parts.whereabouts(), parts.rpc()));
+                raft,
+                raft,
+                parts.state(),
+                parts.commands(),
+                parts.whereabouts(),
+                parts.rpc(),
+                parts.board()));
     AccessParts access =
         new AccessParts(
             raft,
@@ -97,6 +103,10 @@ final class MemberServices {
   /** Who waits to come into the cluster. */
   List<WaitingServer> waiting() {
     return admission.waiting();
+  }
+
+  LeaderRelay relay() {
+    return relay;
   }
 
   void schedule(Chores chores) {

@@ -8,6 +8,7 @@ import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.message.StoreReport;
 import java.util.function.Supplier;
 
 /** What a server has to say of itself now. Thread-safe. */
@@ -17,7 +18,8 @@ record OwnReport(
     RocksDbMetaStore store,
     MetadataState state,
     Reclaimer reclaimer,
-    DiskWatch disk)
+    DiskWatch disk,
+    Supplier<StoreReport> repair)
     implements Supplier<ServerReport> {
   /** What the metadata takes is told in such steps: it changes with each compaction. */
   private static final long METADATA_STEP_BYTES = 1L << 20;
@@ -25,7 +27,11 @@ record OwnReport(
   /** Small files lie in the metadata, and take of the same disk: what they take counts as used. */
   @Override
   public ServerReport get() {
-    long reclaimed = reclaimer.doneUpTo(); // first: the usage must show these deletions
+    // Read before the usage, which must include every upload, copy and deletion that they call
+    // done.
+    StoreReport forRepair = repair.get();
+    long applied = state.appliedIndex();
+    long reclaimed = reclaimer.doneUpTo();
     boolean opening = !blocks.isOpen();
     BlockUsage usage = opening ? new BlockUsage(0, 0, 0, 0) : blocks.usage();
     long metadata = opening ? 0 : store.liveBytes() / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
@@ -34,9 +40,10 @@ record OwnReport(
             usage.totalBytes() + metadata,
             usage.usedBytes() + metadata,
             usage.blocks(),
-            state.appliedIndex(),
+            applied,
             reclaimed,
             disk.isFull())
-        .withOpening(opening);
+        .withOpening(opening)
+        .withStore(forRepair);
   }
 }

@@ -68,7 +68,7 @@ import org.slf4j.LoggerFactory;
  * A whole server, wired by hand from top to bottom. Closed in the reverse order; {@link #close} is
  * to be called once.
  *
- * <p>What its parts take of memory is summed up in {@code docs/SERVER.md}.
+ * <p>What its parts take of memory is summed up in {@code docs/operations/deploy.md}.
  */
 public final class ServerAssembly implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerAssembly.class);
@@ -272,7 +272,9 @@ public final class ServerAssembly implements AutoCloseable {
                 board,
                 standing,
                 parts.logNotes(LogNotes.PERIOD)));
-    BlockServices blockServices = new BlockServices(core, blocks, commands);
+    BlockServices blockServices = new BlockServices(core, blocks);
+    RepairServices repairs = new RepairServices(core, blocks, blockServices, commands);
+
     UpkeepServices upkeep = new UpkeepServices(core, blocks, metadata, blockServices);
     Exchange exchange =
         new ServerExchange(
@@ -282,7 +284,7 @@ public final class ServerAssembly implements AutoCloseable {
             board,
             upgrades,
             verify,
-            blockServices.repair(),
+            repairs.repair(),
             metadata.leases(),
             folder,
             onFailure);
@@ -291,7 +293,9 @@ public final class ServerAssembly implements AutoCloseable {
 
     // Chores.
     Program program = new Program(levelHighest, ProductVersion.number());
-    OwnReport own = new OwnReport(id, blocks, store, state, blockServices.reclaimer(), disk);
+    OwnReport own =
+        new OwnReport(
+            id, blocks, store, state, blockServices.reclaimer(), disk, repairs::storeReport);
     AccessChange.AddServer key = OwnKey.of(folder, settings.address());
     Supplier<ServerReport> report =
         () ->
@@ -324,14 +328,19 @@ public final class ServerAssembly implements AutoCloseable {
     NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
     upkeep.schedule(closing, chores);
+    repairs.schedule(closing);
 
     // From here on requests come in.
-    serveAdmin(folder.layout(), identity, members.adminHandlers(upgrades, maintenance));
+    Map<MessageKind, RequestHandler> adminHandlers =
+        new EnumMap<>(members.adminHandlers(upgrades, maintenance));
+    adminHandlers.putAll(repairs.adminHandlers(members.relay()));
+    serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
     handlers.putAll(blockServices.handlers());
     handlers.putAll(upkeep.handlers());
+    handlers.putAll(repairs.handlers(members.relay()));
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.RAFT, raft.requests());

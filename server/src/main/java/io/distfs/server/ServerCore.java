@@ -29,4 +29,8 @@ record ServerCore(
   ServerId id() {
     return folder.self().id();
   }
+
+  LiveSettings live() {
+    return settings.live().get();
+  }
 }

@@ -36,7 +36,8 @@ record ServerExchange(
         repair.status(),
         whereabouts.keyed(),
         members.waiting(),
-        leases.awaited());
+        leases.awaited(),
+        repair.servers());
   }
 
   @Override

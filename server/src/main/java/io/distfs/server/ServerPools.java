@@ -2,6 +2,7 @@ package io.distfs.server;
 
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.replication.BlockService;
+import io.distfs.server.replication.CopyService;
 import java.util.concurrent.ExecutorService;
 
 /** The thread pools of a server. They outlive the network and Raft, which hand them tasks. */
@@ -23,10 +24,8 @@ record ServerPools(
   /** Each incoming block holds at most one place; abandons take the rest. */
   private static final int BLOCK_WRITES_QUEUED_MAX = BlockService.INCOMING_MAX + 512;
 
-  /** As many as a leader orders at a time where a block is near to being lost. */
-  private static final int COPIERS = 4;
-
-  private static final int COPIES_QUEUED_MAX = 64;
+  /** Twice what a leader has in flight for one server: orders of its predecessor may remain. */
+  private static final int COPIES_QUEUED_MAX = 128;
 
   private static final int MAINTAINERS = 3;
   private static final int MAINTENANCE_QUEUED_MAX = 64;
@@ -40,7 +39,7 @@ record ServerPools(
         Pools.of(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX),
         Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
         Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
-        Pools.of(closing, "distfs-copy", COPIERS, COPIES_QUEUED_MAX),
+        Pools.of(closing, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
         Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX),
         Pools.of(closing, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
         Pools.of(closing, "distfs-block-build", 1, BUILDS_QUEUED_MAX));

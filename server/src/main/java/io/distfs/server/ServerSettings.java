@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param session how long a silent client session is kept
  * @param otherUsers whether accounts other than root and the server's own may connect
  * @param peer where another server is, if all have moved; null else
+ * @param live gives the current values of the settings that can be reloaded
  */
 public record ServerSettings(
     Path data,
@@ -35,7 +37,8 @@ public record ServerSettings(
     StoreSettings store,
     Duration session,
     OtherUsers otherUsers,
-    @Nullable HostPort peer) {
+    @Nullable HostPort peer,
+    Supplier<LiveSettings> live) {
   private static final String LOOPBACK = "127.0.0.1";
 
   /** How long a silent session is kept unless told otherwise. */
@@ -50,19 +53,62 @@ public record ServerSettings(
       StoreSettings store,
       Duration session,
       OtherUsers otherUsers) {
-    this(data, listen, listen, capacityBytes, blockFileBytes, store, session, otherUsers, null);
+    this(
+        data,
+        listen,
+        listen,
+        capacityBytes,
+        blockFileBytes,
+        store,
+        session,
+        otherUsers,
+        null,
+        () -> LiveSettings.DEFAULT);
   }
 
   /** The same, told where another server is. */
   public ServerSettings withPeer(@Nullable HostPort known) {
     return new ServerSettings(
-        data, listen, address, capacityBytes, blockFileBytes, store, session, otherUsers, known);
+        data,
+        listen,
+        address,
+        capacityBytes,
+        blockFileBytes,
+        store,
+        session,
+        otherUsers,
+        known,
+        live);
   }
 
   /** The same, announced at another address. */
   public ServerSettings withAddress(HostPort announced) {
     return new ServerSettings(
-        data, listen, announced, capacityBytes, blockFileBytes, store, session, otherUsers, peer);
+        data,
+        listen,
+        announced,
+        capacityBytes,
+        blockFileBytes,
+        store,
+        session,
+        otherUsers,
+        peer,
+        live);
+  }
+
+  /** The same with another source of the reloadable settings. */
+  public ServerSettings withLive(Supplier<LiveSettings> source) {
+    return new ServerSettings(
+        data,
+        listen,
+        address,
+        capacityBytes,
+        blockFileBytes,
+        store,
+        session,
+        otherUsers,
+        peer,
+        source);
   }
 
   /** All defaults. */

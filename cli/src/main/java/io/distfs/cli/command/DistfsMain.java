@@ -26,6 +26,8 @@ import picocli.CommandLine.HelpCommand;
       StatusCommand.class,
       ServersCommand.class,
       CopiesCommand.class,
+      HealCommand.class,
+      RebalanceCommand.class,
       InfoCommand.class,
       StatCommand.class,
       VerifyCommand.class,

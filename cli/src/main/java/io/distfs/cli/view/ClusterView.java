@@ -8,13 +8,16 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -98,17 +101,19 @@ public final class ClusterView {
     }
     String silent =
         state.map().servers().stream()
-            .map(ServerInfo::id)
             .filter(this::isSilent)
+            .map(ServerInfo::id)
             .map(ServerId::toString)
             .collect(Collectors.joining(", "));
     return repair.text()
         + (silent.isEmpty() ? "" : ", if those of the silent server " + silent + " count");
   }
 
-  private boolean isSilent(ServerId server) {
-    ClusterState.Member member = member(server);
-    return member != null && !member.alive();
+  private boolean isSilent(ServerInfo server) {
+    ClusterState.Member member = member(server.id());
+    return status(server)
+        .map(each -> each.state() == ServerStatus.State.SILENT)
+        .orElse(member != null && !member.alive());
   }
 
   /** {@code distfs status --json}. */
@@ -147,7 +152,7 @@ public final class ClusterView {
         table.row(
             id(server),
             server.address().toString(),
-            "unknown",
+            condition(server, "unknown"),
             role(server),
             "-",
             "-",
@@ -158,7 +163,7 @@ public final class ClusterView {
         table.row(
             id(server),
             server.address().toString(),
-            condition(member),
+            condition(server, condition(member)),
             role(server),
             Units.bytes(member.report().usedBytes()),
             Units.bytes(member.report().totalBytes()),
@@ -187,6 +192,8 @@ public final class ClusterView {
       json.put("failureDomain", server.failureDomain());
       ClusterState.Member member = member(server.id());
       json.put("alive", member != null && member.alive());
+      json.put("state", status(server).map(ClusterView::word).orElse(null));
+      json.put("voter", status(server).map(ServerStatus::voter).orElse(null));
       if (member != null) {
         json.put("lastSeenMillis", member.ageMillis());
         json.put("totalBytes", member.report().totalBytes());
@@ -251,6 +258,27 @@ public final class ClusterView {
       problems.add(
           who + " still reads the tables of its block files; others answer for its blocks");
     }
+  }
+
+  /** Empty unless a leader with self-healing has responded. */
+  private Optional<ServerStatus> status(ServerInfo server) {
+    return state.local().servers().stream()
+        .filter(each -> each.server().equals(server.id()))
+        .findFirst();
+  }
+
+  private static String word(ServerStatus status) {
+    return status.state().name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The server's state if it is out of service, else what its report says. */
+  private String condition(ServerInfo server, String reported) {
+    return status(server)
+        .filter(
+            each ->
+                each.state() != ServerStatus.State.UP && each.state() != ServerStatus.State.SILENT)
+        .map(ClusterView::word)
+        .orElse(reported);
   }
 
   private static String condition(ClusterState.Member member) {

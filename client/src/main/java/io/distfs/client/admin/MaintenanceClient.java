@@ -5,11 +5,14 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.ServerRequestCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +58,29 @@ public final class MaintenanceClient {
       return !socket.isEmpty() && Files.isWritable(Path.of(socket));
     } catch (FsException _) {
       return false; // it is down
+    }
+  }
+
+  /** What a drain would move; an FsException with the reason if it is impossible. */
+  public ServerRequest.DrainEstimate estimateDrain(ServerId server) {
+    return ServerRequestCodec.decodeEstimate(ask(new ServerRequest.EstimateDrain(server)));
+  }
+
+  /** Has the leader carry out a request about a server. It may be repeated after EAGAIN. */
+  public void change(ServerRequest request) {
+    ByteBuffer _ = ask(request);
+  }
+
+  private ByteBuffer ask(ServerRequest request) {
+    try {
+      return client.askSocket(MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(request));
+    } catch (FsException e) {
+      throw e.errno() == Errno.EOPNOTSUPP
+          ? new FsException(
+              e.errno(),
+              "the cluster is too old for this command: upgrade all servers, then run 'distfs upgrade --now'",
+              e)
+          : e;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
@@ -11,6 +12,8 @@ final class PlaceRule {
 
   /** A row that has changed since, or is gone, stays as it is: who made the copy looks again. */
   static Result place(Transition transition, Mutation.PlaceBlocks wish) {
+    // Proposed before the level was raised: it would bypass the version of the row.
+    Refusal.when(transition.level() >= Level.SELF_HEALING, Errno.EAGAIN);
     for (Mutation.Placement placement : wish.placements()) {
       BlockRecord record = transition.records().block(placement.block());
       if (record != null && record.info().servers().equals(placement.before())) {

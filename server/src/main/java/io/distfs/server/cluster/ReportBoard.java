@@ -8,12 +8,16 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,8 @@ public final class ReportBoard {
 
   /** Since when servers report to this one. */
   private volatile long startedNanos;
+
+  private volatile ServerRoles roles = ServerRoles.NORMAL;
 
   /** An empty board; the clock is one of {@link System#nanoTime}'s kind. */
   public ReportBoard(LongSupplier nanoClock) {
@@ -52,13 +58,31 @@ public final class ReportBoard {
   }
 
   /** Forgets who is no longer in the cluster: it counts nowhere, and nobody waits for it. */
-  void keepOnly(ClusterMap map) {
+  public void keepOnly(ClusterMap map) {
     lock.lock();
     try {
       entries.keySet().removeIf(server -> map.server(server) == null);
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Sets which servers count towards majorities and free space. */
+  public void setRoles(ServerRoles current) {
+    roles = current;
+  }
+
+  /** Which servers count towards majorities and free space. */
+  public ServerRoles roles() {
+    return roles;
+  }
+
+  /** The servers that have reported lately. */
+  public Set<ServerId> responsive() {
+    return members().stream()
+        .filter(ClusterState.Member::alive)
+        .map(member -> member.report().server())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** The last report of a server, or null. */
@@ -89,8 +113,8 @@ public final class ReportBoard {
   }
 
   /**
-   * What a majority of the cluster's servers came to when they summed up their states, newest
-   * first; null if there is no such sum.
+   * What a majority of the voters came to when they summed up their states, newest first; null if
+   * there is no such sum.
    */
   public @Nullable StateSum agreed(ClusterMap map) {
     Map<StateSum, Integer> servers = new HashMap<>();
@@ -98,7 +122,8 @@ public final class ReportBoard {
     for (ClusterState.Member member : members()) {
       StateSum sum = member.report().sum();
       if (sum != null
-          && 2 * servers.merge(sum, 1, Integer::sum) > map.servers().size()
+          && roles.votes(member.report().server())
+          && roles.isMajority(servers.merge(sum, 1, Integer::sum), map)
           && (newest == null || sum.index() > newest.index())) {
         newest = sum;
       }
@@ -134,20 +159,47 @@ public final class ReportBoard {
 
   /**
    * Space a user can still fill: raw space of the servers alive, divided by the replicas, of which
-   * there is at most one on each. None at all if no server has ever reported what it has.
+   * there is at most one on each. Free space is capped by what writes can reach, and a departing
+   * server only adds the data that others must take over. None at all if no server has ever
+   * reported what it has.
    *
    * @param replicas wanted copies of each block
    */
   public Space space(int replicas) {
+    Set<ServerId> departing = roles.departing();
     long total = 0;
-    long free = 0;
-    List<ClusterState.Member> counted = counted();
-    for (ClusterState.Member member : counted) {
-      total += member.report().totalBytes();
-      free += Math.max(0, member.report().totalBytes() - member.report().usedBytes());
+    long toTakeOver = 0;
+    List<Long> free = new ArrayList<>();
+    for (ClusterState.Member member : counted()) {
+      ServerReport report = member.report();
+      if (departing.contains(report.server())) {
+        toTakeOver += report.blocks() == 0 ? 0 : report.usedBytes();
+      } else {
+        total += report.totalBytes();
+        free.add(Math.max(0, report.totalBytes() - report.usedBytes()));
+      }
     }
-    int copies = Math.clamp(counted.size(), 1, replicas);
-    return new Space(total / copies, free / copies);
+    int copies = Math.clamp(free.size(), 1, replicas);
+    long shared = Math.max(0, sum(free) - toTakeOver) / copies;
+    return new Space(
+        total / copies, Math.min(shared, writableBytes(free, Math.min(copies, replicas / 2 + 1))));
+  }
+
+  /**
+   * The most data that fits if each block needs this many distinct servers: the largest x with Σ
+   * min(free, x) ≥ needed · x. The k emptiest servers hold at most k of its replicas, so the others
+   * must hold the rest.
+   */
+  private static long writableBytes(List<Long> free, int needed) {
+    List<Long> sorted = free.stream().sorted(Comparator.reverseOrder()).toList();
+    return IntStream.range(0, needed)
+        .mapToLong(k -> sum(sorted.subList(k, sorted.size())) / (needed - k))
+        .min()
+        .orElseThrow();
+  }
+
+  private static long sum(List<Long> bytes) {
+    return bytes.stream().mapToLong(Long::longValue).sum();
   }
 
   /**

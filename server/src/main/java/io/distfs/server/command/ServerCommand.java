@@ -1,5 +1,6 @@
 package io.distfs.server.command;
 
+import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
@@ -72,6 +73,7 @@ final class ServerCommand implements Callable<Integer> {
     Config settings = ServerKeys.load(file);
     log(settings);
     AtomicReference<@Nullable WebServer> web = new AtomicReference<>();
+    AtomicReference<LiveSettings> live = new AtomicReference<>(ServerKeys.live(settings));
     Hangup.answer(
         new Reload(
             settings,
@@ -79,12 +81,18 @@ final class ServerCommand implements Callable<Integer> {
             List.of(
                 ServerKeys.LOG_LEVEL,
                 ServerKeys.LOG_FILE,
+                ServerKeys.HEAL_AFTER,
+                ServerKeys.DOMAIN,
                 HttpKeys.TOKEN_FILE,
                 HttpKeys.CERTIFICATE,
                 HttpKeys.KEY),
-            now -> reload(now, web.get())));
+            now -> {
+              reload(now, web.get());
+              live.set(ServerKeys.live(now));
+            }));
     ServerSettings server =
         ServerKeys.announced(ServerKeys.settings(settings))
+            .withLive(live::get)
             .withPeer(peer == null ? null : HostPort.parse(peer));
     if (note != null) {
       FirstStart.prepare(server, note);

@@ -1,5 +1,6 @@
 package io.distfs.server.command;
 
+import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerSettings;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
@@ -97,6 +98,27 @@ final class ServerKeys {
           "How long other mounts wait for the locks and files of an unresponsive one; takes"
               + " effect once all servers have the same value.");
 
+  static final ConfigKey<Duration> HEAL_AFTER =
+      ConfigKey.of(
+          "heal-after",
+          ConfigType.duration(Duration.ofSeconds(10), Duration.ofDays(365)),
+          TimeSpan.text(LiveSettings.DEFAULT.healAfter()),
+          "How long a server may be unresponsive before its blocks are copied to others. The"
+              + " leader's value counts. Reloaded on SIGHUP.");
+
+  static final ConfigKey<String> DOMAIN =
+      ConfigKey.of(
+          "domain",
+          ConfigType.orWord(
+              "none",
+              "",
+              new ConfigType<String>(
+                  "a name of up to 64 letters, digits and . _ : / -",
+                  text -> text.matches("[\\p{L}\\p{N}._:/-]{1,64}") ? text : null)),
+          "none",
+          "Failure domain, such as rack-a. The replicas of a block go to different domains where"
+              + " possible; with none, the server is its own. Reloaded on SIGHUP.");
+
   static final ConfigKey<Optional<Path>> LOG_FILE =
       ConfigKey.of(
           "log-file",
@@ -127,6 +149,8 @@ final class ServerKeys {
           METADATA_CACHE,
           METADATA_BUFFER,
           SESSION_TIMEOUT,
+          HEAL_AFTER,
+          DOMAIN,
           HTTP,
           HttpKeys.TOKEN_FILE,
           HttpKeys.CERTIFICATE,
@@ -162,7 +186,13 @@ final class ServerKeys {
         new StoreSettings(config.get(METADATA_CACHE), config.get(METADATA_BUFFER)),
         config.get(SESSION_TIMEOUT),
         config.get(OTHER_USERS),
-        null);
+        null,
+        () -> live(config));
+  }
+
+  /** The part of a configuration that a running server takes over. */
+  static LiveSettings live(Config config) {
+    return new LiveSettings(config.get(HEAL_AFTER), config.get(DOMAIN));
   }
 
   /** The settings with {@code address: auto} resolved, as the server would announce it now. */

@@ -1,9 +1,11 @@
 package io.distfs.server.membership;
 
+import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.Members;
+import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.Voters;
 import io.distfs.server.replication.Peers;
@@ -11,6 +13,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -24,18 +27,21 @@ import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.MemberCodec;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits servers and sees them into the cluster, where this one leads. {@link #run} is for one
- * thread, all else thread-safe.
+ * Admits servers and sees them into and out of the cluster, where this one leads. {@link #run} is
+ * for one thread, all else thread-safe.
  */
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -58,7 +64,8 @@ public final class Admission {
       MetadataState state,
       SystemCommands commands,
       Peers peers,
-      NettyRpcClient rpc) {}
+      NettyRpcClient rpc,
+      ReportBoard board) {}
 
   /** Over these parts, which stay the caller's. */
   public Admission(Parts parts) {
@@ -121,8 +128,8 @@ public final class Admission {
       return;
     }
     var _ =
-        answering(waiting)
-            .thenComposeAsync(this::takeNext)
+        responding(toGreet(waiting))
+            .thenComposeAsync(greeted -> takeNext(waiting, greeted))
             .whenComplete(
                 (_, error) -> {
                   underWay.set(false);
@@ -141,17 +148,24 @@ public final class Admission {
     }
   }
 
+  /** An out voter too: a greeting returns the vote, so only a failed one may take it away. */
+  private List<ServerId> toGreet(List<Members.Waiting> waiting) {
+    ServerStates states = parts.state().serverStates();
+    return Stream.concat(
+            waiting.stream().map(each -> each.server().id()),
+            states.states().keySet().stream().filter(id -> states.of(id).out()))
+        .distinct()
+        .toList();
+  }
+
   /** Servers lost before a recovery may stay away for ever: the group is not to wait for them. */
-  private CompletableFuture<List<Members.Waiting>> answering(List<Members.Waiting> waiting) {
-    List<Members.Waiting> answering = Collections.synchronizedList(new ArrayList<>(waiting));
+  private CompletableFuture<Set<ServerId>> responding(List<ServerId> servers) {
+    Set<ServerId> responding = ConcurrentHashMap.newKeySet();
     CompletableFuture<?>[] asked =
-        waiting.stream()
-            .map(
-                each ->
-                    greet(each.server().id())
-                        .handle((greeting, error) -> error == null || answering.remove(each)))
+        servers.stream()
+            .map(id -> greet(id).handle((_, error) -> error == null && responding.add(id)))
             .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(asked).thenApply(_ -> List.copyOf(answering));
+    return CompletableFuture.allOf(asked).thenApply(_ -> responding);
   }
 
   private CompletableFuture<Greeting> greet(ServerId server) {
@@ -178,11 +192,24 @@ public final class Admission {
         .toList();
   }
 
-  private CompletableFuture<?> takeNext(List<Members.Waiting> heard) {
+  private CompletableFuture<?> takeNext(List<Members.Waiting> waiting, Set<ServerId> greeted) {
+    ServerStates states = parts.state().serverStates();
+    List<Members.Waiting> heard =
+        waiting.stream()
+            .filter(
+                each ->
+                    greeted.contains(each.server().id())
+                        && !states.of(each.server().id()).leaving())
+            .toList();
     answering = heard;
-    Membership.Step step =
-        Membership.next(
-            parts.state().clusterMap(), parts.state().members(), heard, parts.voters().voters());
+    Set<ServerId> group = parts.voters().voters();
+    Set<ServerId> responsive = new HashSet<>(parts.board().responsive());
+    responsive.addAll(greeted);
+    ServerId self = parts.raft().leader();
+    Membership.Step step = self == null ? null : Departures.next(states, group, responsive, self);
+    if (step == null) {
+      step = Membership.next(parts.state().clusterMap(), parts.state().members(), heard, group);
+    }
     return step == null ? CompletableFuture.completedFuture(null) : take(step);
   }
 
@@ -201,6 +228,12 @@ public final class Admission {
           case Membership.Step.Vote vote -> parts.voters().changeVoters(vote.voters());
           case Membership.Step.Seat seat ->
               parts.commands().propose(new Mutation.SeatServer(seat.newcomer()));
+          case Membership.Step.HandOver(ServerId heir) -> {
+            parts.raft().transferLeadership(heir);
+            yield CompletableFuture.completedFuture(null);
+          }
+          case Membership.Step.Retire(ServerId server) ->
+              parts.commands().propose(new Mutation.Heal(new HealingChange.Retire(server)));
         };
     return taken.whenComplete(
         (_, error) -> {
@@ -217,6 +250,7 @@ public final class Admission {
     return switch (step) {
       case Membership.Step.Vote vote -> vote.newcomers().stream().findFirst().orElse(null);
       case Membership.Step.Seat seat -> seat.newcomer();
+      case Membership.Step.HandOver _, Membership.Step.Retire _ -> null;
     };
   }
 }

@@ -32,6 +32,12 @@ final class Membership {
 
     /** The newcomer is to come into the map: only now do blocks go to it. */
     record Seat(ServerId newcomer) implements Step {}
+
+    /** The leader is leaving, and this server is to lead. */
+    record HandOver(ServerId heir) implements Step {}
+
+    /** A leaving server no longer votes, and is to be removed from the map. */
+    record Retire(ServerId server) implements Step {}
   }
 
   /**

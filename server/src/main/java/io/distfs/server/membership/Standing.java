@@ -238,7 +238,7 @@ public final class Standing {
   }
 
   private String replaced() {
-    return ("server %s has been replaced, and its data directory (%s) is retired; run"
+    return ("server %s has been replaced or removed, and its data directory (%s) is retired; run"
             + " 'distfs-server join' to rejoin as a new server")
         .formatted(folder.self().id(), folder.layout().root().toAbsolutePath());
   }

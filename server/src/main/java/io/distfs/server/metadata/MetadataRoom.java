@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.cluster.ServerRoles;
 import io.distfs.server.namespace.Space;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
@@ -46,20 +47,22 @@ final class MetadataRoom {
    * @return a server that should lead in place of this one, whose disk is full; null if none should
    */
   @Nullable ServerId look(ClusterMap map, ReportBoard board, ServerId self) {
+    ServerRoles roles = board.roles();
     List<ServerReport> alive =
         board.members().stream()
             .filter(ClusterState.Member::alive)
             .map(ClusterState.Member::report)
+            .filter(report -> roles.votes(report.server()))
             .toList();
     if (!board.isComplete(map)) {
       long full = alive.stream().filter(ServerReport::diskFull).count();
-      scarce = full > map.servers().size() / 2;
+      scarce = roles.isMajority(full, map);
       return null;
     }
     List<ServerReport> roomy = alive.stream().filter(report -> !report.diskFull()).toList();
     // Without a report of a full disk nothing speaks against growing, whoever is silent.
     boolean full = roomy.size() < alive.size();
-    scarce = full && roomy.size() <= map.servers().size() / 2;
+    scarce = full && !roles.isMajority(roomy.size(), map);
     boolean selfRoomy = roomy.stream().anyMatch(report -> report.server().equals(self));
     return full && !scarce && !selfRoomy
         ? roomy.stream()

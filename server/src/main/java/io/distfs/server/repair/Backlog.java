@@ -1,69 +1,71 @@
 package io.distfs.server.repair;
 
 import io.distfs.shared.id.BlockId;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks that wait for a copy, the worst first, of equals the one found first. Bounded: what finds
- * no place is found again by the next walk. Not thread-safe.
+ * Blocks that wait for an action: one bounded queue for each priority. A queue that overflows
+ * remembers where the scan was, and is refilled from there, so blocks that keep failing cannot
+ * starve those after them. Not thread-safe.
  */
 final class Backlog {
-  static final int BLOCKS_MAX = 100_000;
+  /** Of each priority. Some seconds of work even for the smallest blocks. */
+  static final int BLOCKS_MAX = 8_192;
 
-  private final NavigableMap<Danger, Set<BlockId>> waiting = new TreeMap<>();
-  private int size;
+  private final Map<Priority, SequencedMap<BlockId, Hints>> queues = new EnumMap<>(Priority.class);
+  private final Map<Priority, BlockId> resumeAfter = new EnumMap<>(Priority.class);
 
-  /** Puts a block in, in place of one in less danger if need be. */
-  void add(BlockId block, Danger danger) {
-    if (size >= BLOCKS_MAX && !dropLessUrgentThan(danger)) {
+  /**
+   * Adds a block that a scan found, unless the queue has overflowed and is still being refilled.
+   */
+  void offer(Priority priority, BlockId block) {
+    if (resumeAfter.containsKey(priority)) {
       return;
     }
-    if (of(danger).add(block)) {
-      size++;
+    if (!add(priority, block, Hints.NONE)) {
+      resumeAfter.put(priority, new BlockId(block.value() - 1));
     }
   }
 
-  private boolean dropLessUrgentThan(Danger danger) {
-    for (Danger less : waiting.descendingMap().keySet()) {
-      Iterator<BlockId> blocks = of(less).iterator();
-      if (less.compareTo(danger) > 0 && blocks.hasNext()) {
-        blocks.next();
-        blocks.remove();
-        size--;
-        return true;
-      }
+  /** Adds a block, or gives hints to one that waits; false if the queue is full. */
+  boolean add(Priority priority, BlockId block, Hints hints) {
+    SequencedMap<BlockId, Hints> queue = queue(priority);
+    if (queue.size() >= BLOCKS_MAX && !queue.containsKey(block)) {
+      return false;
     }
-    return false;
+    queue.merge(block, hints, (earlier, later) -> later.equals(Hints.NONE) ? earlier : later);
+    return true;
   }
 
-  /** The most urgent ones, which stay in. */
-  List<BlockId> first(int countMax) {
-    return waiting.values().stream().flatMap(Set::stream).limit(countMax).toList();
+  /** Removes the block that has waited longest; null if there is none. */
+  Map.@Nullable Entry<BlockId, Hints> poll(Priority priority) {
+    return queue(priority).pollFirstEntry();
   }
 
-  void remove(BlockId block) {
-    for (Set<BlockId> blocks : waiting.values()) {
-      if (blocks.remove(block)) {
-        size--;
-      }
-    }
+  /** Whether half of the queue is free. */
+  boolean isLow(Priority priority) {
+    return queue(priority).size() <= BLOCKS_MAX / 2;
   }
 
-  void clear() {
-    waiting.values().forEach(Set::clear);
-    size = 0;
+  /** The row after which to look for more blocks now; null if the queue needs no refill. */
+  @Nullable BlockId refillAfter(Priority priority) {
+    return isLow(priority) ? resumeAfter.get(priority) : null;
+  }
+
+  /** Notes how far the refill has come; null for the end of the table. */
+  void refilledTo(Priority priority, @Nullable BlockId position) {
+    resumeAfter.compute(priority, (_, _) -> position);
   }
 
   int size() {
-    return size;
+    return queues.values().stream().mapToInt(Map::size).sum();
   }
 
-  private Set<BlockId> of(Danger danger) {
-    return waiting.computeIfAbsent(danger, _ -> new LinkedHashSet<>());
+  private SequencedMap<BlockId, Hints> queue(Priority priority) {
+    return queues.computeIfAbsent(priority, _ -> new LinkedHashMap<>());
   }
 }

@@ -6,10 +6,11 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LostCopies;
-import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.CopyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What servers tell each other of copies, over the network, also to themselves. Thread-safe. */
-public final class CopyMessages implements CopyClient, LostCopiesClient {
+public final class CopyMessages implements CopyClient, LeaderClient {
   /** For some sources one after the other, each of which may be slow. */
   private static final Duration COPY_LIMIT = Duration.ofMinutes(2);
 
@@ -37,24 +38,49 @@ public final class CopyMessages implements CopyClient, LostCopiesClient {
 
   @Override
   public CompletableFuture<Void> order(ServerId target, BlockCopy copy) {
-    return send(target, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), COPY_LIMIT);
+    return send(target, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), COPY_LIMIT)
+        .thenAccept(_ -> {});
   }
 
   @Override
-  public CompletableFuture<Void> tell(LostCopies lost) {
+  public CompletableFuture<Void> reportBad(LostCopies replicas) {
+    return askLeader(MessageKind.COPIES_LOST, CopyCodec.encode(replicas)).thenAccept(_ -> {});
+  }
+
+  @Override
+  public CompletableFuture<Void> reportStrays(LostCopies replicas) {
+    return askLeader(MessageKind.STRAY_REPLICAS, CopyCodec.encode(replicas)).thenAccept(_ -> {});
+  }
+
+  @Override
+  public CompletableFuture<Long> appliedIndex() {
+    return askLeader(MessageKind.CLUSTER, ClusterCodec.encodeQuestion())
+        .thenApply(ClusterCodec::decodeState)
+        .thenApply(CopyMessages::ownIndex);
+  }
+
+  private static long ownIndex(ClusterState leader) {
+    return leader.reports().stream()
+        .filter(member -> member.alive() && member.report().server().equals(leader.answering()))
+        .findFirst()
+        .orElseThrow(() -> new FsException(Errno.EAGAIN, "the leader has just changed"))
+        .report()
+        .appliedIndex();
+  }
+
+  private CompletableFuture<ByteBuffer> askLeader(MessageKind kind, ByteBuffer header) {
     ServerId current = leader.get();
     return current == null
         ? CompletableFuture.failedFuture(new FsException(Errno.EAGAIN, "no leader is known"))
-        : send(current, MessageKind.COPIES_LOST, CopyCodec.encode(lost), COMMIT_LIMIT);
+        : send(current, kind, header, COMMIT_LIMIT);
   }
 
-  private CompletableFuture<Void> send(
+  private CompletableFuture<ByteBuffer> send(
       ServerId to, MessageKind kind, ByteBuffer header, Duration limit) {
     HostPort address = peers.address(to);
     return address == null
         ? CompletableFuture.failedFuture(
             new FsException(Errno.EHOSTDOWN, "server " + to + " is not in the cluster"))
-        : rpc.call(address, Lane.CONTROL, kind, RpcClient.Outgoing.of(header), limit)
-            .thenAccept(reply -> reply.payload().close());
+        : rpc.question(address, kind, header, limit);
   }
 }

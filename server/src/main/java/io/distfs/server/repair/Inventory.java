@@ -1,15 +1,16 @@
 package io.distfs.server.repair;
 
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.LostCopies;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,78 +18,117 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares what a server has with the rows that name it, after its start and then ever less often,
- * at least daily, and tells the leader of what is missing: where the disk was replaced, or a block
- * file could not be read. Confined to one thread.
+ * Compares a server's blocks with the rows that list it, and reports the missing ones, as after a
+ * block file could not be read. The first pass begins once the server has caught up with the log;
+ * further ones follow ever less often, at least daily. Confined to one thread, but for {@link
+ * #isTaken}.
  *
- * <p>The state as applied here may lag. A row seen too late names a block that was deleted since;
- * the leader goes by the row there is.
+ * <p>The local state may lag, and list a block that was deleted since. The leader goes by its own
+ * row.
  */
 public final class Inventory {
   private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
 
-  /**
-   * At first the state may be far behind, or empty: it is looked at again soon, and then less
-   * often.
-   */
-  private static final Duration PERIOD_MIN = Duration.ofSeconds(5);
+  /** Short at first: a block that was uploaded before the start may be committed after it. */
+  private static final long PERIOD_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
-  private static final Duration PERIOD_MAX = Duration.ofDays(1);
+  private static final long PERIOD_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** The least rest after a pass, in multiples of its duration. */
+  private static final int REST = 50;
 
   private final ServerId self;
   private final Supplier<MetaStore.Snapshot> state;
   private final Predicate<BlockId> isHere;
-  private final LostCopiesClient leader;
-  private final TableWalk walk;
+  private final LeaderClient leader;
+  private final LongSupplier nanoClock;
   private final List<BlockId> missing = new ArrayList<>();
-  private long told;
+  private OptionalLong leaderIndex = OptionalLong.empty();
+  private TableWalk walk;
+  private long periodNanos = PERIOD_NANOS_MIN;
+  private long dueNanos;
+  private long reported;
+  private volatile boolean taken;
 
   /** An inventory of what {@code isHere} knows. */
   public Inventory(
       ServerId self,
       Supplier<MetaStore.Snapshot> state,
       Predicate<BlockId> isHere,
-      LostCopiesClient leader,
+      LeaderClient leader,
       LongSupplier nanoClock) {
     this.self = self;
     this.state = state;
     this.isHere = isHere;
     this.leader = leader;
-    this.walk = new TableWalk(nanoClock, PERIOD_MIN, PERIOD_MAX);
+    this.nanoClock = nanoClock;
+    this.walk = new TableWalk(nanoClock);
+    this.dueNanos = nanoClock.getAsLong();
   }
 
-  /** One step, about ten times a second; nothing while the leader cannot be told. */
+  /** Whether a pass is complete, and the rows show all that it found. */
+  public boolean isTaken() {
+    return taken;
+  }
+
+  /** Works for a moment if a pass is due; called about ten times a second. */
   public void run() {
+    long began = nanoClock.getAsLong();
     try {
-      step();
+      boolean more = began - dueNanos >= 0;
+      while (more) {
+        more = step() && nanoClock.getAsLong() - began < STEP_NANOS;
+      }
     } catch (CompletionException e) {
-      LOG.debug("missing copies are not told yet: {}", String.valueOf(e.getCause()));
+      LOG.debug("the inventory waits for the leader: {}", String.valueOf(e.getCause()));
     }
   }
 
-  private void step() {
-    tellAll(); // what could not be told the last time
-    try (MetaStore.Snapshot snapshot = state.get()) {
-      walk.step(new StateFacts(snapshot), this::look);
+  /** Returns whether another step can follow at once. */
+  private boolean step() {
+    if (leaderIndex.isEmpty()) {
+      leaderIndex = OptionalLong.of(leader.appliedIndex().join());
     }
-    tellAll();
-    if (told > 0 && walk.isAtStart()) {
-      LOG.warn("{} blocks that should be here are not: they are copied from other servers", told);
-      told = 0;
+    reportMissing(); // what an earlier step could not report
+    boolean ended;
+    try (RepairSnapshot snapshot = RepairSnapshot.of(state.get())) {
+      if (snapshot.appliedIndex() < leaderIndex.getAsLong()
+          || snapshot.level() < Level.PLACE_BLOCKS) {
+        return false;
+      }
+      ended = walk.step(snapshot, this::check);
+    }
+    reportMissing();
+    if (ended) {
+      finishPass();
+    }
+    return !ended;
+  }
+
+  private void finishPass() {
+    if (reported > 0) {
+      LOG.warn(
+          "{} blocks that should be here are not: they are copied from other servers", reported);
+      reported = 0;
+    }
+    taken = true;
+    dueNanos = nanoClock.getAsLong() + Math.max(periodNanos, REST * walk.workedNanos());
+    periodNanos = Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
+    walk = new TableWalk(nanoClock);
+  }
+
+  private void check(BlockRow row) {
+    if (row.isIntactOn(self) && !isHere.test(row.block())) {
+      missing.add(row.block());
     }
   }
 
-  private void look(BlockInfo block) {
-    if (block.servers().contains(self) && !isHere.test(block.block())) {
-      missing.add(block.block());
-    }
-  }
-
-  private void tellAll() {
+  private void reportMissing() {
     while (!missing.isEmpty()) {
       List<BlockId> next = missing.subList(0, Math.min(missing.size(), LostCopies.BLOCKS_MAX));
-      leader.tell(new LostCopies(self, next)).join();
-      told += next.size();
+      leader.reportBad(new LostCopies(self, next)).join();
+      reported += next.size();
       next.clear();
     }
   }

@@ -2,93 +2,126 @@ package io.distfs.server.repair;
 
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CopyCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 
-/**
- * Takes servers out of the rows of blocks that they no longer have, where this server leads; repair
- * finds the rows then. Thread-safe.
- */
+/** The leader's end of the servers' reports of bad and stray replicas. Thread-safe. */
 public final class LostCopiesService {
   private final MetadataState state;
   private final SystemCommands commands;
+  private final Repair repair;
   private final Executor readers;
 
   /** A service over these, which stay the caller's; the pool is for reads of the state. */
-  public LostCopiesService(MetadataState state, SystemCommands commands, Executor readers) {
+  public LostCopiesService(
+      MetadataState state, SystemCommands commands, Repair repair, Executor readers) {
     this.state = state;
     this.commands = commands;
+    this.repair = repair;
     this.readers = readers;
   }
 
   /** {@code COPIES_LOST}: see {@link LostCopies}. */
   public void lost(Request request, Responder responder) {
-    request.payload().close();
+    LostCopies lost = decode(request);
+    RepairLoop _ = repair.loop(); // only the leader's rows tell whether the report is news
     try {
-      LostCopies lost = CopyCodec.decodeLost(request.header());
-      request.requireFrom(lost.server());
-      readers.execute(() -> carryOut(lost, responder));
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
+      LaterReply.send(
+          "a report of bad replicas",
+          CompletableFuture.supplyAsync(() -> rowsToChange(lost), readers)
+              .thenCompose(rows -> record(lost, rows)),
+          responder);
     } catch (RejectedExecutionException e) {
       responder.fail(Errno.EAGAIN, "too many requests are waiting; try again");
     }
   }
 
-  private void carryOut(LostCopies lost, Responder responder) {
+  /** {@code STRAY_REPLICAS}: the fields of {@link LostCopies}. */
+  public void strays(Request request, Responder responder) {
+    LostCopies strays = decode(request);
+    if (!repair.loop().offerStrays(strays)) {
+      throw new FsException(Errno.EAGAIN, "too many stray replicas are waiting; try again");
+    }
+    responder.reply(ByteBuffer.allocate(0), Payload.empty());
+  }
+
+  private static LostCopies decode(Request request) {
+    request.payload().close();
+    LostCopies replicas = CopyCodec.decodeLost(request.header());
+    request.requireFrom(replicas.server());
+    return replicas;
+  }
+
+  private CompletableFuture<ByteBuffer> record(LostCopies lost, List<BlockRow> rows) {
     if (state.level() < Level.PLACE_BLOCKS) {
-      responder.fail(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
-      return;
+      throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
     }
-    var _ =
-        commands
-            .propose(new Mutation.PlaceBlocks(placements(lost)))
-            .whenComplete((_, error) -> answer(error, responder));
+
+    if (rows.isEmpty()) {
+      return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+    }
+    Mutation command =
+        state.level() < Level.SELF_HEALING
+            ? unlist(rows, lost.server())
+            : new Mutation.Heal(
+                new HealingChange.MarkBad(
+                    new LostCopies(lost.server(), rows.stream().map(BlockRow::block).toList())));
+    return commands
+        .propose(command)
+        .thenApply(
+            outcome -> {
+              if (outcome.errno() != Errno.OK) {
+                throw new FsException(
+                    outcome.errno(), "the feature level has just changed; try again");
+              }
+              return ByteBuffer.allocate(0);
+            });
   }
 
-  private static void answer(Throwable error, Responder responder) {
-    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-    switch (cause) {
-      case null -> responder.reply(ByteBuffer.allocate(0), Payload.empty());
-      case NotLeaderException elsewhere -> responder.redirect(elsewhere.leader());
-      case FsException known -> responder.fail(known.errno(), known.detail());
-      default -> responder.fail(Errno.EIO, cause.toString());
-    }
-  }
-
-  /** A row that names nobody else stays: should the copy turn up again, it is the last there is. */
-  private List<Mutation.Placement> placements(LostCopies lost) {
-    List<Mutation.Placement> placements = new ArrayList<>();
+  private List<BlockRow> rowsToChange(LostCopies lost) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
-      for (BlockId id : lost.blocks()) {
-        BlockInfo row = facts.block(id);
-        if (row != null && row.servers().contains(lost.server()) && row.servers().size() > 1) {
-          List<ServerId> others =
-              row.servers().stream().filter(server -> !server.equals(lost.server())).toList();
-          placements.add(new Mutation.Placement(id, row.servers(), others));
-        }
-      }
+      return lost.blocks().stream()
+          .flatMap(block -> Stream.ofNullable(facts.row(block)))
+          .filter(row -> row.isIntactOn(lost.server()))
+          .toList();
     }
-    return placements;
+  }
+
+  /**
+   * Before rows can mark a replica as bad, it is taken out, unless it is the last: it may turn up
+   * again.
+   */
+  private static Mutation unlist(List<BlockRow> rows, ServerId server) {
+    return new Mutation.PlaceBlocks(
+        rows.stream()
+            .map(BlockRow::info)
+            .filter(info -> info.servers().size() > 1)
+            .map(
+                info ->
+                    new Mutation.Placement(
+                        info.block(),
+                        info.servers(),
+                        info.servers().stream().filter(id -> !id.equals(server)).toList()))
+            .toList());
   }
 }

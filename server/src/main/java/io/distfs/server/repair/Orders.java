@@ -2,57 +2,57 @@ package io.distfs.server.repair;
 
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * The copies under way: each server makes a few at a time, and gives as many. Not thread-safe.
- *
- * <p>More would not be faster, since each copy already keeps a disk and a network busy, and would
- * leave less for those who work with the files.
+ * The actions in flight, at most one for each block, and each target's share of them. Not
+ * thread-safe.
  */
 final class Orders {
-  static final int AT_A_TIME = 2;
+  /** Enough small blocks for a target to fsync them in groups while others are being committed. */
+  static final int BLOCKS_MAX = 64;
 
-  /** Where one copy is left, speed goes before comfort. */
-  static final int AT_A_TIME_URGENT = 4;
+  /** Enough large ones to keep a disk and a link busy. */
+  static final long BYTES_MAX = 32L << 20;
 
-  private final Map<BlockId, Order> open = new HashMap<>();
-
-  /**
-   * One copy being made.
-   *
-   * @param source the server asked first
-   * @param begunNanos when it was ordered
-   */
-  record Order(Need need, ServerId target, ServerId source, long begunNanos) {
-    BlockId block() {
-      return need.block().block();
-    }
-  }
+  private final Set<BlockId> blocks = new HashSet<>();
+  private final Map<ServerId, Integer> counts = new HashMap<>();
+  private final Map<ServerId, Long> bytes = new HashMap<>();
 
   boolean has(BlockId block) {
-    return open.containsKey(block);
+    return blocks.contains(block);
   }
 
-  /** Whether both ends of a copy have a place free. */
-  boolean hasRoom(Danger danger, ServerId target, ServerId source) {
-    int most = danger == Danger.FEWER_COPIES ? AT_A_TIME : AT_A_TIME_URGENT;
-    Collection<Order> all = open.values();
-    return all.stream().filter(order -> order.target().equals(target)).count() < most
-        && all.stream().filter(order -> order.source().equals(source)).count() < most;
+  /** Ignores the action's own size, or small blocks would starve a large, more urgent one. */
+  boolean admits(Action action) {
+    return action.targets().stream()
+        .allMatch(
+            target ->
+                counts.getOrDefault(target, 0) < BLOCKS_MAX
+                    && bytes.getOrDefault(target, 0L) < BYTES_MAX);
   }
 
-  void begin(Order order) {
-    open.put(order.block(), order);
+  void begin(Action action) {
+    blocks.add(action.block());
+    book(action, 1);
   }
 
-  void end(Order order) {
-    open.remove(order.block(), order);
+  void end(Action action) {
+    blocks.remove(action.block());
+    book(action, -1);
   }
 
-  void clear() {
-    open.clear();
+  int size() {
+    return blocks.size();
+  }
+
+  private void book(Action action, int sign) {
+    for (ServerId target : action.targets()) {
+      counts.merge(target, sign, Integer::sum);
+      bytes.merge(target, (long) sign * action.bytes(), Long::sum);
+    }
   }
 }

@@ -28,4 +28,9 @@ final class Speed {
     }
     return Math.round(bytes * NANOS_PER_SECOND / Math.max(1, now - begunNanos));
   }
+
+  /** The rate of the latest run of copies, however long ago; 0 if there was none. */
+  long lastBytesPerSecond() {
+    return bytesPerSecond(lastNanos);
+  }
 }

@@ -1,6 +1,7 @@
 /**
- * Copies of blocks that are lacking are made anew: the leader judges each row of the block table,
- * orders copies, worst first, and changes the rows when they are there.
+ * Keeps every block on the wanted number of servers. The leader scans the block table, plans one
+ * action for each block (restore, add, move or trim), has servers copy or verify it, and commits
+ * the result. Healing, draining and rebalancing are priorities of this one mechanism.
  */
 @NullMarked
 package io.distfs.server.repair;

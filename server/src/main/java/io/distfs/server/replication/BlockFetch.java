@@ -8,7 +8,6 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
-import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
@@ -103,18 +102,5 @@ public final class BlockFetch {
           ? known
           : new FsException(Errno.EIO, "copying a block: " + e.getCause(), e);
     }
-  }
-
-  /** Whether the copy here is whole and the one that the row means. */
-  boolean isHere(BlockInfo block) {
-    BlockId id = block.block();
-    if (!store.contains(id)) {
-      return false;
-    }
-    if (store.describe(id).checksum() != block.checksum()) {
-      throw new FsException(Errno.EIO, "block " + id + " is here with other content");
-    }
-    store.verify(id);
-    return true;
   }
 }

@@ -13,7 +13,8 @@ final class CopyPace {
   /** A copy that hung for once must not keep all others waiting. */
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-  private static final int REST = 3;
+  /** All threads together then put as much load on the disk as one that never rests. */
+  private static final int REST = CopyService.THREADS - 1;
 
   private CopyPace() {}
 
@@ -22,12 +23,12 @@ final class CopyPace {
    *
    * @param tookNanos how long the copy took
    * @param sinceClientNanos since when no client has asked for blocks
-   * @param urgent whether the blocks are near to being lost
+   * @param urgent whether the block is near to being lost, or an administrator waits for it
    */
   static long rest(long tookNanos, long sinceClientNanos, boolean urgent) {
-    if (sinceClientNanos > BUSY_NANOS) {
+    if (urgent || sinceClientNanos > BUSY_NANOS) {
       return 0;
     }
-    return Math.min(REST_NANOS_MAX, urgent ? tookNanos : REST * tookNanos);
+    return Math.min(REST_NANOS_MAX, REST * tookNanos);
   }
 }

@@ -1,10 +1,7 @@
 package io.distfs.server.replication;
 
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
@@ -20,11 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /** Makes the copies of blocks that the leader orders from this server. Thread-safe. */
 public final class CopyService {
+  /**
+   * Threads that carry out orders. Each waits for an fsync, so this many small blocks share one.
+   */
+  public static final int THREADS = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(CopyService.class);
 
-  private final Peers peers;
   private final Reclaimer reclaimer;
-  private final BlockFetch fetch;
+  private final ReplicaKeeper keeper;
   private final Executor pool;
   private final LongSupplier sinceClientNanos;
 
@@ -35,14 +36,10 @@ public final class CopyService {
    * @param sinceClientNanos how long ago a client last asked for blocks
    */
   public CopyService(
-      Peers peers,
-      Reclaimer reclaimer,
-      BlockFetch fetch,
-      Executor pool,
-      LongSupplier sinceClientNanos) {
-    this.peers = peers;
+      Reclaimer reclaimer, ReplicaKeeper keeper, Executor pool, LongSupplier sinceClientNanos) {
+
     this.reclaimer = reclaimer;
-    this.fetch = fetch;
+    this.keeper = keeper;
     this.pool = pool;
     this.sinceClientNanos = sinceClientNanos;
   }
@@ -63,7 +60,9 @@ public final class CopyService {
   private void answer(BlockCopy order, Responder responder) {
     long begun = System.nanoTime();
     try {
-      carryOut(order);
+      reclaimer.requireDone(order.deletedBefore());
+      begun = System.nanoTime(); // that wait is no load to rest from
+      keeper.ensure(order.block());
       responder.reply(ByteBuffer.allocate(0), Payload.empty());
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
@@ -75,28 +74,5 @@ public final class CopyService {
     }
     long took = System.nanoTime() - begun;
     LockSupport.parkNanos(CopyPace.rest(took, sinceClientNanos.getAsLong(), order.urgent()));
-  }
-
-  private void carryOut(BlockCopy order) {
-    BlockInfo block = order.block();
-    reclaimer.requireDone(order.deletedBefore());
-    if (fetch.isHere(block)) {
-      return;
-    }
-    FsException last = new FsException(Errno.ENOENT, "no source for block " + block.block());
-    for (ServerId source : block.servers()) {
-      HostPort address = peers.address(source);
-      if (address == null) {
-        continue;
-      }
-      try {
-        fetch.fetch(block, address);
-        return;
-      } catch (FsException e) {
-        LOG.debug("block {} from server {}: {}", block.block(), source, e.detail());
-        last = e;
-      }
-    }
-    throw last;
   }
 }

@@ -41,8 +41,9 @@ public final class Sweeper {
                     rubbish.add(block);
                   }
                 }));
-    rubbish.forEach(store::delete);
     if (!rubbish.isEmpty()) {
+      table.secureState(); // some may have been freed by compaction a moment ago
+      rubbish.forEach(store::delete);
       store.sync();
       LOG.info("deleted {} unreferenced blocks", rubbish.size());
     }

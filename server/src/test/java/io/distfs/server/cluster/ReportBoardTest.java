@@ -12,6 +12,8 @@ import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ReportBoardTest {
@@ -30,7 +32,7 @@ final class ReportBoardTest {
     board.put(report(1, 1000, 100));
     now += 3 * SECOND;
     board.put(report(2, 1000, 300));
-    assertThat(board.space(2)).isEqualTo(new Space(1000, 800));
+    assertThat(board.space(2)).as("a write needs both").isEqualTo(new Space(1000, 700));
     assertThat(board.reportedNanos()).isEqualTo(5 * SECOND);
     now += 3 * SECOND;
     assertThat(board.space(2))
@@ -106,5 +108,27 @@ final class ReportBoardTest {
     assertThat(board.agreed(map)).isEqualTo(new StateSum(10, 8));
     board.put(summed(3, 20, 9));
     assertThat(board.agreed(map)).as("the others are not that far").isNull();
+  }
+
+  @Test
+  void spaceThatNoWriteCanReachIsNotFree() {
+    IntStream.rangeClosed(1, 3).forEach(server -> board.put(report(server, 900, 890)));
+    board.put(report(4, 900, 0));
+    assertThat(board.space(3)).isEqualTo(new Space(1200, 30));
+  }
+
+  @Test
+  void drainingServerAddsNoSpaceAndItsDataNeedsSome() {
+    IntStream.rangeClosed(1, 4).forEach(server -> board.put(report(server, 900, 300)));
+    board.setRoles(new ServerRoles(Set.of(), Set.of(new ServerId(4))));
+    assertThat(board.space(3)).isEqualTo(new Space(900, 500));
+  }
+
+  @Test
+  void onlyVotersCountTowardsAnAgreement() {
+    board.setRoles(new ServerRoles(Set.of(new ServerId(2), new ServerId(3)), Set.of()));
+    board.put(summed(1, 10, 7));
+    board.put(summed(2, 20, 8));
+    assertThat(board.agreed(Clusters.ofThree())).isEqualTo(new StateSum(10, 7));
   }
 }

@@ -3,41 +3,33 @@ package io.distfs.server.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ServerId;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BacklogTest {
   private final Backlog backlog = new Backlog();
 
   @Test
-  void worstComesFirstAndOfEqualsTheOneFoundFirst() {
-    backlog.add(new BlockId(5), Danger.FEWER_COPIES);
-    backlog.add(new BlockId(4), Danger.FEWER_COPIES);
-    backlog.add(new BlockId(9), Danger.LAST_COPY);
-    assertThat(backlog.first(10)).containsExactly(new BlockId(9), new BlockId(5), new BlockId(4));
-    backlog.remove(new BlockId(9));
-    assertThat(backlog.first(1)).containsExactly(new BlockId(5));
+  void blockWaitsOnceAndKeepsItsHints() {
+    Hints stray = Hints.strayOn(new ServerId(2));
+    backlog.add(Priority.SURPLUS, new BlockId(5), stray);
+    backlog.offer(Priority.SURPLUS, new BlockId(1));
+    backlog.offer(Priority.SURPLUS, new BlockId(5));
+    assertThat(backlog.size()).isEqualTo(2);
+    assertThat(backlog.poll(Priority.SURPLUS)).isEqualTo(Map.entry(new BlockId(5), stray));
   }
 
   @Test
-  void whatIsWorseFindsAPlaceInAFullBacklog() {
-    for (int id = 1; id <= Backlog.BLOCKS_MAX; id++) {
-      backlog.add(new BlockId(id), Danger.FEWER_COPIES);
-    }
-    BlockId worse = new BlockId(1L << 40);
-    backlog.add(new BlockId(1L << 41), Danger.FEWER_COPIES);
-    backlog.add(worse, Danger.LAST_COPY);
-    assertThat(backlog.size()).isEqualTo(Backlog.BLOCKS_MAX);
-    assertThat(backlog.first(Backlog.BLOCKS_MAX))
-        .startsWith(worse)
-        .doesNotContain(new BlockId(1L << 41));
-  }
-
-  @Test
-  void blockThatGotWorseIsListedOnce() {
-    backlog.add(new BlockId(1), Danger.FEWER_COPIES);
-    backlog.add(new BlockId(1), Danger.LAST_COPY);
-    backlog.remove(new BlockId(1));
-    assertThat(backlog.first(10)).isEmpty();
-    assertThat(backlog.size()).isZero();
+  void fullQueueLeavesSpaceForMoreUrgentBlocksAndResumesWhereItOverflowed() {
+    LongStream.rangeClosed(1, Backlog.BLOCKS_MAX + 10)
+        .forEach(block -> backlog.offer(Priority.DRAIN, new BlockId(block)));
+    backlog.offer(Priority.LAST_REPLICA, new BlockId(1 << 20));
+    assertThat(backlog.size()).isEqualTo(Backlog.BLOCKS_MAX + 1);
+    assertThat(backlog.refillAfter(Priority.DRAIN)).isNull();
+    IntStream.range(0, Backlog.BLOCKS_MAX / 2).forEach(_ -> backlog.poll(Priority.DRAIN));
+    assertThat(backlog.refillAfter(Priority.DRAIN)).isEqualTo(new BlockId(Backlog.BLOCKS_MAX));
   }
 }

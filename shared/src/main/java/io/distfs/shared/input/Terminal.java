@@ -6,10 +6,16 @@ import java.nio.file.Path;
 
 /** Where this program's words go: to somebody who reads them, or into a file. Stateless. */
 public final class Terminal {
+  private static final int INPUT = 0;
   private static final int OUTPUT = 1;
   private static final int ERRORS = 2;
 
   private Terminal() {}
+
+  /** Whether standard input is a terminal. */
+  public static boolean isInput() {
+    return isTerminal(INPUT);
+  }
 
   /** Whether what it prints is shown to somebody. */
   public static boolean isOutput() {

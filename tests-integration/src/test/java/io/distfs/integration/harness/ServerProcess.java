@@ -62,7 +62,7 @@ public final class ServerProcess {
   }
 
   /** Adds lines to its configuration file. */
-  void configure(List<String> lines) {
+  public void configure(List<String> lines) {
     try {
       Files.write(config(), lines, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
     } catch (IOException e) {

@@ -31,7 +31,7 @@ final class NemesisMain {
     List<Long> wrong = new ArrayList<>();
     try (Series series = new Series(folder, bug)) {
       for (long seed = first; seed < first + rounds; seed++) {
-        Scenario scenario = bug == null ? Scenario.of(seed, SERVERS) : bug.scenario(seed);
+        Scenario scenario = bug == null ? Scenario.of(seed, servers(seed)) : bug.scenario(seed);
         List<String> found = play(series, scenario, bug == null ? "seed" : bug + "-");
         if (!found.isEmpty()) {
           wrong.add(seed);
@@ -61,5 +61,10 @@ final class NemesisMain {
 
   private static String load() throws IOException {
     return Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0];
+  }
+
+  /** Half of the rounds have a fourth server, and drains; in pairs, which can share a cluster. */
+  private static int servers(long seed) {
+    return SERVERS + Math.floorMod(seed / 2, 2);
   }
 }

@@ -42,14 +42,16 @@ enum PlantedBug {
     }
   },
 
-  /** Blocks that server 3 has missed are copied to it; meanwhile the others are away for long. */
+  /** Each drain then takes one real replica. The fault only makes the round last. */
   A_COPY_IS_DROPPED_BEFORE_THE_NEXT_COUNTS(PlantedParts.DropFirst::new, Sign.WRONG_ERROR) {
     @Override
     List<Fault> faults() {
-      return List.of(
-          new Fault(Fault.Kind.KILL, List.of(3), 2000, 8000),
-          new Fault(Fault.Kind.KILL, List.of(1), 25_000, 65_000),
-          new Fault(Fault.Kind.KILL, List.of(2), 75_000, 115_000));
+      return List.of(new Fault(Fault.Kind.PAUSE, List.of(3), 30_000, 31_000));
+    }
+
+    @Override
+    Scenario scenario(long seed) {
+      return new Scenario(seed, ALL.size() + 1, faults());
     }
   },
 

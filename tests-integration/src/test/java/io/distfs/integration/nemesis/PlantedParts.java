@@ -6,20 +6,14 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.repair.CopyClient;
-import io.distfs.server.repair.LostCopiesClient;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
-import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -124,18 +118,11 @@ final class PlantedParts {
     }
   }
 
-  /** Makes room for a copy by giving up another, before the new one is there: here it never is. */
+  /** Moves and trims drop a replica without waiting for the others to be copied or verified. */
   static final class DropFirst implements ServerParts {
     @Override
     public CopyClient copies(CopyClient usual) {
-      LostCopiesClient leader = (LostCopiesClient) usual;
-      return (target, copy) -> {
-        BlockInfo block = copy.block();
-        return leader
-            .tell(new LostCopies(block.servers().getFirst(), List.of(block.block())))
-            .thenCompose(
-                _ -> CompletableFuture.failedFuture(new FsException(Errno.EIO, "no copy yet")));
-      };
+      return (_, _) -> CompletableFuture.allOf();
     }
   }
 

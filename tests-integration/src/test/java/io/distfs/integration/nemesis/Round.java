@@ -104,8 +104,15 @@ final class Round {
         Actor actor = new Actor(number, place, record, random.split());
         clients.add(threads.submit(() -> callAndEnd(actor, over)));
       }
-      harm();
-      pause(REST_MILLIS);
+      Drainer drainer = scenario.drains() ? new Drainer(ensemble) : null;
+      try {
+        harm();
+        pause(REST_MILLIS);
+      } finally {
+        if (drainer != null) {
+          drainer.stop();
+        }
+      }
       over.set(true);
       for (Future<?> client : clients) {
         client.get(CLIENTS_END_SECONDS, TimeUnit.SECONDS);

@@ -1,6 +1,7 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.message.MemberChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,6 +75,11 @@ record Scenario(long seed, int servers, List<Fault> faults) {
     return random.nextBoolean()
         ? IntStream.rangeClosed(1, servers).boxed().toList()
         : IntStream.rangeClosed(1, servers).filter(server -> server != first).boxed().toList();
+  }
+
+  /** Whether servers are drained throughout, which takes one more than there are replicas. */
+  boolean drains() {
+    return servers > MemberChange.COPIES_USUAL;
   }
 
   boolean has(Fault.Kind kind) {

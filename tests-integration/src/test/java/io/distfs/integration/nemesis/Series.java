@@ -33,7 +33,8 @@ final class Series implements AutoCloseable {
    * @return what is wrong, a text each
    */
   List<String> play(Scenario scenario, Path kept) throws IOException, InterruptedException {
-    if (bug != null || scenario.has(Fault.Kind.OLD_FOLDER)) {
+    boolean resized = ensemble != null && ensemble.servers().size() != scenario.servers();
+    if (bug != null || resized || scenario.has(Fault.Kind.OLD_FOLDER)) {
       close(); // its servers are others
     }
     Ensemble running = ensemble;

@@ -1,0 +1,15 @@
+package io.distfs.server;
+
+import java.time.Duration;
+
+/**
+ * The settings that SIGHUP reloads while a server runs. Immutable.
+ *
+ * @param healAfter how long another server may be unresponsive before this one, as the leader,
+ *     marks it out
+ * @param domain this server's failure domain; empty for none
+ */
+public record LiveSettings(Duration healAfter, String domain) {
+  /** Without a configuration. */
+  public static final LiveSettings DEFAULT = new LiveSettings(Duration.ofMinutes(10), "");
+}

@@ -1,0 +1,219 @@
+package io.distfs.server.repair;
+
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.ServerId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks the next action for one block. Pure. Safety does not rest on it: the state machine checks
+ * each action against {@link io.distfs.server.namespace.ReplicaInvariant}.
+ *
+ * <p>The ring only chooses among targets. A replica is never moved because the ring would place it
+ * elsewhere.
+ */
+final class RepairPlanner {
+  /** Taking over another server's replicas fills none beyond this percentage: writes need space. */
+  static final int FILL_MAX = 90;
+
+  /**
+   * The limit for a last replica, and for one that a write left out, which writes could have
+   * placed.
+   */
+  static final int FILL_MAX_URGENT = 95;
+
+  private static final Comparator<Node> BY_FILL = Comparator.comparingDouble(Node::fillPercent);
+
+  private final BlockRow row;
+  private final Topology cluster;
+  private final Hints hints;
+  private final List<Node> listed;
+  private final List<Node> good;
+  private final @Nullable Node stray;
+
+  private RepairPlanner(BlockRow row, Topology cluster, Hints hints) {
+    this.row = row;
+    this.cluster = cluster;
+    this.hints = hints;
+    this.listed = cluster.holders(row.info());
+    this.good = cluster.goodHolders(row);
+    Node reported = cluster.node(hints.stray());
+    this.stray = reported == null || listed.contains(reported) ? null : reported;
+  }
+
+  /** The next action; null if the block needs none, or none is possible now. */
+  static @Nullable Action plan(BlockRow row, Topology cluster, Hints hints) {
+    return new RepairPlanner(row, cluster, hints).next().orElse(null);
+  }
+
+  private Optional<Action> next() {
+    if (good.size() < cluster.wanted()) {
+      return heal();
+    }
+    if (cluster.mode() == Topology.Mode.ADD_ONLY) {
+      return Optional.empty();
+    }
+    List<Node> staying = new ArrayList<>(good);
+    staying.removeIf(node -> node.state().draining());
+    if (staying.size() < cluster.wanted()) {
+      return drain(staying);
+    }
+    if (listed.size() > cluster.wanted() || stray != null) {
+      return trim(staying);
+    }
+    return separateDomains().or(this::balance);
+  }
+
+  private Optional<Action> heal() {
+    Priority priority = Priority.ofShortage(good.size());
+    // Needs no source: a block file that was unreadable may be back.
+    Optional<Node> inPlace =
+        listed.stream()
+            .filter(node -> !good.contains(node) && node.counts() && canOrder(node))
+            .findFirst();
+    if (inPlace.isPresent()) {
+      return inPlace.map(node -> action(priority, List.of(node), List.of()));
+    }
+    if (stray != null
+        && stray.counts()
+        && canOrder(stray)
+        && listed.size() < BlockInfo.REPLICAS_MAX) {
+      return Optional.of(action(priority, List.of(stray), List.of()));
+    }
+    // A bad or unreachable replica is kept for as long as the row has no more than it wants.
+    List<Node> replaced =
+        listed.size() < cluster.wanted()
+            ? List.of()
+            : listed.stream().filter(node -> !good.contains(node)).limit(1).toList();
+    int fillMax = good.size() <= 1 || replaced.isEmpty() ? FILL_MAX_URGENT : FILL_MAX;
+    return target(good, fillMax).map(node -> action(priority, List.of(node), replaced));
+  }
+
+  private Optional<Action> drain(List<Node> staying) {
+    Optional<Node> damaged =
+        listed.stream()
+            .filter(node -> !good.contains(node) && node.isWritable() && canOrder(node))
+            .findFirst();
+    List<Node> draining = good.stream().filter(node -> !staying.contains(node)).limit(1).toList();
+    return damaged
+        .map(node -> action(Priority.DRAIN, List.of(node), List.of()))
+        .or(
+            () ->
+                target(staying, FILL_MAX)
+                    .map(node -> action(Priority.DRAIN, List.of(node), draining)));
+  }
+
+  private Optional<Action> trim(List<Node> staying) {
+    if (!staying.stream().allMatch(this::canOrder)) {
+      return Optional.empty();
+    }
+    List<Node> kept = new ArrayList<>(staying);
+    while (kept.size() > cluster.wanted()) {
+      kept.remove(
+          Collections.max(
+              kept,
+              Comparator.comparing((Node node) -> sharesDomain(node, kept))
+                  .thenComparing(BY_FILL)));
+    }
+    List<Node> dropped =
+        Stream.concat(listed.stream(), Stream.ofNullable(stray))
+            .filter(node -> !kept.contains(node))
+            .toList();
+    return Optional.of(action(Priority.SURPLUS, kept, dropped));
+  }
+
+  private Optional<Action> separateDomains() {
+    return good.stream()
+        .filter(node -> sharesDomain(node, good))
+        .max(BY_FILL)
+        .filter(_ -> !cluster.any(Node::isSilent))
+        .flatMap(
+            from ->
+                target(good, FILL_MAX)
+                    .filter(to -> !sharesDomain(to, good))
+                    .map(to -> action(Priority.DOMAIN, List.of(to), List.of(from))));
+  }
+
+  private Optional<Action> balance() {
+    if (cluster.mode() != Topology.Mode.BALANCING || cluster.any(Node::isSilent)) {
+      return Optional.empty();
+    }
+    List<Node> targets =
+        cluster.nodes().stream().filter(node -> canTake(node, FILL_MAX)).sorted(BY_FILL).toList();
+    return good.stream()
+        .sorted(BY_FILL.reversed())
+        .flatMap(
+            from ->
+                targets.stream()
+                    .filter(to -> evensOut(from, to) && keepsDomains(from, to))
+                    .map(to -> action(Priority.BALANCE, List.of(to), List.of(from))))
+        .findFirst();
+  }
+
+  /**
+   * The target never becomes the fuller one, so a rebalance ends. Pending bytes count twice until
+   * the next report, so a server that is receiving gives nothing away, and the reverse.
+   */
+  private boolean evensOut(Node from, Node to) {
+    int bytes = row.info().length();
+    return from.incomingBytes() == 0
+        && to.outgoingBytes() == 0
+        && from.fillPercent() - to.fillPercent() > Topology.SPREAD_STOP
+        && to.fillPercentWith(bytes) <= from.fillPercentWith(-bytes);
+  }
+
+  private boolean keepsDomains(Node from, Node to) {
+    return !sharesDomain(to, good) || sharesDomain(from, good) || to.failsWith(from);
+  }
+
+  /**
+   * The first server on the ring that can take a replica, outside the others' domains if possible.
+   */
+  private Optional<Node> target(List<Node> others, int fillMax) {
+    List<ServerId> able = cluster.servers(node -> canTake(node, fillMax));
+    if (able.isEmpty() || listed.stream().noneMatch(Node::isAvailable)) {
+      return Optional.empty();
+    }
+    List<ServerId> apart =
+        cluster.servers(node -> able.contains(node.id()) && !sharesDomain(node, others));
+    List<ServerId> choice = apart.isEmpty() ? able : apart;
+    return Optional.ofNullable(
+        cluster.node(cluster.ring().replicas(row.block(), 1, choice::contains).getFirst()));
+  }
+
+  private boolean canTake(Node node, int fillMax) {
+    return node.isWritable()
+        && canOrder(node)
+        && !row.info().servers().contains(node.id())
+        && node.freeBytesBelow(fillMax) >= row.info().length();
+  }
+
+  private boolean canOrder(Node node) {
+    return node.isAvailable() && !hints.failed().contains(node.id());
+  }
+
+  private static boolean sharesDomain(Node node, List<Node> others) {
+    for (Node other : others) {
+      if (node.failsWith(other)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Every action also drops the servers that have left the map. */
+  private Action action(Priority priority, List<Node> targets, List<Node> dropped) {
+    Stream<ServerId> gone = row.info().servers().stream().filter(id -> cluster.node(id) == null);
+    return new Action(
+        priority,
+        row,
+        targets.stream().map(Node::id).toList(),
+        Stream.concat(dropped.stream().map(Node::id), gone).toList());
+  }
+}

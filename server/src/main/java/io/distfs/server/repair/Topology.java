@@ -1,0 +1,124 @@
+package io.distfs.server.repair;
+
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.ring.Ring;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster at one moment, as the planner sees it. Immutable.
+ *
+ * @param nodes every server of the map
+ */
+record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
+  /** A rebalance starts when fill levels differ by more than this many points. */
+  static final int SPREAD_START = 10;
+
+  /** It ends when they are within this many. */
+  static final int SPREAD_STOP = 5;
+
+  /** Which actions are planned. */
+  enum Mode {
+    /** Below the feature level of self-healing. */
+    ADD_ONLY,
+    /** All but moves that even out fill levels. */
+    NORMAL,
+    /** All. */
+    BALANCING
+  }
+
+  /** The replication factor, even if the map has fewer servers, as it has after a recovery. */
+  int wanted() {
+    return map.replicas();
+  }
+
+  /** Null for a server that is not in the map. */
+  @Nullable Node node(@Nullable ServerId server) {
+    for (Node node : nodes) {
+      if (node.id().equals(server)) {
+        return node;
+      }
+    }
+    return null;
+  }
+
+  /** The servers of the map that a block lists. */
+  List<Node> holders(BlockInfo block) {
+    List<Node> holders = new ArrayList<>(block.servers().size());
+    for (ServerId server : block.servers()) {
+      Node node = node(server);
+      if (node != null) {
+        holders.add(node);
+      }
+    }
+    return holders;
+  }
+
+  /** The holders whose replica is good: not bad, and on a server that counts. */
+  List<Node> goodHolders(BlockRow row) {
+    List<Node> good = holders(row.info());
+    good.removeIf(node -> !node.counts() || row.bad().contains(node.id()));
+    return good;
+  }
+
+  /** The IDs of the servers that meet a condition. */
+  List<ServerId> servers(Predicate<Node> condition) {
+    return nodes.stream().filter(condition).map(Node::id).toList();
+  }
+
+  boolean any(Predicate<Node> condition) {
+    return nodes.stream().anyMatch(condition);
+  }
+
+  /** Whether every copy and deletion that repair has caused shows in the servers' reports. */
+  boolean isSettled() {
+    return !any(node -> node.incomingBytes() + node.outgoingBytes() > 0);
+  }
+
+  /** The difference between the highest and the lowest fill level, in points. */
+  double spreadPercent() {
+    DoubleSummaryStatistics fills =
+        nodes.stream().filter(Node::isWritable).mapToDouble(Node::fillPercent).summaryStatistics();
+    return fills.getCount() == 0 ? 0 : fills.getMax() - fills.getMin();
+  }
+
+  /** Bytes above the mean fill level: the most that a rebalance moves. */
+  long imbalanceBytes() {
+    List<Node> writable = nodes.stream().filter(Node::isWritable).toList();
+    double mean =
+        (double) writable.stream().mapToLong(Node::usedBytes).sum()
+            / Math.max(1, writable.stream().mapToLong(Node::totalBytes).sum());
+    return writable.stream()
+        .mapToLong(node -> Math.max(0, node.usedBytes() - (long) (mean * node.totalBytes())))
+        .sum();
+  }
+
+  /** Whether the map is the same, and no server has stopped or started since. */
+  boolean hasSameServersAs(Topology earlier) {
+    return map.epoch() == earlier.map.epoch()
+        && servers(Node::isAvailable).equals(earlier.servers(Node::isAvailable))
+        && servers(Node::isTakingInventory).equals(earlier.servers(Node::isTakingInventory));
+  }
+
+  /** Whether a scan of the same rows would come to about the same result as it did then. */
+  boolean resembles(Topology earlier) {
+    return hasSameServersAs(earlier)
+        && mode == earlier.mode
+        && isSettled() == earlier.isSettled()
+        && IntStream.range(0, nodes.size())
+            .allMatch(i -> hasSimilarSpace(nodes.get(i), earlier.nodes.get(i)));
+  }
+
+  private static boolean hasSimilarSpace(Node now, Node earlier) {
+    return Math.abs(now.fillPercent() - earlier.fillPercent()) < 1
+        && (now.freeBytesBelow(RepairPlanner.FILL_MAX_URGENT) > 0)
+            == (earlier.freeBytesBelow(RepairPlanner.FILL_MAX_URGENT) > 0);
+  }
+}
