@@ -18,12 +18,15 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
+import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.LockCodec;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -138,6 +141,12 @@ class LazyExpiryTest {
     awaitTimeout();
 
     LeasingClient other = mount();
+    assertThat(
+            LeaseCodec.decodeUnflushed(
+                other.plain().callLeader(MessageKind.FLUSH_MOUNTS, ByteBuffer.allocate(0))))
+        .extracting(AwaitedMount::session)
+        .containsExactly(
+            read.mount().session(), changed.mount().session(), prefetched.mount().session());
     other.query(new Query.Lookup(InodeId.ROOT, List.of(FileName.of("locked")), 100));
     assertThat(lock(other, locked.file())).as("at the first attempt").isEqualTo(Errno.OK);
     assertThat(holderOf(other, tested.file())).isEqualTo(new Answer.Lock(null));

@@ -8,11 +8,18 @@ import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
+import io.distfs.shared.wire.LeaseCodec;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,6 +30,12 @@ import java.util.List;
 public final class AdminSession implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
+  /** The leader may finish one round of 10 s before it starts this request's. */
+  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(25);
+
+  private static final int FLUSH_ATTEMPTS_MAX = 5;
+
+  private final RpcClient rpc;
   private final ServerCalls calls;
   private final MetadataClient metadata;
 
@@ -34,7 +47,7 @@ public final class AdminSession implements AutoCloseable {
   public AdminSession(List<HostPort> servers, String name) {
     String user = ClientSettings.SERVER_USER_DEFAULT;
     Machine machine = new Machine(Machine.usualKey(), servers, user);
-    var rpc = new NettyRpcClient(Identity.client(), ServerTrust.user(user), machine::tls);
+    rpc = new NettyRpcClient(Identity.client(), ServerTrust.user(user), machine::tls);
     var settings =
         new MetadataClient.Settings(servers, ClientSettings.OPERATION_DEADLINE_DEFAULT, name);
     calls = new RpcServerCalls(rpc, machine::heard);
@@ -50,6 +63,29 @@ public final class AdminSession implements AutoCloseable {
   /** Sends queries and mutations, with retries across failovers. */
   public MetadataClient metadata() {
     return metadata;
+  }
+
+  /**
+   * Has every mount commit what it has acknowledged so far. Starts again under a new leader.
+   *
+   * @return mounts that have not responded within 10 s, or are stale; empty if all have flushed
+   */
+  public List<AwaitedMount> flushMounts() {
+    for (int attempt = 1; ; attempt++) {
+      var _ = metadata.query(new Query.StatFilesystem()); // waits for a leader
+      HostPort leader = metadata.leader();
+      try {
+        if (leader == null) {
+          throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
+        }
+        return LeaseCodec.decodeUnflushed(
+            rpc.ask(leader, MessageKind.FLUSH_MOUNTS, ByteBuffer.allocate(0), FLUSH_LIMIT));
+      } catch (FsException e) {
+        if (attempt == FLUSH_ATTEMPTS_MAX || e.errno() == Errno.EOPNOTSUPP) {
+          throw e;
+        }
+      }
+    }
   }
 
   @Override

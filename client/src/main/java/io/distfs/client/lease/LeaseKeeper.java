@@ -105,6 +105,9 @@ public final class LeaseKeeper {
 
     /** Returns when the changes of these are committed, or never will be. ETIMEDOUT. */
     void commit(List<InodeId> inodes);
+
+    /** Returns when all changes so far are committed; errors are left to their files. ETIMEDOUT. */
+    default void commitAll() {}
   }
 
   /** What it works with. */

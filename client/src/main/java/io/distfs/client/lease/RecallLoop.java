@@ -8,6 +8,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -79,7 +80,17 @@ final class RecallLoop {
   }
 
   private void heard(Line on, List<AwaitRecall.Recall> all) {
-    List<AwaitRecall.Recall> recalls = all.stream().filter(one -> begun.add(one.number())).toList();
+    List<AwaitRecall.Recall> recalls = new ArrayList<>();
+    for (AwaitRecall.Recall one : all) {
+      if (!begun.add(one.number())) {
+        continue;
+      }
+      if (one.inode().equals(AwaitRecall.FLUSH)) { // apart: it may wait for the other recalls
+        parts.background().execute(() -> giveBack(on, List.of(one), parts.ahead()::commitAll));
+      } else {
+        recalls.add(one);
+      }
+    }
     List<AwaitRecall.Recall> inTurn = recalls.stream().filter(turns::isOwn).toList();
     if (inTurn.isEmpty()) {
       begin(on, recalls);
@@ -105,13 +116,14 @@ final class RecallLoop {
             (isWritten, those) ->
                 parts
                     .background()
-                    .execute(() -> giveBack(on, those, isWritten ? stopped : List.of())));
+                    .execute(
+                        () -> giveBack(on, those, () -> commit(isWritten ? stopped : List.of()))));
   }
 
   /** In this order: what is dirty, the client's caches, those of its front end, the answer. */
-  private void giveBack(Line on, List<AwaitRecall.Recall> recalls, List<WriteLeases.Held> stopped) {
+  private void giveBack(Line on, List<AwaitRecall.Recall> recalls, Runnable commit) {
     try {
-      commit(stopped);
+      commit.run();
       answer(on, recalls.stream().map(this::forget).toList());
     } catch (FsException e) {
       LOG.debug("leases not given back, the leader will ask again: {}", e.getMessage());

@@ -298,6 +298,12 @@ public final class DistfsClient {
     public void commit(List<InodeId> inodes) {
       behind.commit(inodes);
     }
+
+    @Override
+    public void commitAll() {
+      files.emptyBuffers();
+      behind.commit();
+    }
   }
 
   private static ClusterMaps maps(MetadataClient metadata) {

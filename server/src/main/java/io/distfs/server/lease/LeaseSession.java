@@ -16,6 +16,9 @@ final class LeaseSession {
   /** It has released the write leases of its commands up to this sequence. */
   long clean;
 
+  /** How many flush requests it has confirmed. */
+  long flushes;
+
   /** Its leases have lapsed, and it was not heard since. */
   boolean silent;
 

@@ -441,7 +441,9 @@ public final class LeaseTable {
           });
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
-        contended.add(writer);
+        if (!by.equals(SessionId.SYSTEM)) { // background work never ends a stale session
+          contended.add(writer);
+        }
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }
@@ -473,6 +475,11 @@ public final class LeaseTable {
       recent.changed(one.inode(), entrant.by(), index);
       wishes.fulfil(one.inode(), entrant.by());
     }
+  }
+
+  /** Starts to flush all writers. One round at a time. */
+  public FlushRound beginFlush() {
+    return new FlushRound(sessions, writers, outbox);
   }
 
   /** Sessions that are to be told what to give back. */
@@ -510,6 +517,9 @@ public final class LeaseTable {
   }
 
   private void answered(LeaseSession session, Recall recall, long nowNanos) {
+    if (recall.inode().equals(AwaitRecall.FLUSH)) {
+      session.flushes++;
+    }
     if (writers.lastBy(session.id, recall.inode()) != 0) {
       writerHeardNanos = nowNanos;
     }

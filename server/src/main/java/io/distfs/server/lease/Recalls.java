@@ -101,6 +101,14 @@ final class Recalls {
     return one.recall;
   }
 
+  /** Withdraws the recall of an inode; a late response to it is ignored. */
+  void withdraw(InodeId inode) {
+    Open one = byInode.get(inode);
+    if (one != null) {
+      var _ = done(one.recall.number());
+    }
+  }
+
   /** The session has nothing left to give back. */
   void clear() {
     byInode.clear();

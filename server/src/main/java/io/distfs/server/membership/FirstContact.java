@@ -63,6 +63,7 @@ public final class FirstContact implements AutoCloseable {
           MessageKind.LEASED_MUTATE,
           MessageKind.AWAIT_RECALL,
           MessageKind.RECALLED,
+          MessageKind.FLUSH_MOUNTS,
           MessageKind.AWAIT_LEASE);
 
   /** How often the log says what is waited for. */

@@ -13,6 +13,9 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 final class ChangeGate {
   /** What a live mount takes to give a lease back, several times over. */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** Longer than read leases outlast their holder. */
+  private static final long OWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
   /** Greatest number of commands held up; beyond it EAGAIN. */
   private static final int HELD_MAX = 16_384;
@@ -85,6 +91,13 @@ final class ChangeGate {
     this.leases = leases;
     this.batcher = batcher;
     this.lookSoon = lookSoon;
+  }
+
+  /** See {@link SystemCommands#proposeGated}. */
+  void enterOwn(Mutation mutation, Responder responder) {
+    Command command = Command.system(mutation);
+    var parts = new Arrival.Parts(command, mutation, CommandCodec.encode(command));
+    enter(new Arrival(parts, responder, false, this, nanoClock.getAsLong()));
   }
 
   /** A command has come. */
@@ -224,14 +237,25 @@ final class ChangeGate {
     for (Arrival first = first(session); first != null; first = first(session)) {
       if (!pass(first)) {
         long waited = nanoClock.getAsLong() - first.sinceNanos();
-        if (!first.isLeased() || waited < PATIENCE_NANOS) {
+        if (first.isLeased() && waited >= PATIENCE_NANOS) {
+          first.sendAway(touched(first.change()));
+          submit(first, first.notYet(), 0);
+        } else if (session.equals(SessionId.SYSTEM)
+            && (waited >= OWN_NANOS_MAX || meetsLateWriter(first))) {
+          first.refused(Errno.EBUSY, "a mount has not released its leases");
+        } else {
           return;
         }
-        first.sendAway(touched(first.change()));
-        submit(first, first.notYet(), 0);
       }
       removeFirst(session); // only now: what comes meanwhile is to stay behind it
     }
+  }
+
+  private boolean meetsLateWriter(Arrival arrival) {
+    List<InodeId> inodes = touched(arrival.change()).stream().map(Wanted::inode).toList();
+    Boolean late =
+        leases.with(table -> table.hasLateWriter(arrival.by(), inodes, nanoClock.getAsLong()));
+    return late != null && late;
   }
 
   private @Nullable Arrival first(SessionId session) {

@@ -9,13 +9,18 @@ import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -36,12 +41,13 @@ final class LeaseDesk {
   private final RecallLine line;
   private final ChangeGate gate;
   private final QuestionLine questions;
+  private final FlushBarrier barrier;
 
   /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
   private final AtomicInteger reasons = new AtomicInteger();
 
   /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
-  LeaseDesk(MetadataService.Parts parts, Batcher batcher) {
+  LeaseDesk(MetadataService.Parts parts, Batcher batcher, SessionWatch watch) {
     this.state = parts.state();
     this.executor = parts.keepAlives();
     this.nanoClock = parts.nanoClock();
@@ -50,6 +56,7 @@ final class LeaseDesk {
     this.line = new RecallLine(leases);
     this.gate = new ChangeGate(state, nanoClock, leases, batcher, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
+    this.barrier = new FlushBarrier(leases, watch::isStale);
     state.onApplied(this::applied);
   }
 
@@ -71,6 +78,39 @@ final class LeaseDesk {
 
   LeaseTimes times() {
     return times;
+  }
+
+  /** See {@link SystemCommands#flushMounts}. */
+  CompletableFuture<List<AwaitedMount>> flushMounts() {
+    CompletableFuture<Set<SessionId>> unflushed = barrier.request();
+    lookSoon();
+    return unflushed.thenApply(sessions -> describe(sessions, late()));
+  }
+
+  /** By how many nanoseconds sessions are late that may hold others up. */
+  Map<SessionId, Long> late() {
+    Map<SessionId, Long> late = leases.with(table -> table.awaited(nanoClock.getAsLong()));
+    return late == null ? Map.of() : late;
+  }
+
+  /** The first {@link AwaitedMount#COUNT_MAX} of these sessions. */
+  List<AwaitedMount> describe(Collection<SessionId> sessions, Map<SessionId, Long> lateNanos) {
+    if (sessions.isEmpty()) {
+      return List.of();
+    }
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      return new StateFacts(snapshot)
+          .sessions().stream()
+              .filter(one -> sessions.contains(one.session()))
+              .limit(AwaitedMount.COUNT_MAX)
+              .map(
+                  one ->
+                      new AwaitedMount(
+                          one.session(),
+                          one.client(),
+                          TimeUnit.NANOSECONDS.toMillis(lateNanos.getOrDefault(one.session(), 0L))))
+              .toList();
+    }
   }
 
   /** This server begins to lead; what sessions believe is what another leader has told them. */
@@ -181,6 +221,7 @@ final class LeaseDesk {
       do {
         seen = reasons.get();
         gate.look();
+        barrier.look(nanoClock.getAsLong());
         line.look(nanoClock.getAsLong());
         questions.look(nanoClock.getAsLong());
       } while (reasons.addAndGet(-seen) > 0);

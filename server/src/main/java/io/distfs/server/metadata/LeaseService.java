@@ -4,7 +4,6 @@ import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
@@ -29,7 +28,6 @@ import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.RecallCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +84,8 @@ public final class LeaseService {
         this::mutate,
         MessageKind.AWAIT_RECALL,
         this::awaitRecall,
+        MessageKind.FLUSH_MOUNTS,
+        this::flushMounts,
         MessageKind.RECALLED,
         this::recalled,
         MessageKind.AWAIT_LEASE,
@@ -218,25 +218,35 @@ public final class LeaseService {
     }
   }
 
+  /**
+   * {@code FLUSH_MOUNTS}: behind a read barrier, since a deposed leader may not know all writers.
+   */
+  private void flushMounts(Request request, Responder responder) {
+    request.payload().close();
+    if (isServed(responder)) {
+      metadata.keepAlives().enter((_, to) -> flushMounts(to), responder);
+    }
+  }
+
+  private void flushMounts(Responder responder) {
+    var _ =
+        desk.flushMounts()
+            .whenComplete(
+                (unflushed, failure) -> {
+                  if (failure == null) {
+                    responder.reply(LeaseCodec.encodeUnflushed(unflushed), Payload.empty());
+                  } else {
+                    ReadGate.fail(responder, failure);
+                  }
+                });
+  }
+
   /** Mounts that others may have to wait for; none unless this server leads. */
   public List<AwaitedMount> awaited() {
-    Map<SessionId, Long> late = desk.leases().with(table -> table.awaited(nanoClock.getAsLong()));
-    if (late == null || late.isEmpty()) {
-      return List.of();
-    }
-    List<AwaitedMount> awaited = new ArrayList<>();
-    try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      for (SessionIdentity one : new StateFacts(snapshot).sessions()) {
-        Long nanos = late.get(one.session());
-        if (nanos != null
-            && !metadata.watch().isStale(one.session())
-            && awaited.size() < AwaitedMount.COUNT_MAX) {
-          long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
-          awaited.add(new AwaitedMount(one.session(), one.client(), millis));
-        }
-      }
-    }
-    return awaited;
+    Map<SessionId, Long> late = desk.late();
+    return desk.describe(
+        late.keySet().stream().filter(session -> !metadata.watch().isStale(session)).toList(),
+        late);
   }
 
   /** Leases lapse, periods end, and who is held up is looked at again; some times a second. */

@@ -86,9 +86,10 @@ public final class MetadataService {
     this.gate = new ReadGate(parts.raft(), state::snapshot, parts.readers(), parts.nanoClock());
     this.keepAlives =
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
-    this.leases = new LeaseDesk(parts, batcher);
     this.watch = new SessionWatch();
-    this.expiry = new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher));
+    this.leases = new LeaseDesk(parts, batcher, watch);
+    this.expiry =
+        new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher, leases));
     this.collectionPace = new CollectionPace(parts.nanoClock().getAsLong());
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();

@@ -179,7 +179,7 @@ final class ReadGate {
     }
   }
 
-  private static void fail(Responder responder, Throwable error) {
+  static void fail(Responder responder, Throwable error) {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     if (cause instanceof NotLeaderException elsewhere) {

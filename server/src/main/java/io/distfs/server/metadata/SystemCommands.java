@@ -3,24 +3,32 @@ package io.distfs.server.metadata;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CommandCodec;
+import io.distfs.shared.wire.OutcomeCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Puts the cluster's own commands into the log, where this server leads. Thread-safe. */
 public final class SystemCommands {
   private final Batcher batcher;
+  private final LeaseDesk leases;
 
   /** Into the same entries as the service's clients. */
   public SystemCommands(MetadataService service) {
-    this(service.batcher());
+    this(service.batcher(), service.leases());
   }
 
-  SystemCommands(Batcher batcher) {
+  SystemCommands(Batcher batcher, LeaseDesk leases) {
+    this.leases = leases;
     this.batcher = batcher;
   }
 
@@ -52,5 +60,44 @@ public final class SystemCommands {
           }
         });
     return decision;
+  }
+
+  /**
+   * As {@link #propose}, after recalling the leases on the command's footprint. Such commands wait
+   * in one queue. One fails with EBUSY, without effect, if an unresponsive mount has a write lease
+   * there or the recall takes too long.
+   */
+  public CompletableFuture<Outcome> proposeGated(Mutation mutation) {
+    CompletableFuture<Outcome> decision = new CompletableFuture<>();
+    leases.gate().enterOwn(mutation, new Decision(decision));
+    return decision;
+  }
+
+  /**
+   * Has every mount commit what it has acknowledged so far, waiting up to 10 s for them.
+   *
+   * @return the mounts that have not, stale ones included; or exceptionally as {@link #propose}.
+   *     Dependent actions must not block
+   */
+  public CompletableFuture<List<AwaitedMount>> flushMounts() {
+    return leases.flushMounts();
+  }
+
+  private record Decision(CompletableFuture<Outcome> outcome) implements Responder {
+    @Override
+    public void reply(ByteBuffer header, Payload payload) {
+      payload.close();
+      outcome.complete(OutcomeCodec.decode(header));
+    }
+
+    @Override
+    public void fail(Errno errno, String message) {
+      outcome.completeExceptionally(new FsException(errno, message));
+    }
+
+    @Override
+    public void redirect(@Nullable ServerId leader) {
+      outcome.completeExceptionally(new NotLeaderException(leader));
+    }
   }
 }

@@ -13,6 +13,9 @@ public record AwaitRecall(SessionId session) {
   /** Greatest number of recalls in one reply. */
   public static final int RECALLS_MAX = 4096;
 
+  /** A recall of this inode asks the mount to commit all its changes; it keeps its leases. */
+  public static final InodeId FLUSH = new InodeId(0);
+
   /** How long the reply is held back. */
   public static final int MILLIS_MAX = 10_000;
 

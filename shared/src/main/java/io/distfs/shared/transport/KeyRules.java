@@ -57,6 +57,7 @@ final class KeyRules {
           MessageKind.LEASED_MUTATE,
           MessageKind.AWAIT_RECALL,
           MessageKind.RECALLED,
+          MessageKind.FLUSH_MOUNTS,
           MessageKind.AWAIT_LEASE);
 
   private KeyRules() {}

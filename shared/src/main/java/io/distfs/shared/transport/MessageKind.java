@@ -62,6 +62,8 @@ public enum MessageKind {
   RECALLED(36),
   /** A session waits for leases of others to end; the leader holds the reply back. */
   AWAIT_LEASE(37),
+  /** The leader has all mounts commit what they have acknowledged, and names those that do not. */
+  FLUSH_MOUNTS(39),
   /** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
   MAINTAIN(50),
   /** Asks the leader what background work is under way. */

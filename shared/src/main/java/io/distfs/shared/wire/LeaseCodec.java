@@ -104,6 +104,16 @@ public final class LeaseCodec {
     return Decoding.readAll(reader, count, LeaseCodec::readMount);
   }
 
+  /** The response to FLUSH_MOUNTS: the mounts that have not flushed. */
+  public static ByteBuffer encodeUnflushed(List<AwaitedMount> mounts) {
+    return Decoding.encode(mounts, LeaseCodec::writeAwaited);
+  }
+
+  /** Reads a response to FLUSH_MOUNTS. */
+  public static List<AwaitedMount> decodeUnflushed(ByteBuffer message) {
+    return Decoding.decode("unflushed mounts", message, LeaseCodec::readAwaited);
+  }
+
   private static AwaitedMount readMount(WireReader reader) {
     SessionId session = IdCodec.readSession(reader);
     long lateMillis = reader.u63("milliseconds");

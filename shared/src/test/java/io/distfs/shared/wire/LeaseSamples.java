@@ -5,11 +5,13 @@ import static io.distfs.shared.wire.Values.FILE;
 import static io.distfs.shared.wire.Values.FILE_ID;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Lease;
@@ -107,6 +109,11 @@ final class LeaseSamples {
             new Recalled(SESSION, List.of(new Recalled.Done(0x7_0000_0001L, 500))),
             RecallCodec::encodeDone,
             RecallCodec::decodeDone),
+        new Sample<>(
+            "lease/unflushed",
+            List.of(new AwaitedMount(new SessionId(6), ByteString.of("a:/m"), 10_000)),
+            LeaseCodec::encodeUnflushed,
+            LeaseCodec::decodeUnflushed),
         new Sample<>(
             "lease/await-lease",
             new AwaitLease(SESSION, WANTED),

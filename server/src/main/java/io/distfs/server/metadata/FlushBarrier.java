@@ -1,0 +1,83 @@
+package io.distfs.server.metadata;
+
+import io.distfs.server.lease.FlushRound;
+import io.distfs.server.lease.LeaseTable;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.transport.NotLeaderException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has all mounts commit what they have acknowledged, without pausing them. Requests that arrive
+ * during a round share the next one. A stale session is reported, but neither awaited nor ended.
+ * Thread-safe; never blocks.
+ */
+final class FlushBarrier {
+  private static final long ROUND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final int WAITING_MAX = 16_384;
+
+  private final Leases leases;
+  private final Predicate<SessionId> isStale;
+  private final LinkedBlockingQueue<CompletableFuture<Set<SessionId>>> waiting =
+      new LinkedBlockingQueue<>(WAITING_MAX);
+
+  /** Confined to {@link #look}, as {@link #round} is. */
+  private final List<CompletableFuture<Set<SessionId>>> served = new ArrayList<>();
+
+  private @Nullable Round round;
+
+  private record Round(LeaseTable table, FlushRound flush, long beganNanos) {}
+
+  FlushBarrier(Leases leases, Predicate<SessionId> isStale) {
+    this.leases = leases;
+    this.isStale = isStale;
+  }
+
+  /** Completes with the sessions that have not flushed; or NotLeaderException, or EAGAIN. */
+  CompletableFuture<Set<SessionId>> request() {
+    CompletableFuture<Set<SessionId>> done = new CompletableFuture<>();
+    return waiting.offer(done)
+        ? done
+        : CompletableFuture.failedFuture(
+            new FsException(Errno.EAGAIN, WAITING_MAX + " flushes are waiting; try again"));
+  }
+
+  /** A mount has responded, or time has passed. One thread at a time. */
+  void look(long nowNanos) {
+    while (!served.isEmpty() || waiting.drainTo(served) > 0) {
+      Set<SessionId> pending = leases.with(table -> advance(table, nowNanos));
+      if (pending == null) {
+        round = null;
+        served.forEach(done -> done.completeExceptionally(new NotLeaderException(null)));
+      } else if (round == null) {
+        served.forEach(done -> done.complete(pending));
+      } else {
+        return;
+      }
+      served.clear();
+    }
+  }
+
+  /** Clears {@link #round} when it is over. */
+  private Set<SessionId> advance(LeaseTable table, long nowNanos) {
+    Round current = round;
+    if (current == null || current.table != table) {
+      current = new Round(table, table.beginFlush(), nowNanos);
+    }
+    round = current;
+    Set<SessionId> pending = current.flush.advance(nowNanos);
+    if (pending.stream().allMatch(isStale) || nowNanos - current.beganNanos >= ROUND_NANOS_MAX) {
+      current.flush.end();
+      round = null;
+    }
+    return pending;
+  }
+}

@@ -1,0 +1,99 @@
+package io.distfs.server.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.lease.LeaseTimes;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitLease;
+import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.Recalled;
+import io.distfs.shared.transport.NotLeaderException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FlushBarrierTest {
+  private static final SessionId WRITER = new SessionId(1);
+  private static final SessionId READER = new SessionId(2);
+  private static final long LIMIT = Duration.ofSeconds(10).toNanos();
+
+  private final Leases leases = new Leases(() -> 0);
+  private final Set<SessionId> stale = new HashSet<>();
+  private final FlushBarrier barrier = new FlushBarrier(leases, stale::contains);
+  private final LeaseTable table =
+      new LeaseTable(1, 0, List.of(), LeaseTimes.of(Duration.ofSeconds(20)), 0);
+
+  @BeforeEach
+  void lead() {
+    table.written(WRITER, 1, List.of(InodeId.ROOT));
+    leases.become(table);
+  }
+
+  private CompletableFuture<Set<SessionId>> request(long nowNanos) {
+    CompletableFuture<Set<SessionId>> done = barrier.request();
+    barrier.look(nowNanos);
+    return done;
+  }
+
+  private AwaitRecall.Recall receive(long nowNanos) {
+    table.heard(WRITER, Generation.NONE, nowNanos);
+    barrier.look(nowNanos);
+    return table.recalls(WRITER, nowNanos).getFirst();
+  }
+
+  private void respond(AwaitRecall.Recall recall, long nowNanos) {
+    table.givenBack(WRITER, List.of(new Recalled.Done(recall.number(), 0)), nowNanos);
+    barrier.look(nowNanos);
+  }
+
+  @Test
+  void requestDuringARoundNeedsAnotherFlush() {
+    table.heard(READER, Generation.NONE, 0);
+    var first = request(0); // before this leader has heard the writer
+    AwaitRecall.Recall recall = receive(0);
+    var second = request(0);
+    assertThat(first).isNotDone();
+    respond(recall, 0);
+    assertThat(first).isCompletedWithValue(Set.of());
+    assertThat(second).isNotDone();
+    respond(receive(0), 0);
+    assertThat(second).isCompletedWithValue(Set.of());
+    assertThat(table.recalls(READER, 0)).isEmpty();
+    assertThat(table.isShared(READER, List.of(InodeId.ROOT), 0))
+        .as("the write lease is released")
+        .isFalse();
+  }
+
+  @Test
+  void lateResponseDoesNotCountForTheNextRound() {
+    var first = request(0);
+    AwaitRecall.Recall late = receive(0);
+    var second = request(LIMIT);
+    assertThat(first).isCompletedWithValue(Set.of(WRITER));
+    respond(late, LIMIT);
+    assertThat(second).isNotDone();
+  }
+
+  @Test
+  void neitherABarrierNorBackgroundWorkContendsWithAStaleWriter() {
+    stale.add(WRITER);
+    assertThat(request(0)).isCompletedWithValue(Set.of(WRITER));
+    table.clear(SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), 0);
+    assertThat(table.takeContended()).isEmpty();
+  }
+
+  @Test
+  void requestFailsWhenLeadershipEnds() {
+    var done = request(0);
+    leases.become(null);
+    barrier.look(0);
+    assertThat(done.exceptionNow()).isInstanceOf(NotLeaderException.class);
+  }
+}
