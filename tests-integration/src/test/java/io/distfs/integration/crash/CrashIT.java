@@ -1,6 +1,7 @@
 package io.distfs.integration.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.LoopDevice;
@@ -10,6 +11,8 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.syscall.FailedCall;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,6 +85,34 @@ final class CrashIT {
   @Tag("full")
   void twentyInterruptionsLoseChangesOnlyInConflicts() {
     interrupt(10);
+  }
+
+  @Test
+  @Tag("full")
+  void synchronousOptionsLoseNothingInACrash() throws IOException {
+    List<String> options = List.of("write-behind=false", "dirsync", "sync");
+    byte[] content = {1, 2, 3};
+    try (TestCluster cluster =
+            TestCluster.start(
+                List.of(folder.resolve("server")), "2GiB", List.of(), "session-timeout: 10s");
+        TestMount witness = TestMount.of(cluster, folder.resolve("witness"))) {
+      for (String option : options) {
+        Files.createDirectory(witness.path(option));
+        try (TestMount mount = TestMount.of(cluster, folder.resolve(option), "-o", option)) {
+          ProcessHandle daemon = ProcessHandle.of(mount.pid()).orElseThrow();
+          Path directory = Files.createDirectory(mount.path(option + "/d"));
+          OutputStream open = Files.newOutputStream(directory.resolve("open"));
+          Files.write(directory.resolve("closed"), content);
+          open.write(content);
+          daemon.destroyForcibly(); // well before an idle mount flushes
+          mount.kill();
+          assertThatThrownBy(open::close).isInstanceOf(IOException.class);
+        }
+      }
+      options.forEach(
+          option -> assertThat(witness.path(option + "/d/closed")).hasBinaryContent(content));
+      assertThat(witness.path("sync/d/open")).hasBinaryContent(content);
+    }
   }
 
   private void interrupt(int rounds) {
