@@ -4,6 +4,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.SnapshotIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public record AccessTimePolicy(Mode mode, boolean directories) {
   boolean moves(
       Attributes attributes, Timestamp atime, @Nullable Timestamp lastWrite, long nowSeconds) {
     if ((attributes.flags() & InodeFlags.NO_ACCESS_TIME) != 0
+        || SnapshotIds.isVirtual(attributes.inode())
         || (!directories && attributes.type() == FileType.DIRECTORY)) {
       return false;
     }

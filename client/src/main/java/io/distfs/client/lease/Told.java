@@ -42,6 +42,7 @@ final class Told {
       case Query.ListXattrs list -> told.add(list.inode());
       case Query.GetFileMap get -> told.add(get.inode());
       case Query.RoomFor _,
+          Query.ListSnapshots _,
           Query.StatFilesystem _,
           Query.OrphansAfter _,
           Query.GetPath _,
@@ -67,6 +68,7 @@ final class Told {
           Answer.Bytes _,
           Answer.Names _,
           Answer.Map _,
+          Answer.Snapshots _,
           Answer.Room _,
           Answer.Statistics _,
           Answer.Orphans _,

@@ -7,6 +7,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
@@ -72,7 +73,7 @@ final class Claims {
   /** A name is about to be taken. ETIMEDOUT. */
   void taking(InodeId parent, FileName name) {
     Attributes victim = behind.isOn() ? resolver.cache().target(parent, name) : null;
-    if (victim == null) {
+    if (victim == null || SnapshotIds.isVirtual(victim.inode())) {
       return;
     }
     long now = clock.nanos();

@@ -13,6 +13,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
@@ -139,7 +140,10 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   }
 
   CompleteDirectories.Absence absence(InodeId directory, FileName name) {
-    return complete.absence(directory, name);
+    // No listing shows .snapshots.
+    return name.equals(SnapshotInfo.DIRECTORY_NAME)
+        ? CompleteDirectories.Absence.UNKNOWN
+        : complete.absence(directory, name);
   }
 
   /** The entries after a cookie; null unless the whole directory is cached, with attributes. */

@@ -12,6 +12,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ final class FileOpener {
   /** As {@link Vfs#open}. */
   OpenHandle open(InodeId inode, int openFlags, Credentials credentials) {
     boolean writes = (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
+    requirePermitted(inode, openFlags);
     try {
       OpenDescriptor descriptor =
           OpenFlags.has(openFlags, OpenFlags.TRUNCATE)
@@ -85,9 +87,18 @@ final class FileOpener {
 
   /** As {@link Vfs#openNameless}. */
   OpenHandle openNameless(InodeId inode, int openFlags, Credentials credentials) {
+    requirePermitted(inode, openFlags);
     boolean truncates = OpenFlags.has(openFlags, OpenFlags.TRUNCATE);
     return opened(
         files.opens().openNameless(inode, truncates, credentials), openFlags, credentials);
+  }
+
+  /** Writes are buffered, so the server's refusal would come too late. */
+  private static void requirePermitted(InodeId inode, int openFlags) {
+    if (SnapshotIds.isVirtual(inode)
+        && OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
+      throw new FsException(Errno.EROFS, "inode " + inode + " is in a snapshot");
+    }
   }
 
   private OpenHandle opened(OpenDescriptor descriptor, int openFlags, Credentials credentials) {

@@ -19,7 +19,7 @@ final class CloneRule {
 
   static Result clone(Transition transition, Mutation.CloneRange wish) {
     check(wish);
-    Inode source = ContentRule.regular(transition, wish.source());
+    Inode source = ContentRule.regular(transition.source(wish.source()));
     Inode target = ContentRule.regular(transition, wish.target());
     long length = Math.min(wish.length(), source.size - wish.sourceOffset());
     if (length <= 0) {
@@ -55,7 +55,8 @@ final class CloneRule {
   private static List<Segment> pieces(Transition transition, Inode inode, long from, long length) {
     long to = from + length;
     List<Segment> pieces = new ArrayList<>();
-    try (SegmentScan scan = new SegmentScan(transition.transaction(), inode.id, from, to)) {
+    try (SegmentScan scan =
+        new SegmentScan(transition.withSnapshots().reader(), inode.id, from, to)) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
         pieces.add(
             Contents.part(segment, Math.max(from, segment.offset()), Math.min(to, segment.end())));

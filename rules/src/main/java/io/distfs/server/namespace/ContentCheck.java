@@ -11,6 +11,7 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.rules.AccessList;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ final class ContentCheck {
 
   private final Inspection inspection;
   private final Records records;
+  private final Containment containment;
   private long inlineBytes;
 
   /** The last file that was found to have lost data: it is named once. */
@@ -33,6 +35,7 @@ final class ContentCheck {
   ContentCheck(Inspection inspection) {
     this.inspection = inspection;
     this.records = inspection.records();
+    this.containment = new Containment(records.reader());
   }
 
   void run() {
@@ -41,6 +44,7 @@ final class ContentCheck {
       inspection.each(table, (key, _) -> segmentOwner(table, key));
     }
     inspection.each(Table.XATTR, (key, _) -> xattrOwner(key));
+    inspection.each(Table.HISTORY, this::history);
     inspection.compare("reserved bytes", inspection.counters().reservedBytes, reservedBytes);
     inspection.compare("inline bytes", inspection.counters().inlineBytes, inlineBytes);
     long blocks = inspection.eachNamed(Table.BLOCK, this::countReferences, this::block);
@@ -76,7 +80,7 @@ final class ContentCheck {
         end = Math.max(end, segment.end());
         allocated += segment.length();
         switch (segment) {
-          case Extent extent -> checkExtent(inode, what, extent);
+          case Extent extent -> checkExtent(inode.id, what, extent);
           case InlineSegment run -> inline += run.length();
         }
       }
@@ -90,6 +94,20 @@ final class ContentCheck {
     inspection.compare(what + "'s inline bytes", inode.inlineBytes, inline);
     if (inline > InlineSegment.BYTES_MAX) {
       inspection.problem(what + " has " + inline + " inline bytes, over the limit");
+    }
+  }
+
+  private void history(byte[] key, byte[] value) {
+    Table table = HistoryKey.table(key);
+    if (table == Table.INLINE) {
+      inlineBytes += Pin.of(key, value).bytes();
+    } else if (table == Table.EXTENT) {
+      InodeId file = HistoryKey.inode(key);
+      long snapshot = containment.newest(file, HistoryKey.last(key));
+      checkExtent(
+          SnapshotIds.of(snapshot, file),
+          "an old version of file " + file,
+          HistoryKey.extent(key, value));
     }
   }
 
@@ -113,7 +131,7 @@ final class ContentCheck {
     return reserved;
   }
 
-  private void checkExtent(Inode inode, String what, Extent extent) {
+  private void checkExtent(InodeId inode, String what, Extent extent) {
     BlockRecord block = records.block(extent.block());
     if (block == null) {
       inspection.problem(what + " names block " + extent.block() + ", not in the table");
@@ -126,10 +144,10 @@ final class ContentCheck {
               + extent.block()
               + ", which has "
               + block.info().length());
-    } else if (!inode.id.equals(lastLost)
+    } else if (!inode.equals(lastLost)
         && block.info().servers().stream()
             .allMatch(server -> isGone(server) || block.bad().contains(server))) {
-      lastLost = inode.id;
+      lastLost = inode;
       if (inspection.hasRoom()) {
         inspection.problem(
             path(inode, what) + " has lost data: no server of the cluster has a copy of all of it");
@@ -143,9 +161,10 @@ final class ContentCheck {
   }
 
   /** What people call the file. */
-  private String path(Inode inode, String otherwise) {
+  private String path(InodeId inode, String otherwise) {
     try {
-      return PathReader.path(records, inode.id) instanceof Answer.Bytes path
+      return PathReader.path(new Records(new SnapshotReader(records.reader())), inode)
+              instanceof Answer.Bytes path
           ? shortened(FileName.printable(path.bytes().toByteArray()))
           : otherwise;
     } catch (Refusal e) { // removed and still open, or its name is not found soon enough
@@ -215,6 +234,13 @@ final class ContentCheck {
   }
 
   private void countReferences(RowTally tally) {
+    inspection.each(
+        Table.HISTORY,
+        (key, value) -> {
+          if (HistoryKey.table(key) == Table.EXTENT) {
+            tally.add(HistoryKey.extent(key, value).block().value());
+          }
+        });
     inspection.each(
         Table.EXTENT,
         (key, value) ->

@@ -99,7 +99,10 @@ final class ContentRule {
   }
 
   static Inode regular(Transition transition, InodeId id) {
-    Inode inode = transition.named(id);
+    return regular(transition.named(id));
+  }
+
+  static Inode regular(Inode inode) {
     Refusal.when(inode.isDirectory(), Errno.EISDIR);
     Refusal.when(!inode.isRegular(), Errno.EINVAL);
     return inode;
@@ -118,9 +121,14 @@ final class ContentRule {
     for (Segment segment : segments) {
       Contents.put(transition, inode, segment);
     }
+    // Snapshots can push the total past its limit; writing blocks must still work then.
+    boolean counts =
+        transition.level() < Level.DATA_SERVICES
+            || segments.stream().anyMatch(InlineSegment.class::isInstance);
     Refusal.when(
         inode.inlineBytes > InlineSegment.BYTES_MAX
             || (transition.counters().inlineBytes > Limits.INLINE_TOTAL_BYTES_MAX
+                && counts
                 && !transition.isPromised()),
         Errno.E2BIG);
   }

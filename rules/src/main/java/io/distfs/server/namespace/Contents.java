@@ -136,7 +136,7 @@ final class Contents {
   static long bounded(Transition transition, Inode inode, long from, long length) {
     int count = 0;
     try (SegmentScan scan =
-        new SegmentScan(transition.transaction(), inode.id, from, from + length)) {
+        new SegmentScan(transition.withSnapshots().reader(), inode.id, from, from + length)) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
         if (count++ == Limits.SEGMENTS_PER_COMMAND_MAX) {
           return segment.offset() - from;

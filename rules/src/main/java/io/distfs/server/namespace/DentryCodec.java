@@ -37,6 +37,16 @@ final class DentryCodec {
     return new InodeId(new ValueReader("directory entry", VERSION, value).i64());
   }
 
+  /** A value of either table, leading to another inode. */
+  static byte[] withInode(byte[] value, InodeId inode) {
+    ValueReader in = new ValueReader("directory entry", VERSION, value);
+    long _ = in.i64();
+    return new ValueWriter(VERSION, Birth.payloadBytes(value) - 1)
+        .i64(inode.value())
+        .rest(in.rest())
+        .toBytes();
+  }
+
   /** The type alone of a stored entry. */
   static FileType type(byte[] value) {
     ValueReader in = new ValueReader("directory entry", VERSION, value);

@@ -15,13 +15,18 @@ final class Directories {
   static Dentry entry(Transition transition, Inode directory, FileName name) {
     Dentry entry = transition.records().dentry(directory.id, name);
     if (entry == null) {
-      throw new Refusal(Errno.ENOENT);
+      boolean isList = SnapshotRule.isListName(transition.transaction(), directory.id, name);
+      throw new Refusal(isList ? Errno.EROFS : Errno.ENOENT);
     }
     return entry;
   }
 
   /** A new name; its cookie is above all earlier ones. */
   static void add(Transition transition, Inode directory, FileName name, Inode child) {
+    Refusal.when(
+        !transition.isPromised()
+            && SnapshotRule.isListName(transition.transaction(), directory.id, name),
+        Errno.EEXIST);
     long cookie = directory.nextCookie++;
     directory.entries++;
     put(transition, directory, new Dentry(name, child.id, child.type(), cookie), child);
@@ -29,6 +34,19 @@ final class Directories {
 
   /** The name stays, with its cookie (so a listing sees it exactly once), and names another. */
   static void replace(Transition transition, Inode directory, Dentry old, Inode child) {
+    Links.detach(transition, directory.id, old);
+    redirect(transition, directory, old, child);
+  }
+
+  /** Two names swap their inodes. */
+  static void exchange(Transition transition, Inode from, Dentry source, Inode to, Dentry target) {
+    Links.detach(transition, from.id, source);
+    Links.detach(transition, to.id, target);
+    redirect(transition, from, source, transition.linked(target.inode()));
+    redirect(transition, to, target, transition.linked(source.inode()));
+  }
+
+  private static void redirect(Transition transition, Inode directory, Dentry old, Inode child) {
     put(transition, directory, new Dentry(old.name(), child.id, child.type(), old.cookie()), child);
   }
 
@@ -36,16 +54,21 @@ final class Directories {
     MetaTransaction transaction = transition.transaction();
     transaction.delete(Table.DENTRY, Keys.dentry(directory.id, entry.name()));
     transaction.delete(Table.COOKIE, Keys.cookie(directory.id, entry.cookie()));
+    Links.detach(transition, directory.id, entry);
     directory.entries--;
     changed(transition, directory);
   }
 
   /**
-   * One link less. A directory loses all of them; what has none left becomes an orphan.
+   * One link less. A directory loses all of them; what has none left becomes an orphan. ENOTEMPTY
+   * for a directory with snapshots, so that they survive {@code rm -rf}.
    *
    * @return its number among the orphans, 0 if links remain
    */
   static long unlinked(Transition transition, Inode directory, Dentry entry, Inode victim) {
+    Refusal.when(
+        victim.isDirectory() && SnapshotTable.hasAny(transition.transaction(), victim.id),
+        Errno.ENOTEMPTY);
     victim.nlink = victim.isDirectory() ? 0 : victim.nlink - 1;
     victim.ctime = transition.now();
     transition.touch(victim);
@@ -62,7 +85,7 @@ final class Directories {
 
   /** The hint of a file that keeps other names must not point to one that is gone. */
   static void loseHint(Inode directory, Dentry entry, Inode child) {
-    if (child.parent == directory.id.value() && child.parentCookie == entry.cookie()) {
+    if (Links.isPrimary(child, directory.id, entry.cookie())) {
       child.parent = 0;
       child.parentCookie = 0;
     }
@@ -89,14 +112,14 @@ final class Directories {
    * Whether {@code ancestor} lies on the way from {@code directory} to the root, or is it. Keeps
    * none of those on the way: there may be a million.
    */
-  static boolean isWithin(Transition transition, Inode directory, InodeId ancestor) {
+  static boolean isWithin(Records records, Inode directory, InodeId ancestor) {
     Inode at = directory;
     while (!at.id.equals(ancestor)) {
       if (at.id.equals(InodeId.ROOT) || at.nlink == 0) {
         return false;
       }
       InodeId parent = new InodeId(at.parent);
-      at = transition.records().inode(parent);
+      at = records.inode(parent);
       if (at == null) {
         throw new CorruptStateException("a directory lies in inode " + parent + ", which is none");
       }
@@ -117,8 +140,7 @@ final class Directories {
         Table.DENTRY, Keys.dentry(directory.id, entry.name()), DentryCodec.encodeDentry(entry));
     transaction.put(
         Table.COOKIE, Keys.cookie(directory.id, entry.cookie()), DentryCodec.encodeCookie(entry));
-    child.parent = directory.id.value();
-    child.parentCookie = entry.cookie();
+    Links.attach(transition, child, directory.id, entry.cookie());
     transition.touch(child);
     changed(transition, directory);
   }

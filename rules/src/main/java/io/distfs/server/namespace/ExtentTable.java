@@ -10,6 +10,14 @@ public interface ExtentTable {
   /** Visits the extents of these inodes, in order of inode and offset. */
   void forEach(Inodes inodes, BiConsumer<InodeId, Extent> visitor);
 
+  /**
+   * This table and, after it, the extents that only snapshots keep. Each of those belongs to its
+   * file's inode in the newest snapshot that shows it, and they come in no useful order.
+   */
+  default ExtentTable withHistory() {
+    return this;
+  }
+
   /** The row of a block that an extent of this table references. */
   Referenced referenced(BlockId block);
 

@@ -3,6 +3,7 @@ package io.distfs.server.namespace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 
@@ -13,7 +14,9 @@ final class GrantRule {
   static Result grantInodes(Transition transition, Mutation.GrantInodes wish) {
     checkCount(wish.count());
     Counters counters = transition.counters();
-    Refusal.when(counters.nextInode > InodeId.NUMBER_MAX - wish.count(), Errno.ENOSPC);
+    long highest =
+        transition.level() < Level.DATA_SERVICES ? InodeId.NUMBER_MAX : SnapshotIds.INODE_MAX;
+    Refusal.when(counters.nextInode > highest - wish.count(), Errno.ENOSPC);
     Grants.Range range = new Grants.Range(counters.nextInode, wish.count());
     counters.nextInode += wish.count();
     SessionState session = transition.session();

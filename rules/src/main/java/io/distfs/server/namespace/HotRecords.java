@@ -207,7 +207,7 @@ final class HotRecords implements MetaReader {
         if (value == null) {
           inlineLengths.remove(key);
         } else {
-          inlineLengths.put(key, value.length);
+          inlineLengths.put(key, Birth.payloadBytes(value));
           pieces.put(Table.INLINE, change.key());
         }
       }

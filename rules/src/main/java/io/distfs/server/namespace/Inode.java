@@ -34,8 +34,9 @@ final class Inode {
   long version;
 
   /**
-   * Directory of one of its names: for a directory always the one above (".."); for others a hint,
-   * gone (0) when that name was removed and others remain.
+   * Directory of one of its names: for a directory always the one above (".."); for others that of
+   * the primary entry ({@link Links}). Until {@link LinkIndex} is complete it may be 0 although
+   * names remain.
    */
   long parent;
 
@@ -62,6 +63,9 @@ final class Inode {
 
   /** Whether this command changed it; kept by {@link Transition}. */
   boolean dirty;
+
+  /** Whether that change leaves no history. */
+  boolean inPlace;
 
   Inode(InodeId id) {
     this.id = id;

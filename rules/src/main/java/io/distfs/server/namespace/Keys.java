@@ -46,6 +46,10 @@ final class Keys {
   static final int META_REPACK_GRANT_TAG = 40;
   static final byte[] META_REPACK_GRANT = {META_REPACK_GRANT_TAG};
   static final int META_RECLAIM_TAG = 5;
+  static final int META_SNAPSHOTS_TAG = 30;
+  static final byte[] META_SNAPSHOTS = {META_SNAPSHOTS_TAG};
+  static final int META_LINK_INDEX_TAG = 31;
+  static final byte[] META_LINK_INDEX = {META_LINK_INDEX_TAG};
   static final int META_NONCE_TAG = 6;
 
   static final int SESSION_STATE_TAG = 1;

@@ -20,6 +20,9 @@ final class LevelRule {
     transaction.put(Table.META, Keys.META_FORMAT, NumberCodec.encode(Level.format(level)));
     transaction.put(
         Table.META, Keys.META_CLUSTER, ClusterMapCodec.encode(transition.cluster(), level));
+    if (transition.level() < Level.DATA_SERVICES && level >= Level.DATA_SERVICES) {
+      transaction.put(Table.META, Keys.META_LINK_INDEX, LinkIndex.start());
+    }
     return new Result.None();
   }
 }

@@ -65,6 +65,11 @@ public final class Limits {
    */
   public static final int CUTS_PER_ENTRY_MAX = 4 * CUTS_PER_COMMAND_MAX;
 
+  /**
+   * A collection of orphans ends when it has copied this much inline data and xattrs to history.
+   */
+  static final int COLLECTED_HISTORY_BYTES_MAX = 4 << 20;
+
   /** A truncation that cuts no more is carried out however full its entry is. */
   static final int CUTS_ALWAYS = 64;
 

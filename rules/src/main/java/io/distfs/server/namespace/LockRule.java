@@ -24,6 +24,9 @@ final class LockRule {
   static Result set(Transition transition, Mutation.SetLock wish) {
     FileLock lock = wish.lock();
     checkRange(lock);
+    if (transition.isInSnapshot(wish.inode())) {
+      return new Result.None(); // nothing can change there, but readers such as SQLite take locks
+    }
     InodeId inode = transition.named(wish.inode()).id;
     SessionId session = transition.session().session();
     List<LockRow> rows = LockReader.rows(transition.transaction(), inode);

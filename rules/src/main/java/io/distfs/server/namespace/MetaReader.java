@@ -7,7 +7,10 @@ public interface MetaReader {
   /** The value, or null. The array is the caller's. */
   byte @Nullable [] get(Table table, byte[] key);
 
-  /** Length of the value if that is known without reading it; else -1, also where there is none. */
+  /**
+   * Length of the value, less any birth, if that is known without reading it; else -1, also where
+   * there is none.
+   */
   default int knownLength(Table table, byte[] key) {
     return -1;
   }

@@ -19,6 +19,7 @@ final class MetaTransaction implements MetaReader {
   private final MetaReader base;
   private final Map<Table, NavigableMap<byte[], Slot>> pending = new EnumMap<>(Table.class);
   private final List<Undo> journal = new ArrayList<>();
+  private @Nullable History history;
 
   MetaTransaction(MetaReader base) {
     this.base = base;
@@ -40,14 +41,43 @@ final class MetaTransaction implements MetaReader {
       return base.knownLength(table, key);
     }
     byte[] value = slot.value();
-    return value == null ? -1 : value.length;
+    return value == null ? -1 : Birth.payloadBytes(value);
+  }
+
+  /** From now on versioned rows pass through this when they are written or deleted. */
+  void keepHistory(History kept) {
+    history = kept;
   }
 
   void put(Table table, byte[] key, byte[] value) {
-    set(table, key, new Slot(value));
+    if (history != null && HistoryKey.isVersioned(table)) {
+      history.preserve(table, key);
+      putInPlace(table, key, history.birth(), value);
+    } else {
+      set(table, key, new Slot(value));
+    }
   }
 
   void delete(Table table, byte[] key) {
+    if (history != null && HistoryKey.isVersioned(table)) {
+      history.preserve(table, key);
+    }
+    deleteInPlace(table, key);
+  }
+
+  /** The birth of a versioned row; 0 if there is no such row, or no snapshot. */
+  long birth(Table table, byte[] key) {
+    byte[] value = history == null ? null : get(table, key);
+    return value == null ? 0 : Birth.of(value);
+  }
+
+  /** Writes a row without leaving history: snapshots from its birth on see the new value. */
+  void putInPlace(Table table, byte[] key, long birth, byte[] value) {
+    set(table, key, new Slot(Birth.stamp(birth, value)));
+  }
+
+  /** Deletes a row without leaving history. */
+  void deleteInPlace(Table table, byte[] key) {
     set(table, key, new Slot(null));
   }
 

@@ -28,6 +28,7 @@ public final class Namespace {
 
   private final MetaStore store;
   private final HotRecords hot;
+  private Containment containment;
   private volatile ClusterMap cluster;
   private volatile ServerStates serverStates;
   private BitSet repetitions = new BitSet();
@@ -44,6 +45,7 @@ public final class Namespace {
     this.level = records.level();
     this.store = store;
     this.hot = new HotRecords(store);
+    this.containment = new Containment(hot);
     this.cluster = records.clusterMap();
     this.serverStates = ServerStates.read(store);
   }
@@ -96,7 +98,13 @@ public final class Namespace {
           "entry " + index + " comes again: the state is at " + before.index());
     }
     Timestamp now = timeAfter(before.time(), time);
-    Transition transition = new Transition(transaction, now, cluster);
+    containment = containment.refreshed();
+    Transition transition = new Transition(transaction, now, cluster, containment);
+    // Births are needed until the last purge: without them, former and new entries could form
+    // cycles.
+    if (containment.counters().stored() > 0) {
+      transaction.keepHistory(new History(transition));
+    }
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     BitSet repeated = new BitSet();
     for (Command command : commands) {

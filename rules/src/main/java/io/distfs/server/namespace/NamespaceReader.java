@@ -14,14 +14,14 @@ import java.util.function.Function;
 
 /**
  * Answers queries from one view of the state; a snapshot of the store, so that all parts of an
- * answer are of one moment. Thread-safe if its reader is.
+ * answer are of one moment. Not thread-safe.
  */
 public final class NamespaceReader {
   private final Records records;
 
   /** Over a view of the state. */
   public NamespaceReader(MetaReader reader) {
-    this.records = new Records(reader);
+    this.records = new Records(new SnapshotReader(reader));
   }
 
   /**
@@ -51,6 +51,7 @@ public final class NamespaceReader {
         case Query.ListXattrs list -> listXattrs(list);
         case Query.GetFileMap get -> FileMapReader.read(records, get);
         case Query.RoomFor room -> rooms.apply(RoomReader.read(records, room));
+        case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);
         case Query.GetSettings get ->

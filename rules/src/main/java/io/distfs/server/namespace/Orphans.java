@@ -118,7 +118,7 @@ final class Orphans {
     int budget = wish.segmentsMax();
     int gone = 0;
     for (OrphanRecord orphan : free) {
-      if (budget <= 0) {
+      if (budget <= 0 || transition.historyBytes() >= Limits.COLLECTED_HISTORY_BYTES_MAX) {
         break;
       }
       Inode inode = transition.linked(orphan.inode());

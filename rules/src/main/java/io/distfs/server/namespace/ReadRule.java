@@ -18,7 +18,7 @@ final class ReadRule {
       Inode inode = transition.find(read.inode());
       if (inode != null && read.atime().compareTo(inode.atime) > 0) {
         inode.atime = read.atime();
-        transition.wasRead(inode);
+        transition.changeInPlace(inode);
       }
     }
     return new Result.None();

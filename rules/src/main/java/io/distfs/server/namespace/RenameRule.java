@@ -73,10 +73,13 @@ final class RenameRule {
     if (from == to) {
       return;
     }
-    boolean intoItself = moved.isDirectory() && Directories.isWithin(transition, to, moved.id);
+    boolean intoItself =
+        moved.isDirectory() && Directories.isWithin(transition.records(), to, moved.id);
     Refusal.when(intoItself, Errno.EINVAL);
     boolean ontoAncestor =
-        other != null && other.isDirectory() && Directories.isWithin(transition, from, other.id);
+        other != null
+            && other.isDirectory()
+            && Directories.isWithin(transition.records(), from, other.id);
     Refusal.when(ontoAncestor, exchange ? Errno.EINVAL : Errno.ENOTEMPTY);
   }
 
@@ -128,8 +131,7 @@ final class RenameRule {
   }
 
   private Result exchange(Dentry source, Inode moved, Dentry target, Inode other) {
-    Directories.replace(transition, from, source, other);
-    Directories.replace(transition, to, target, moved);
+    Directories.exchange(transition, from, source, to, target);
     countDirectory(moved, from, -1);
     countDirectory(moved, to, 1);
     countDirectory(other, to, -1);

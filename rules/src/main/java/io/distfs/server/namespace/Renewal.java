@@ -46,6 +46,10 @@ public final class Renewal {
     // Without an entry the others would begin with an empty state, and not get this one.
     Applied applied = records.applied();
     Applied next = new Applied(Math.max(1, applied.index()), applied.time());
+    byte[] linkIndex =
+        records.level() < Level.DATA_SERVICES
+            ? LinkIndex.start()
+            : store.get(Table.META, Keys.META_LINK_INDEX);
     store.write(
         List.of(
             meta(Keys.META_APPLIED, next.encode()),
@@ -53,6 +57,7 @@ public final class Renewal {
             meta(Keys.META_COUNTERS, counters.encode()),
             meta(Keys.META_CLUSTER, ClusterMapCodec.encode(map, Level.HIGHEST)),
             meta(Keys.META_MEMBERS, MembersCodec.encode(members(records.members(), old, left))),
+            new MetaStore.Change(Table.META, Keys.META_LINK_INDEX, linkIndex),
             meta(Keys.META_FORMER, FormerClustersCodec.encode(former)),
             new MetaStore.Change(Table.META, Keys.META_SERVER_STATES, null),
             new MetaStore.Change(Table.META, Keys.META_LOG_ENDS, null))); // logs begin anew

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -14,7 +15,8 @@ import java.util.TreeMap;
 
 /**
  * Points extents at a new block with the same bytes. The inode is not touched, and no extent is
- * ever split: clients that write behind have predicted its sums and counted their cuts. Stateless.
+ * ever split: clients that write behind have predicted its sums and counted their cuts. Rows change
+ * in place, so snapshots follow and no history is left. Stateless.
  */
 final class RepackRule {
   private RepackRule() {}
@@ -31,7 +33,13 @@ final class RepackRule {
     boolean durable =
         holders.equals(block.servers())
             && holders.stream().allMatch(server -> states.of(server).acceptsBlocks());
-    int references = durable ? repoint(transition, wish) : 0;
+    int references = 0;
+    if (durable) {
+      references =
+          transition.isInSnapshot(wish.inode())
+              ? repointHistory(transition, wish)
+              : repoint(transition, wish);
+    }
     if (references == 0) {
       holders.forEach(server -> Blocks.queueReclaim(transition, server, block.block()));
     } else {
@@ -56,7 +64,7 @@ final class RepackRule {
   private static int repoint(Transition transition, Mutation.Repack wish) {
     MetaTransaction transaction = transition.transaction();
     StoredExtents table = new StoredExtents(transaction);
-    List<Extent> moved = new ArrayList<>();
+    List<Moved> moved = new ArrayList<>();
     Map<BlockId, Integer> released = new TreeMap<>(); // the order numbers the deletions
     int visitsLeft = Mutation.Repack.VISITS_MAX;
     int blockOffset = 0;
@@ -64,31 +72,69 @@ final class RepackRule {
       for (Extent found : table.endingIn(wish.inode(), source, visitsLeft)) {
         visitsLeft--;
         if (StoredExtents.isPartOf(found, source)) {
-          transaction.delete(Table.EXTENT, Keys.segment(wish.inode(), found));
+          byte[] key = Keys.segment(wish.inode(), found);
+          long birth = transaction.birth(Table.EXTENT, key);
+          transaction.deleteInPlace(Table.EXTENT, key);
           released.merge(found.block(), 1, Integer::sum);
           int at = blockOffset + (int) (found.offset() - source.offset());
-          append(moved, new Extent(found.offset(), found.length(), wish.block().block(), at));
+          Extent extent = new Extent(found.offset(), found.length(), wish.block().block(), at);
+          append(transition, wish.inode(), moved, new Moved(extent, birth));
         }
       }
       blockOffset += source.length();
     }
-    for (Extent extent : moved) {
-      transaction.put(
-          Table.EXTENT, Keys.segment(wish.inode(), extent), SegmentCodec.encodeExtent(extent));
+    for (Moved one : moved) {
+      transaction.putInPlace(
+          Table.EXTENT,
+          Keys.segment(wish.inode(), one.extent),
+          one.birth,
+          SegmentCodec.encodeExtent(one.extent));
     }
     released.forEach((block, count) -> Blocks.dropRepacked(transition, block, count));
     return moved.size();
   }
 
-  /** Neighbours in the file are neighbours in the new block, since its sources ascend. */
-  private static void append(List<Extent> extents, Extent next) {
-    if (extents.isEmpty() || extents.getLast().end() != next.offset()) {
-      extents.add(next);
-    } else {
-      Extent last = extents.removeLast();
-      extents.add(
-          new Extent(
-              last.offset(), last.length() + next.length(), last.block(), last.blockOffset()));
+  /** As {@link #repoint} for the extents of a file in a snapshot that are no longer live. */
+  private static int repointHistory(Transition transition, Mutation.Repack wish) {
+    MetaTransaction transaction = transition.transaction();
+    int moved = 0;
+    int blockOffset = 0;
+    for (Extent source : wish.sources()) {
+      byte[] key = HistoryExtents.find(transaction, wish.inode(), source);
+      if (key != null) {
+        Extent extent =
+            new Extent(source.offset(), source.length(), wish.block().block(), blockOffset);
+        transaction.putInPlace(
+            Table.HISTORY,
+            key,
+            transaction.birth(Table.HISTORY, key),
+            SegmentCodec.encodeExtent(extent));
+        Blocks.dropRepacked(transition, source.block(), 1);
+        moved++;
+      }
+      blockOffset += source.length();
     }
+    return moved;
+  }
+
+  private record Moved(Extent extent, long birth) {}
+
+  /**
+   * Neighbours in the file are neighbours in the new block, since its sources ascend. They merge
+   * unless a snapshot shows one without the other.
+   */
+  private static void append(Transition transition, InodeId inode, List<Moved> moved, Moved next) {
+    if (!moved.isEmpty() && moved.getLast().extent.end() == next.extent.offset()) {
+      long older = Math.min(moved.getLast().birth, next.birth);
+      long newer = Math.max(moved.getLast().birth, next.birth);
+      if (transition.containment().newestBetween(inode, older, newer - 1) == 0) {
+        Extent left = moved.removeLast().extent;
+        int length = left.length() + next.extent.length();
+        moved.add(
+            new Moved(new Extent(left.offset(), length, left.block(), left.blockOffset()), newer));
+        return;
+      }
+    }
+    moved.add(next);
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteRange;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
@@ -14,13 +15,15 @@ final class RoomReader {
     Refusal.when(
         query.ranges().isEmpty() || query.ranges().size() > Mutation.SEGMENTS_MAX, Errno.EINVAL);
     Inode inode = NamespaceReader.inode(records, query.inode());
+    long snapshot =
+        inode.allocatedBytes == 0 ? 0 : new Containment(records.reader()).newest(inode.id);
     long all = 0;
     long replaced = 0;
     long kept = 0;
     for (ByteRange range : query.ranges()) {
       all += range.length();
       if (inode.allocatedBytes > 0) {
-        replaced += replaced(records.reader(), inode, range);
+        replaced += replaced(records.reader(), inode, range, snapshot);
         kept += kept(records.reader(), inode, range);
       }
     }
@@ -28,11 +31,16 @@ final class RoomReader {
     return new SpaceNeed(all - replaced - kept, replaced, kept, reserved);
   }
 
-  private static long replaced(MetaReader reader, Inode inode, ByteRange range) {
+  /** What an overwrite frees: not the data that the newest snapshot of the file shows. */
+  private static long replaced(MetaReader reader, Inode inode, ByteRange range, long snapshot) {
     long bytes = 0;
     try (SegmentScan scan = new SegmentScan(reader, inode.id, range.offset(), range.end())) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
-        bytes += overlap(range, segment.offset(), segment.end());
+        Table table = segment instanceof Extent ? Table.EXTENT : Table.INLINE;
+        byte[] row = snapshot == 0 ? null : reader.get(table, Keys.segment(inode.id, segment));
+        if (row == null || Birth.of(row) > snapshot) {
+          bytes += overlap(range, segment.offset(), segment.end());
+        }
       }
     }
     return bytes;

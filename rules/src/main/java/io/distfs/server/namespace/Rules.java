@@ -18,7 +18,7 @@ final class Rules {
     MutationKind kind = Footprint.of(mutation).kind();
     boolean isPermitted =
         switch (kind.sender()) {
-          case ANYONE -> true;
+          case ANYONE, SESSION_OR_LEADER -> true;
           case LEADER -> bySystem;
           case SESSION, LEADER_FOR_SESSION -> !bySystem;
         };
@@ -66,6 +66,10 @@ final class Rules {
       case Mutation.SeatServer wish -> MemberRule.seat(transition, wish);
       case Mutation.Access wish -> AccessRule.change(transition, wish.change());
       case Mutation.Together wish -> TogetherRule.carryOut(transition, command, wish);
+      case Mutation.TakeSnapshot take -> SnapshotRule.take(transition, command.session(), take);
+      case Mutation.DeleteSnapshot delete -> SnapshotRule.delete(transition, delete);
+      case Mutation.PurgeSnapshots _ -> PurgeRule.purge(transition);
+      case Mutation.IndexLinks _ -> LinkIndex.advance(transition);
       case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
       case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);

@@ -42,6 +42,7 @@ final class Sessions {
     }
     MetaTransaction transaction = transition.transaction();
     Orphans.releaseAll(transition, session);
+    SnapshotRule.endSession(transaction, session);
     LockRule.endSession(transition, session);
     forgetOutcomes(transition, state, state.lastApplied() + 1);
     NamedBlocks named = new NamedBlocks(transition, session);

@@ -169,7 +169,7 @@ public final class StateFacts {
 
   /** What a name leads to, or null. */
   public @Nullable InodeId named(InodeId directory, FileName name) {
-    Dentry dentry = records.dentry(directory, name);
+    Dentry dentry = new Records(new SnapshotReader(records.reader())).dentry(directory, name);
     return dentry == null ? null : dentry.inode();
   }
 

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
@@ -54,6 +55,11 @@ public final class StoredExtents implements ExtentTable {
     return new Referenced(record.info().length(), record.references());
   }
 
+  @Override
+  public ExtentTable withHistory() {
+    return new HistoryExtents(this, records.reader(), check);
+  }
+
   /** Every block that exists has a lower ID. */
   public long blockLimit() {
     return records.counters().nextBlock;
@@ -69,7 +75,9 @@ public final class StoredExtents implements ExtentTable {
   public String path(InodeId id) {
     try {
       return FileName.printable(
-          ((Answer.Bytes) PathReader.path(records, id)).bytes().toByteArray());
+          ((Answer.Bytes) PathReader.path(new Records(new SnapshotReader(records.reader())), id))
+              .bytes()
+              .toByteArray());
     } catch (Refusal e) {
       return "inode " + id;
     }
@@ -77,6 +85,11 @@ public final class StoredExtents implements ExtentTable {
 
   /** What overwrites have left of an extent that was read earlier. */
   public List<Extent> remainsOf(InodeId inode, Extent earlier) {
+    if (SnapshotIds.isVirtual(inode)) { // history rows are never cut
+      return HistoryExtents.find(records.reader(), inode, earlier) == null
+          ? List.of()
+          : List.of(earlier);
+    }
     return endingIn(inode, earlier, Mutation.Repack.VISITS_MAX).stream()
         .filter(found -> isPartOf(found, earlier))
         .toList();
@@ -85,7 +98,9 @@ public final class StoredExtents implements ExtentTable {
   /** The first extents whose last byte lies in the file range of another. */
   List<Extent> endingIn(InodeId inode, Extent range, int countMax) {
     byte[] unchanged = records.reader().get(Table.EXTENT, Keys.segment(inode, range));
-    if (countMax > 0 && Arrays.equals(unchanged, SegmentCodec.encodeExtent(range))) {
+    if (countMax > 0
+        && unchanged != null
+        && Arrays.equals(Birth.stamp(0, unchanged), SegmentCodec.encodeExtent(range))) {
       return List.of(range); // the usual case, for a fraction of what a cursor costs
     }
     List<Extent> found = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SnapshotIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Transition {
   private final MetaTransaction transaction;
   private final Records records;
+  private final Containment containment;
   private final Timestamp now;
   private ClusterMap cluster;
   private final int level;
@@ -33,6 +35,7 @@ final class Transition {
   private Counters countersBefore;
   private @Nullable SessionState session;
   private long freedBytes;
+  private long historyBytes;
   private int cuts;
   private int cutsBefore;
   private boolean repetition;
@@ -40,7 +43,9 @@ final class Transition {
   private @Nullable Timestamp madeAt;
   private @Nullable Set<InodeId> written;
 
-  Transition(MetaTransaction transaction, Timestamp now, ClusterMap cluster) {
+  Transition(
+      MetaTransaction transaction, Timestamp now, ClusterMap cluster, Containment containment) {
+    this.containment = containment;
     this.transaction = transaction;
     this.records = new Records(transaction);
     this.now = now;
@@ -56,6 +61,25 @@ final class Transition {
 
   Records records() {
     return records;
+  }
+
+  /** As {@link #records}, where inodes in snapshots can be read too. */
+  Records withSnapshots() {
+    return new Records(new SnapshotReader(transaction, containment));
+  }
+
+  /** The snapshots as of before this entry. */
+  Containment containment() {
+    return containment;
+  }
+
+  void countHistory(int bytes) {
+    historyBytes += bytes;
+  }
+
+  /** Bytes that the command at work has copied to the history. */
+  long historyBytes() {
+    return historyBytes;
   }
 
   /** Every command's "now": the entry's time, or that of a change that was made before it. */
@@ -172,6 +196,7 @@ final class Transition {
     transaction.mark();
     countersBefore = counters.copy();
     freedBytes = 0;
+    historyBytes = 0;
     cuts = 0;
     repetition = false;
     promised = false;
@@ -192,7 +217,13 @@ final class Transition {
     cutsBefore += cuts;
     for (Inode inode : dirty) {
       countAsWritten(inode.id);
-      transaction.put(Table.INODE, Keys.of(inode.id), InodeCodec.encode(inode));
+      byte[] key = Keys.of(inode.id);
+      if (inode.inPlace) {
+        transaction.putInPlace(
+            Table.INODE, key, transaction.birth(Table.INODE, key), InodeCodec.encode(inode));
+      } else {
+        transaction.put(Table.INODE, key, InodeCodec.encode(inode));
+      }
     }
     forget();
   }
@@ -215,13 +246,23 @@ final class Transition {
     return inode;
   }
 
-  /** An inode a command names: ESTALE if there is none. */
+  /** An inode a command names: ESTALE if there is none, EROFS in a snapshot. */
   Inode named(InodeId id) {
     Inode inode = find(id);
     if (inode == null) {
-      throw new Refusal(Errno.ESTALE);
+      throw new Refusal(isInSnapshot(id) ? Errno.EROFS : Errno.ESTALE);
     }
     return inode;
+  }
+
+  /** Whether an id is that of a read-only inode in or above a snapshot. */
+  boolean isInSnapshot(InodeId id) {
+    return level >= Level.DATA_SERVICES && SnapshotIds.isVirtual(id);
+  }
+
+  /** An inode that a command only reads, which may lie in a snapshot: ESTALE. */
+  Inode source(InodeId id) {
+    return isInSnapshot(id) ? NamespaceReader.inode(withSnapshots(), id) : named(id);
   }
 
   /** A directory a command names: ESTALE, ENOTDIR. */
@@ -244,6 +285,7 @@ final class Transition {
   void add(Inode inode) {
     inodes.put(inode.id, inode);
     counters.inodes++;
+    containment.created(inode.id);
     touch(inode);
   }
 
@@ -258,6 +300,7 @@ final class Transition {
 
   /** The command changes this inode: it counts a version and will be written. */
   void touch(Inode inode) {
+    inode.inPlace = false;
     if (!inode.dirty) {
       inode.dirty = true;
       inode.version++;
@@ -266,13 +309,13 @@ final class Transition {
   }
 
   /**
-   * The inode will be written with a new time of access. That counts no version: as with Linux's
-   * i_version, whoever compares versions wants to know what is different, and a read changes
-   * nothing.
+   * The inode will be written with a new atime or primary entry. That counts no version, as with
+   * Linux's i_version, and leaves no history.
    */
-  void wasRead(Inode inode) {
+  void changeInPlace(Inode inode) {
     if (!inode.dirty) {
       inode.dirty = true;
+      inode.inPlace = true;
       dirty.add(inode);
     }
   }

@@ -18,6 +18,7 @@ final class ValueReader {
   ValueReader(String what, int version, byte[] value) {
     this.what = what;
     this.value = value;
+    this.next = Birth.prefixBytes(value);
     int have = u8();
     if (have != version) {
       throw new CorruptStateException(

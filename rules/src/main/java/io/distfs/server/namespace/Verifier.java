@@ -24,6 +24,7 @@ public final class Verifier {
       new DirectoryCheck(inspection).run();
       new InodeCheck(inspection).run();
       new ContentCheck(inspection).run();
+      new SnapshotCheck(inspection).run();
       new SessionCheck(inspection).run();
       new LockCheck(inspection).run();
       SettingsRule.check(inspection);

@@ -61,6 +61,12 @@ class ModelComparisonTest {
       kinds.remove(Mutation.TakeLeases.class);
       kinds.remove(Mutation.MarkStale.class);
       kinds.remove(Mutation.Together.class);
+      kinds.removeAll( // see SnapshotModelTest
+          List.of(
+              Mutation.TakeSnapshot.class,
+              Mutation.DeleteSnapshot.class,
+              Mutation.PurgeSnapshots.class,
+              Mutation.IndexLinks.class));
       kinds.remove(Mutation.Claim.class);
       kinds.remove(Mutation.GrantRepack.class);
       kinds.remove(Mutation.Repack.class);

@@ -49,8 +49,10 @@ class RenameRuleTest {
     InodeId above = scenario.mkdir(ROOT, "above");
     InodeId to = scenario.mkdir(above, "to");
     MetaTransaction transaction = new MetaTransaction(scenario.store());
-    Transition transition = new Transition(transaction, scenario.now(), Clusters.ofThree());
-    assertThat(Directories.isWithin(transition, transition.directory(to), ROOT)).isTrue();
+    Transition transition =
+        new Transition(
+            transaction, scenario.now(), Clusters.ofThree(), new Containment(scenario.store()));
+    assertThat(Directories.isWithin(transition.records(), transition.directory(to), ROOT)).isTrue();
 
     transaction.delete(Table.INODE, Keys.of(above));
 

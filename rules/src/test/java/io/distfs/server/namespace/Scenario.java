@@ -21,7 +21,9 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -94,10 +96,14 @@ public final class Scenario {
     return apply(List.of(command)).getFirst();
   }
 
-  /** One entry of several commands of the session. */
+  /** One entry of several commands: of the session, or of the leader where only it may. */
   List<Outcome> together(List<Mutation> mutations) {
     List<Command> commands = new ArrayList<>();
     for (Mutation mutation : mutations) {
+      if (Footprint.of(mutation).kind().sender() == MutationKind.Sender.LEADER) {
+        commands.add(Command.system(mutation));
+        continue;
+      }
       sequence++;
       commands.add(new Command(session, sequence, Math.max(1, sequence - 10), mutation));
     }

@@ -214,6 +214,10 @@ public final class ReferenceModel {
           Mutation.MarkStale _,
           Mutation.ChangeSettings _,
           Mutation.Claim _,
+          Mutation.TakeSnapshot _,
+          Mutation.DeleteSnapshot _,
+          Mutation.PurgeSnapshots _,
+          Mutation.IndexLinks _,
           Mutation.GrantRepack _,
           Mutation.Repack _,
           Mutation.Together _ ->

@@ -87,7 +87,7 @@ final class CompactionPass {
       long from = next;
       long before = blocksWritten;
       SparsePlanner.Plan plan =
-          scan(table -> SparsePlanner.plan(table, inodes, from, limit, percent));
+          scan(table -> SparsePlanner.plan(table.withHistory(), inodes, from, limit, percent));
       bytesLeft = plan.liveBytes();
       for (Iterator<List<SparsePlanner.Owned>> blocks = plan.blocks().iterator();
           blocks.hasNext(); ) {

@@ -119,7 +119,13 @@ final class FragmentPlanner {
   private static int mergeable(List<Extent> extents) {
     int count = 0;
     for (int i = 1; i < extents.size(); i++) {
-      count += extents.get(i - 1).end() == extents.get(i).offset() ? 1 : 0;
+      Extent left = extents.get(i - 1);
+      Extent right = extents.get(i);
+      // Snapshots can keep rewritten neighbours apart; rewriting them again would gain nothing.
+      boolean isContiguous =
+          left.block().equals(right.block())
+              && left.blockOffset() + left.length() == right.blockOffset();
+      count += left.end() == right.offset() && !isContiguous ? 1 : 0;
     }
     return count;
   }

@@ -61,6 +61,7 @@ public final class LeaseTable {
   private final Believed believed = new Believed();
   private final Writers writers = new Writers();
   private final HandOvers handOvers = new HandOvers();
+  private final DeletedSnapshots deletedSnapshots = new DeletedSnapshots();
   private final Outbox outbox;
 
   /** Who is about to change an inode: nobody else gets a lease of it for a while. */
@@ -294,19 +295,25 @@ public final class LeaseTable {
       }
       outbox.tick(session, nowNanos);
     }
+    deletedSnapshots.sweep(holders, dropping(nowNanos));
     underWay.tick(nowNanos);
     believed.tick(nowNanos);
     wishes.tick(nowNanos);
     askers.tick(nowNanos);
     if (holders.size() > leasesMax / 8 * 7) {
-      swept =
-          holders.forSome(
-              swept,
-              SWEPT_PLACES,
-              (inode, one) ->
-                  outbox.recall(byHolder.get(one), inode, AwaitRecall.Kind.DROP, nowNanos));
+      swept = holders.forSome(swept, SWEPT_PLACES, dropping(nowNanos));
     }
     return lapsed;
+  }
+
+  /** The next ticks recall all leases within this snapshot, so that open files get ESTALE. */
+  public void snapshotDeleted(long snapshot) {
+    deletedSnapshots.add(snapshot);
+  }
+
+  private LeaseHolders.Pair dropping(long nowNanos) {
+    return (inode, holder) ->
+        outbox.recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
   }
 
   private void dropAll(LeaseSession session) {

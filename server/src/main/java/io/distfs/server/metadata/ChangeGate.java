@@ -324,7 +324,27 @@ final class ChangeGate {
     if (!idle || isAnyRecalled()) {
       lookSoon.run(); // somebody may wait for just these names, or is to give a lease back
     }
-    return granted == null ? Granted.NOTHING : granted;
+    if (granted == null) {
+      return Granted.NOTHING;
+    }
+    return written == null ? granted : unremovable(granted, state.snapshotted(written.inodes()));
+  }
+
+  /**
+   * The rmdir of a directory with snapshots is refused, so it must never be written behind. Every
+   * client, old ones too, leaves a name alone while another kernel is said to cache it.
+   */
+  private static Granted unremovable(Granted granted, Set<InodeId> directories) {
+    if (directories.isEmpty()) {
+      return granted;
+    }
+    List<Lease> leases = new ArrayList<>(granted.leases());
+    leases.replaceAll(
+        lease ->
+            lease.kind() == Lease.Kind.WRITE && directories.contains(lease.inode())
+                ? new Lease(lease.inode(), Lease.Kind.WRITE, Integer.MAX_VALUE)
+                : lease);
+    return new Granted(granted.generation(), leases);
   }
 
   private boolean isAnyRecalled() {

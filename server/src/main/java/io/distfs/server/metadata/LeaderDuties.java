@@ -45,6 +45,7 @@ public final class LeaderDuties {
   private final MetadataState state;
   private final MetadataService service;
   private final SystemCommands commands;
+  private final SnapshotUpkeep snapshots;
   private final CollectionPace pace;
   private final ReportBoard board;
   private final LongSupplier nanoClock;
@@ -72,6 +73,7 @@ public final class LeaderDuties {
     this.state = parts.state();
     this.service = service;
     this.commands = new SystemCommands(service);
+    this.snapshots = new SnapshotUpkeep(commands);
     this.pace = service.collectionPace();
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
@@ -111,6 +113,7 @@ public final class LeaderDuties {
     MetadataState.ToFree toFree = state.toFree(); // first: what sessions say of it may be newer
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
+      snapshots.run(snapshot);
       if (idle) {
         dropReclaimed(facts);
       }

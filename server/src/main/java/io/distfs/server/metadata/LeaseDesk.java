@@ -13,6 +13,7 @@ import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -141,10 +142,21 @@ final class LeaseDesk {
         switch (commands.get(i).mutation()) {
           case Mutation.CloseSession _ -> end(commands.get(i).session());
           case Mutation.ExpireSession expire -> end(expire.expired());
+          case Mutation.DeleteSnapshot _ -> snapshotDeleted(outcomes.get(i).result());
           case Mutation.Together together when together.flush() -> flushed(commands.get(i));
           default -> {}
         }
       }
+    }
+  }
+
+  private void snapshotDeleted(Result result) {
+    if (result instanceof Result.Granted snapshot) {
+      leases.with(
+          table -> {
+            table.snapshotDeleted(snapshot.first());
+            return null;
+          });
     }
   }
 

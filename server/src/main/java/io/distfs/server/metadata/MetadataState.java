@@ -10,6 +10,7 @@ import io.distfs.server.namespace.Namespace;
 import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.server.namespace.Written;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.store.RocksDbMetaStore;
@@ -30,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -232,6 +234,11 @@ public final class MetadataState implements ReplicatedState {
   /** What a name leads to, as applied here; null if there is no such name. */
   @Nullable InodeId named(InodeId directory, FileName name) {
     return new StateFacts(store).named(directory, name);
+  }
+
+  /** See {@link StoredSnapshots#snapshotted}. */
+  Set<InodeId> snapshotted(List<InodeId> inodes) {
+    return new StoredSnapshots(store).snapshotted(inodes);
   }
 
   /** What a command of a session touched, see {@link StateFacts#written()}. */

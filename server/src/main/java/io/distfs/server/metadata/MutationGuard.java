@@ -42,7 +42,7 @@ final class MutationGuard {
               Errno.EPERM,
               command.mutation().getClass().getSimpleName() + " may be sent only by the leader");
       case ANYONE -> {}
-      case SESSION -> {
+      case SESSION, SESSION_OR_LEADER -> {
         if (command.session().equals(SessionId.SYSTEM) || command.sequence() < 1) {
           throw new FsException(
               Errno.EINVAL,

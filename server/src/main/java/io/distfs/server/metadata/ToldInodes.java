@@ -33,6 +33,7 @@ final class ToldInodes {
           Query.ReadDirectory _,
           Query.ReadDirectories _,
           Query.RoomFor _,
+          Query.ListSnapshots _,
           Query.StatFilesystem _,
           Query.OrphansAfter _,
           Query.GetPath _,

@@ -126,13 +126,15 @@ public record ClusterScrub(
           try (MetaStore.Snapshot snapshot = state.snapshot()) {
             StoredExtents table = new StoredExtents(snapshot);
             Set<InodeId> files = new HashSet<>();
-            table.forEach(
-                ExtentTable.Inodes.ALL,
-                (inode, extent) -> {
-                  if (files.size() < JobProgress.FILES_MAX && blocks.contains(extent.block())) {
-                    files.add(inode);
-                  }
-                });
+            table
+                .withHistory()
+                .forEach(
+                    ExtentTable.Inodes.ALL,
+                    (inode, extent) -> {
+                      if (files.size() < JobProgress.FILES_MAX && blocks.contains(extent.block())) {
+                        files.add(inode);
+                      }
+                    });
             return files.stream().map(table::path).sorted().toList();
           }
         },

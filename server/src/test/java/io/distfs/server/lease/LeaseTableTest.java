@@ -6,6 +6,7 @@ import io.distfs.server.namespace.Written;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
@@ -338,6 +339,18 @@ class LeaseTableTest {
     table.flushed(new Told(WRITER, List.of(INODE), 100), 7);
     table.clean(WRITER, 7);
     assertThat(keeps(READER, 0)).isTrue();
+  }
+
+  @Test
+  void onlyTheLeasesWithinADeletedSnapshotAreRecalled() {
+    table.heard(READER, Generation.NONE, 0);
+    List<InodeId> read = List.of(INODE, SnapshotIds.of(1, INODE), SnapshotIds.of(2, INODE));
+    assertThat(table.look(new Told(READER, read, 100), 0)).hasSize(3);
+
+    table.snapshotDeleted(2);
+    table.tick(0);
+
+    assertThat(table.recalls(READER, 0)).extracting(Recall::inode).containsExactly(read.getLast());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.EffectiveSettings;
 import java.util.List;
@@ -75,6 +76,19 @@ public sealed interface Answer {
    * @param newBytes of the ranges asked about have no space yet
    */
   record Room(long spareBytes, long newBytes) implements Answer {}
+
+  /**
+   * Snapshots, and the background work on them in the whole filesystem.
+   *
+   * @param page the last one unless it has {@link Query#PAGE_MAX} elements
+   * @param deleting deleted snapshots whose space is not all freed yet
+   * @param indexedPercent progress of {@link Mutation.IndexLinks}; 100 once snapshots can be taken
+   */
+  record Snapshots(List<SnapshotInfo> page, int deleting, int indexedPercent) implements Answer {
+    public Snapshots {
+      page = List.copyOf(page);
+    }
+  }
 
   /** Space and inodes. */
   record Statistics(FilesystemStatistics statistics) implements Answer {}

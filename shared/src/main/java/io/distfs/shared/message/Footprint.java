@@ -4,6 +4,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -69,6 +70,14 @@ public record Footprint(
     /** An encoded segment with the block that it may reference. */
     private static final int SEGMENT_BYTES = 64;
 
+    /** As many extents take about as much memory as 64 KiB of inline data or xattr value. */
+    private static final int HISTORY_CUTS = 512;
+
+    /** Under a snapshot even a one-byte change copies the whole old value to the history. */
+    private Cost withHistory() {
+      return cuts >= HISTORY_CUTS ? this : new Cost(grows, HISTORY_CUTS, payloadBytes);
+    }
+
     private static Cost adding(int payloadBytes) {
       return new Cost(true, 0, payloadBytes);
     }
@@ -127,9 +136,12 @@ public record Footprint(
       case Mutation.DropPrivileges drop ->
           attributes(MutationKind.SET_PROPERTY, drop.inode(), Cost.NONE);
       case Mutation.SetXattr set ->
-          attributes(MutationKind.SET_PROPERTY, set.inode(), Cost.adding(set.value().length()));
+          attributes(
+              MutationKind.SET_PROPERTY,
+              set.inode(),
+              Cost.adding(set.value().length()).withHistory());
       case Mutation.RemoveXattr remove ->
-          attributes(MutationKind.SET_PROPERTY, remove.inode(), Cost.NONE);
+          attributes(MutationKind.SET_PROPERTY, remove.inode(), Cost.NONE.withHistory());
       case Mutation.NoteReads _ -> noInodes(MutationKind.SET_PROPERTY);
       case Mutation.WriteData write ->
           content(MutationKind.WRITE, write.inode(), Cost.ofOverwrite(true, write.segments()));
@@ -167,6 +179,11 @@ public record Footprint(
       case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
       case Mutation.Repack _ ->
           noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
+      case Mutation.TakeSnapshot take -> snapshots(take.directory(), List.of(), Cost.adding(0));
+      case Mutation.DeleteSnapshot(InodeId directory, FileName name) ->
+          snapshots(directory, List.of(new Entry(SnapshotIds.listOf(directory), name)), Cost.NONE);
+      case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ ->
+          noInodes(MutationKind.SNAPSHOT_UPKEEP);
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
       case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
       case Mutation.Access access -> noInodes(kindOf(access.change()));
@@ -236,7 +253,7 @@ public record Footprint(
 
   private static Footprint content(MutationKind kind, InodeId inode, Cost cost) {
     List<InodeId> file = List.of(inode);
-    return new Footprint(kind, file, file, List.of(), List.of(), List.of(), cost);
+    return new Footprint(kind, file, file, List.of(), List.of(), List.of(), cost.withHistory());
   }
 
   private static Footprint adding(Entry entry, List<InodeId> inodes) {
@@ -266,6 +283,15 @@ public record Footprint(
     List<InodeId> directories = distinct(from.directory(), to.directory());
     List<Entry> entries = distinct(from, to);
     return new Footprint(kind, directories, List.of(), entries, entries, List.of(), Cost.NONE);
+  }
+
+  /**
+   * Whether {@code .snapshots} exists, and so whether rmdir works, is cached with the directory.
+   */
+  private static Footprint snapshots(InodeId directory, List<Entry> removed, Cost cost) {
+    List<InodeId> inodes = List.of(directory, SnapshotIds.listOf(directory));
+    return new Footprint(
+        MutationKind.SNAPSHOT, inodes, List.of(), removed, removed, List.of(), cost);
   }
 
   private Footprint creating(InodeId inode, int payloadBytes) {

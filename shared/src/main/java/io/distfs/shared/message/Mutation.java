@@ -10,6 +10,7 @@ import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -456,6 +457,24 @@ public sealed interface Mutation {
 
   /** By the leader: an admitted server votes, and comes into the cluster map. None. */
   record SeatServer(ServerId server) implements Mutation {}
+
+  /**
+   * Takes a snapshot of a tree as of the end of this log entry: {@link Result.Granted} with its
+   * number. EEXIST if the name is in use, ENOTEMPTY if the directory has a real {@code .snapshots},
+   * EMLINK beyond {@link SnapshotInfo#COUNT_MAX}, EBUSY until {@link IndexLinks} is done.
+   *
+   * @param name null for a temporary snapshot, which is not listed and ends with its session
+   */
+  record TakeSnapshot(InodeId directory, @Nullable FileName name) implements Mutation {}
+
+  /** Hides a snapshot and queues it for purging: {@link Result.Granted} with its number. ENOENT. */
+  record DeleteSnapshot(InodeId directory, FileName name) implements Mutation {}
+
+  /** By the leader: frees some of what deleted snapshots hold. {@link Result.Collected}. */
+  record PurgeSnapshots() implements Mutation {}
+
+  /** By the leader: indexes some hard links of an upgraded filesystem. {@link Result.Collected}. */
+  record IndexLinks() implements Mutation {}
 
   /** By the leader: a change of the keys and tokens, with its own outcome. */
   record Access(AccessChange change) implements Mutation {}

@@ -10,6 +10,7 @@ import static io.distfs.shared.message.MutationKind.Sender.ANYONE;
 import static io.distfs.shared.message.MutationKind.Sender.LEADER;
 import static io.distfs.shared.message.MutationKind.Sender.LEADER_FOR_SESSION;
 import static io.distfs.shared.message.MutationKind.Sender.SESSION;
+import static io.distfs.shared.message.MutationKind.Sender.SESSION_OR_LEADER;
 
 /**
  * The properties of a mutation that do not depend on the inodes it names; see {@link Footprint}.
@@ -40,6 +41,8 @@ public enum MutationKind {
   /** A batch of mutations that were written behind, and so are acknowledged already. */
   FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "batch"),
   MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, "maintenance"),
+  SNAPSHOT(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, "snapshot"),
+  SNAPSHOT_UPKEEP(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, "snapshot upkeep"),
   PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, "replica placement"),
   HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "healing"),
   REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "compaction"),
@@ -58,6 +61,8 @@ public enum MutationKind {
     ANYONE,
     /** The leader, under the system session. */
     LEADER,
+    /** Either of {@link #SESSION} and {@link #LEADER}. */
+    SESSION_OR_LEADER,
     /** The leader, in place of a client's command and under that client's session. */
     LEADER_FOR_SESSION
   }

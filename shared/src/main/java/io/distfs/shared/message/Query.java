@@ -94,6 +94,15 @@ public sealed interface Query {
     }
   }
 
+  /**
+   * A page of a directory's named snapshots, oldest first: {@link Answer.Snapshots}. Takes no
+   * lease.
+   *
+   * @param recursive whether to include those of all directories below
+   * @param after only snapshots with a higher number
+   */
+  record ListSnapshots(InodeId directory, boolean recursive, long after) implements Query {}
+
   /** statfs: answer {@link Answer.Statistics}. */
   record StatFilesystem() implements Query {}
 

@@ -16,6 +16,7 @@ public final class AnswerCodec {
   private static final int ORPHANS = 9;
   private static final int SETTINGS = 18;
   private static final int LOCK = 16;
+  private static final int SNAPSHOTS = 30;
   private static final int ROOM = 13;
   private static final int LISTINGS = 17;
 
@@ -55,6 +56,7 @@ public final class AnswerCodec {
       case Answer.Statistics statistics -> AnswerFields.write(writer, statistics.statistics());
       case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
       case Answer.Orphans orphans -> AnswerFields.write(writer, orphans);
+      case Answer.Snapshots snapshots -> SnapshotCodec.write(writer, snapshots);
       case Answer.Lock lock -> LockCodec.writeOrNull(writer, lock.holder());
     }
   }
@@ -75,6 +77,7 @@ public final class AnswerCodec {
       case STATISTICS -> new Answer.Statistics(AnswerFields.readStatistics(reader));
       case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
       case ORPHANS -> AnswerFields.readOrphans(reader);
+      case SNAPSHOTS -> SnapshotCodec.readSnapshots(reader);
       case LOCK -> new Answer.Lock(LockCodec.readOrNull(reader));
       default -> throw reader.unknown("answer", tag);
     };
@@ -94,6 +97,7 @@ public final class AnswerCodec {
       case Answer.Statistics _ -> STATISTICS;
       case Answer.Settings _ -> SETTINGS;
       case Answer.Orphans _ -> ORPHANS;
+      case Answer.Snapshots _ -> SNAPSHOTS;
       case Answer.Lock _ -> LOCK;
     };
   }

@@ -42,6 +42,10 @@ public final class MutationCodec {
   private static final int GRANT_INODES_CLOSING = 28;
   private static final int SET_FLAGS = 29;
   private static final int CHANGE_SETTINGS = 33;
+  private static final int TAKE_SNAPSHOT = 44;
+  private static final int DELETE_SNAPSHOT = 45;
+  private static final int PURGE_SNAPSHOTS = 46;
+  private static final int INDEX_LINKS = 47;
   private static final int RAISE_LEVEL = 50;
   private static final int PLACE_BLOCKS = 51;
   private static final int ADMIT_SERVER = 52;
@@ -93,6 +97,9 @@ public final class MutationCodec {
       case Mutation.ChangeSettings change -> SettingsCodec.write(writer, change);
       case Mutation.SetFlags set -> InodeMutationCodec.write(writer, set);
       case Mutation.DropPrivileges drop -> InodeMutationCodec.write(writer, drop);
+      case Mutation.TakeSnapshot take -> SnapshotCodec.write(writer, take);
+      case Mutation.DeleteSnapshot delete -> SnapshotCodec.write(writer, delete);
+      case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ -> {}
       case Mutation.NoteReads note -> InodeMutationCodec.write(writer, note);
       case Mutation.NoRoom _, Mutation.NotYet _ -> {}
       case Mutation.RaiseLevel raise -> writer.u8(raise.level());
@@ -158,6 +165,10 @@ public final class MutationCodec {
       case DROP_PRIVILEGES_BY -> InodeMutationCodec.readDropPrivilegesBy(reader);
       case NOTE_READS -> InodeMutationCodec.readNoteReads(reader);
       case NO_ROOM -> new Mutation.NoRoom();
+      case TAKE_SNAPSHOT -> SnapshotCodec.readTake(reader);
+      case DELETE_SNAPSHOT -> SnapshotCodec.readDelete(reader);
+      case PURGE_SNAPSHOTS -> new Mutation.PurgeSnapshots();
+      case INDEX_LINKS -> new Mutation.IndexLinks();
       case NOT_YET -> new Mutation.NotYet();
       case GRANT_INODES_CLOSING -> SessionMutationCodec.readGrantInodes(reader, true);
       case CHANGE_SETTINGS -> SettingsCodec.readChange(reader);
@@ -205,6 +216,10 @@ public final class MutationCodec {
       case Mutation.ReclaimDone _ -> RECLAIM_DONE;
       case Mutation.SetLock _ -> SET_LOCK;
       case Mutation.UnlockOwner _ -> UNLOCK_OWNER;
+      case Mutation.TakeSnapshot _ -> TAKE_SNAPSHOT;
+      case Mutation.DeleteSnapshot _ -> DELETE_SNAPSHOT;
+      case Mutation.PurgeSnapshots _ -> PURGE_SNAPSHOTS;
+      case Mutation.IndexLinks _ -> INDEX_LINKS;
       case Mutation.RenameWithWhiteout _ -> RENAME_WITH_WHITEOUT;
       case Mutation.MakeUnnamed _ -> MAKE_UNNAMED;
       case Mutation.ChangeSettings _ -> CHANGE_SETTINGS;

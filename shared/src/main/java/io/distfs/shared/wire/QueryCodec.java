@@ -22,6 +22,7 @@ public final class QueryCodec {
   private static final int GET_PATH = 10;
   private static final int GET_SETTINGS = 23;
   private static final int FIND_LOCK = 20;
+  private static final int LIST_SNAPSHOTS = 30;
   private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
   private static final int AFTER_NEXT_CHANGE = 22;
@@ -93,6 +94,10 @@ public final class QueryCodec {
       }
       case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
+      case Query.ListSnapshots list -> {
+        writer.u8(LIST_SNAPSHOTS);
+        SnapshotCodec.write(writer, list);
+      }
       case Query.FindLock find -> {
         writer.u8(FIND_LOCK);
         IdCodec.write(writer, find.session());
@@ -127,6 +132,7 @@ public final class QueryCodec {
               reader.u63("orphan sequence"), reader.u31("orphans", Mutation.HELD_MAX));
       case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));
+      case LIST_SNAPSHOTS -> SnapshotCodec.readList(reader);
       case FIND_LOCK ->
           new Query.FindLock(
               IdCodec.readSession(reader), IdCodec.readInode(reader), LockCodec.read(reader));

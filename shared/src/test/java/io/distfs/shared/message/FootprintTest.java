@@ -18,7 +18,7 @@ final class FootprintTest {
   private static final InodeId FILE = new InodeId(7);
   private static final FileName A = FileName.of("a");
   private static final FileName B = FileName.of("b");
-  private static final List<Segment> DATA = List.of(new Extent(0, 100, new BlockId(1), 0));
+  private static final List<Segment> DATA = List.of(new Extent(0, 1000, new BlockId(1), 0));
   private static final Mutation WRITE =
       new Mutation.WriteData(FILE, DATA, List.of(), Timestamp.EPOCH);
   private static final Mutation CREATE =
@@ -39,7 +39,7 @@ final class FootprintTest {
   @Test
   void relocationCountsTheExtentsItMayReplace() {
     assertThat(Footprint.of(new Mutation.RelocateData(FILE, 1, DATA, List.of())).cost().cuts())
-        .isEqualTo(100);
+        .isEqualTo(1000);
   }
 
   @Test
@@ -54,7 +54,7 @@ final class FootprintTest {
 
     assertThat(flush.inodes()).containsOnly(InodeId.ROOT, FILE);
     assertThat(flush.contents()).containsOnly(FILE);
-    assertThat(flush.cost().cuts()).isEqualTo(200);
+    assertThat(flush.cost().cuts()).isEqualTo(2000);
     assertThat(flush.unleased().inodes()).containsExactly(FILE);
     assertThat(flush.unleased().entries()).isEmpty();
   }

@@ -153,6 +153,11 @@ final class MutationSamples {
     all.put("expire-session", new Mutation.ExpireSession(new SessionId(5)));
     all.put("collect-orphans", new Mutation.CollectOrphans(4096));
     all.put("no-room", new Mutation.NoRoom());
+    all.put("take-snapshot", new Mutation.TakeSnapshot(DIRECTORY_ID, NAME));
+    all.put("take-temporary-snapshot", new Mutation.TakeSnapshot(DIRECTORY_ID, null));
+    all.put("delete-snapshot", new Mutation.DeleteSnapshot(DIRECTORY_ID, NAME));
+    all.put("purge-snapshots", new Mutation.PurgeSnapshots());
+    all.put("index-links", new Mutation.IndexLinks());
     all.put("not-yet", new Mutation.NotYet());
     HealingSamples.changes().forEach((name, change) -> all.put(name, new Mutation.Heal(change)));
     all.put(

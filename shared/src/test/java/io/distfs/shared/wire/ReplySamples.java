@@ -20,6 +20,8 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.fs.SnapshotInfo;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
@@ -66,6 +68,7 @@ final class ReplySamples {
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
     all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
+    all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
     all.put(
@@ -97,6 +100,10 @@ final class ReplySamples {
             new EffectiveSettings(
                 Map.of(Setting.TRASH, new EffectiveSettings.Value(7, InodeId.ROOT)))));
     all.put("refused", new Answer.Refused(Errno.ESTALE));
+    all.put(
+        "snapshots",
+        new Answer.Snapshots(
+            List.of(new SnapshotInfo(8, DIRECTORY_ID, NAME, new Timestamp(5, 6), 4096)), 2, 100));
     all.put("chain", new Answer.Chain(List.of(DIRECTORY), Errno.ENOENT, List.of(full)));
     all.put("node", new Answer.Node(FILE));
     all.put("node-bare", new Answer.Node(BARE_FILE));

@@ -1,0 +1,95 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory entries of each file, by inode. The <em>primary</em> one is in the inode itself
+ * ({@link Inode#parent}); each other one has a row in {@link Table#LINK}, as has each former entry
+ * that {@link History} keeps. Stateless.
+ *
+ * <pre>
+ *   inode:8 | last:8 | directory:8 | cookie:8
+ * </pre>
+ */
+final class Links {
+  /** The {@code last} of an entry that still exists. */
+  static final long PRESENT = Long.MAX_VALUE;
+
+  static final int KEY_BYTES = 4 * Long.BYTES;
+
+  private Links() {}
+
+  /** An inode gets an entry. Before links were indexed, the newest one was the primary. */
+  static void attach(Transition transition, Inode child, InodeId directory, long cookie) {
+    if (child.parentCookie == 0
+        || child.isDirectory()
+        || transition.level() < Level.DATA_SERVICES) {
+      child.parent = directory.value();
+      child.parentCookie = cookie;
+    } else {
+      transition
+          .transaction()
+          .put(Table.LINK, key(child.id, PRESENT, directory, cookie), NumberCodec.presence());
+    }
+  }
+
+  /** An entry goes, before its inode's link count drops and before that gets another entry. */
+  static void detach(Transition transition, InodeId directory, Dentry entry) {
+    if (transition.level() < Level.DATA_SERVICES || entry.type() == FileType.DIRECTORY) {
+      return;
+    }
+    MetaTransaction transaction = transition.transaction();
+    Inode child = transition.linked(entry.inode());
+    byte[] own = key(child.id, PRESENT, directory, entry.cookie());
+    if (!isPrimary(child, directory, entry.cookie())) {
+      transaction.delete(Table.LINK, own);
+      return;
+    }
+    byte[] heir = child.nlink > 1 ? another(transaction, child.id, own) : null;
+    child.parent = heir == null ? 0 : directory(heir).value();
+    child.parentCookie = heir == null ? 0 : cookie(heir);
+    if (heir != null) {
+      transaction.delete(Table.LINK, heir);
+    }
+  }
+
+  static boolean isPrimary(Inode child, InodeId directory, long cookie) {
+    return child.parent == directory.value() && child.parentCookie == cookie;
+  }
+
+  /** Searches forwards first, so that removing all links in order passes no deleted row twice. */
+  private static byte @Nullable [] another(MetaReader reader, InodeId inode, byte[] own) {
+    byte[] later = first(reader, own, Keys.after(inode));
+    return later != null ? later : first(reader, Keys.of(inode.value(), PRESENT), own);
+  }
+
+  private static byte @Nullable [] first(MetaReader reader, byte[] from, byte[] to) {
+    try (MetaReader.Cursor cursor = reader.scan(Table.LINK, from, to)) {
+      return cursor.next() ? cursor.key() : null;
+    }
+  }
+
+  static byte[] key(InodeId inode, long last, InodeId directory, long cookie) {
+    return ByteBuffer.allocate(KEY_BYTES)
+        .putLong(inode.value())
+        .putLong(last)
+        .putLong(directory.value())
+        .putLong(cookie)
+        .array();
+  }
+
+  static long last(byte[] key) {
+    return Keys.numberAt(key, Long.BYTES);
+  }
+
+  static InodeId directory(byte[] key) {
+    return new InodeId(Keys.numberAt(key, 2 * Long.BYTES));
+  }
+
+  static long cookie(byte[] key) {
+    return Keys.numberAt(key, 3 * Long.BYTES);
+  }
+}
