@@ -4,6 +4,7 @@ import io.distfs.server.block.BlockStore;
 import io.distfs.server.compaction.BlockBuilder;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Compactor;
+import io.distfs.server.dedup.Deduplicator;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
@@ -23,6 +24,7 @@ import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.wire.CopyCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.RepackCodec;
 import java.nio.ByteBuffer;
@@ -32,7 +34,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** Wires compaction, scrub and the evacuation of block files. All wait for their feature level. */
+/**
+ * Wires compaction, deduplication, scrub and the evacuation of block files. All wait for their
+ * feature level.
+ */
 final class UpkeepServices {
   private static final Duration COMPACT_PERIOD = Duration.ofMillis(200);
   private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
@@ -51,6 +56,7 @@ final class UpkeepServices {
   private final Compactor compactor;
   private final BlockBuilder builder;
   private final Scrubber scrubber;
+  private final Deduplicator deduplicator;
   private volatile boolean stopped;
 
   UpkeepServices(
@@ -58,15 +64,16 @@ final class UpkeepServices {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
-    compactor =
-        new Compactor(
-            new CompactionContext(
-                core.raft(),
-                state,
-                core.board(),
-                metadata.commands(),
-                this::orderBuild,
-                () -> stopped));
+    CompactionContext context =
+        new CompactionContext(
+            core.raft(), state, core.board(), metadata.commands(), this::orderBuild, () -> stopped);
+    compactor = new Compactor(context);
+    deduplicator =
+        new Deduplicator(
+            context,
+            services.replicas(),
+            (server, copy) ->
+                call(server, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), BUILD_LIMIT));
     builder = new BlockBuilder(services.replicas(), blocks);
     state.onChurn(compactor::noteChurn);
     metadata.service().holdOverwritesWhile(compactor::isFreeing);
@@ -86,6 +93,7 @@ final class UpkeepServices {
     maintenance.register(Operation.COMPACT, onceEnabled(compactor::start));
     maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
     maintenance.addActivities(compactor::activities);
+    maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
   }
@@ -109,6 +117,9 @@ final class UpkeepServices {
     closing
         .add("compaction commands", new Chores("distfs-compact-command"))
         .every(LOOK_PERIOD, "compacting on command", compactor::runCommands);
+    closing
+        .add("deduplication", new Chores("distfs-dedup"))
+        .every(LOOK_PERIOD, "deduplicating", deduplicator::run);
     closing.add(
         "scrub position",
         () -> {
@@ -157,9 +168,9 @@ final class UpkeepServices {
     return MaintenanceCodec.encodeScrubReport(scrubber.poll(MaintenanceCodec.decodeScrub(header)));
   }
 
-  private CompletableFuture<Integer> orderBuild(ServerId server, BlockBuild order) {
+  private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
     return call(server, MessageKind.BLOCK_BUILD, RepackCodec.encodeBuild(order), BUILD_LIMIT)
-        .thenApply(RepackCodec::decodeChecksum);
+        .thenApply(RepackCodec::decodeBuilt);
   }
 
   private CompletableFuture<ScrubReport> pollScrub(ServerId server, ScrubRequest request) {

@@ -28,6 +28,8 @@ import picocli.CommandLine.HelpCommand;
       CopiesCommand.class,
       HealCommand.class,
       RebalanceCommand.class,
+      GetCommand.class,
+      SetCommand.class,
       InfoCommand.class,
       StatCommand.class,
       VerifyCommand.class,

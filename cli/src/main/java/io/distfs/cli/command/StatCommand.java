@@ -21,7 +21,9 @@ final class StatCommand implements Callable<Integer> {
     try (AdminClient client = new AdminClient(options.servers())) {
       SpaceView view =
           new SpaceView(
-              client.statistics(), new MaintenanceClient(client).status().reclaimableBytes());
+              client.statistics(),
+              new MaintenanceClient(client).status().reclaimableBytes(),
+              client.savings());
       options.print(view::json, view::text);
       return ExitCodes.OK;
     }

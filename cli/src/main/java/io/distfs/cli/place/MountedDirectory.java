@@ -1,10 +1,16 @@
 package io.distfs.cli.place;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.wire.DirectoryAttribute;
+import io.distfs.shared.wire.WireLimits;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.List;
 
 /**
  * A directory on a DistFS mount that the servers know.
@@ -27,6 +33,18 @@ public record MountedDirectory(Path path, InodeId inode) {
       directory.force(true);
     }
     return new MountedDirectory(path, new InodeId(number(path, "ino")));
+  }
+
+  /** Its {@link DirectoryAttribute}; empty if the mount does not provide it. */
+  public List<DirectoryAttribute.Line> attribute() throws IOException {
+    ByteBuffer value = ByteBuffer.allocate(WireLimits.XATTR_VALUE_BYTES_MAX);
+    try {
+      Files.getFileAttributeView(path, UserDefinedFileAttributeView.class)
+          .read(DirectoryAttribute.SHORT_NAME, value);
+    } catch (FileSystemException e) {
+      return List.of(); // the caller asks the servers, which report any real fault
+    }
+    return DirectoryAttribute.decode(value.flip());
   }
 
   private static long number(Path path, String attribute) throws IOException {

@@ -41,6 +41,9 @@ public record FileView(
     text.append("size       ").append(Units.bytes(attributes.size())).append('\n');
     text.append("allocated  ").append(Units.bytes(content.allocatedBytes()));
     text.append(", of which inline ").append(Units.bytes(content.inlineBytes())).append('\n');
+    if (blocks.values().stream().anyMatch(block -> block.encoding().isCompressed())) {
+      text.append("stored     ").append(Units.bytes(storedBytes())).append(" after compression\n");
+    }
     if (!segments.isEmpty()) {
       TextTable table = new TextTable("OFFSET", "LENGTH", "BLOCK", "SERVERS", "STATE");
       int shown = all || segments.size() <= ROWS_MAX ? segments.size() : ROWS_MAX / 4;
@@ -51,6 +54,19 @@ public record FileView(
       }
     }
     return text.toString();
+  }
+
+  /** Of one replica. An extent counts with its share of a compressed block. */
+  private long storedBytes() {
+    long bytes = 0;
+    for (Segment segment : segments) {
+      BlockInfo block = segment instanceof Extent extent ? blocks.get(extent.block()) : null;
+      bytes +=
+          block == null
+              ? segment.length()
+              : Math.ceilDiv((long) segment.length() * block.length(), block.logicalLength());
+    }
+    return bytes;
   }
 
   private String summary(int hidden) {
@@ -71,6 +87,7 @@ public record FileView(
     json.put("type", typeName());
     json.put("size", attributes.size());
     json.put("allocatedBytes", attributes.content().allocatedBytes());
+    json.put("storedBytes", storedBytes());
     json.put("inlineBytes", attributes.content().inlineBytes());
     List<Map<String, @Nullable Object>> list = new ArrayList<>();
     segments.forEach(segment -> list.add(segmentJson(segment)));

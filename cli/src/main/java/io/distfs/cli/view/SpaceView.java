@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.message.Answer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reclaimableBytes what compaction could free; negative if unknown
  */
-public record SpaceView(FilesystemStatistics statistics, long reclaimableBytes) {
+public record SpaceView(
+    FilesystemStatistics statistics, long reclaimableBytes, Answer.Savings savings) {
   /** {@code distfs stat} for people. */
   public String text() {
     long used = statistics.totalBytes() - statistics.freeBytes();
@@ -25,11 +27,22 @@ public record SpaceView(FilesystemStatistics statistics, long reclaimableBytes) 
             ? ", " + Units.bytes(reclaimableBytes) + " more after 'distfs compact'"
             : "")
         + "\n"
+        + savingsText()
         + "inodes  "
         + Units.count(statistics.inodesUsed())
         + " used, "
         + Units.count(statistics.inodesFree())
         + " free\n";
+  }
+
+  private String savingsText() {
+    return savings.equals(Answer.Savings.NONE)
+        ? ""
+        : "saved   %s by compression, %s by deduplication (%s blocks to check)\n"
+            .formatted(
+                Units.bytes(savings.compressionBytes()),
+                Units.bytes(savings.dedupBytes()),
+                Units.count(savings.dedupPendingBlocks()));
   }
 
   /** {@code distfs stat --json}. */
@@ -39,6 +52,9 @@ public record SpaceView(FilesystemStatistics statistics, long reclaimableBytes) 
     json.put("usedBytes", statistics.totalBytes() - statistics.freeBytes());
     json.put("freeBytes", statistics.freeBytes());
     json.put("reclaimableBytes", reclaimableBytes < 0 ? null : reclaimableBytes);
+    json.put("compressionSavedBytes", savings.compressionBytes());
+    json.put("dedupSavedBytes", savings.dedupBytes());
+    json.put("dedupPendingBlocks", savings.dedupPendingBlocks());
     json.put("inodesUsed", statistics.inodesUsed());
     json.put("inodesFree", statistics.inodesFree());
     return json;

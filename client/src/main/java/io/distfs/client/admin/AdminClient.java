@@ -1,5 +1,6 @@
 package io.distfs.client.admin;
 
+import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
 import io.distfs.client.vfs.ClientSettings;
@@ -29,6 +30,7 @@ import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.DirectoryAttribute;
 import io.distfs.shared.wire.QueryCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import io.distfs.shared.wire.VerifyCodec;
@@ -71,6 +73,7 @@ public final class AdminClient implements AutoCloseable {
 
   private final List<HostPort> servers;
   private final RpcClient rpc;
+  private final QueryNegotiation negotiation = new QueryNegotiation(this::queryAsGiven);
 
   private final Machine machine;
 
@@ -243,6 +246,16 @@ public final class AdminClient implements AutoCloseable {
     };
   }
 
+  /** What compression and deduplication save. */
+  public Answer.Savings savings() {
+    return (Answer.Savings) query(new Query.GetSavings());
+  }
+
+  /** The settings in effect for a directory. */
+  public List<DirectoryAttribute.Line> settings(InodeId directory) {
+    return DirectoryAttribute.describe(directory, this::query);
+  }
+
   /** Where a file lies. ESTALE if there is no such inode. */
   public FileLayout layout(InodeId inode) {
     Attributes attributes =
@@ -275,6 +288,10 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private Answer query(Query query) {
+    return negotiation.ask(query);
+  }
+
+  private Answer queryAsGiven(Query query) {
     Answer answer = AnswerCodec.decode(askLeader(MessageKind.QUERY, QueryCodec.encode(query)));
     if (answer instanceof Answer.Refused refused) {
       throw new FsException(refused.errno(), "refused: " + query);

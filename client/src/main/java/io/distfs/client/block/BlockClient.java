@@ -7,6 +7,8 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.compress.BlockCompressor;
+import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -14,6 +16,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.Payload;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,9 @@ public final class BlockClient implements AutoCloseable {
   /** Greatest number of blocks on their way at once; the others wait their turn. */
   public static final int WRITES_MAX = 8;
 
+  /** Chunks for deduplication are at most a quarter of a block, and take as much of a turn. */
+  private static final int CHUNKS_PER_BLOCK = 4;
+
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
@@ -42,7 +48,7 @@ public final class BlockClient implements AutoCloseable {
   private final BlockWriter writer;
   private final @Nullable LocalBlocks local;
   private final BlockReader reader;
-  private final Semaphore writes = new Semaphore(WRITES_MAX, true);
+  private final Semaphore writes = new Semaphore(WRITES_MAX * CHUNKS_PER_BLOCK, true);
   private final Uplink uplink;
   private final AtomicLong writesEnded = new AtomicLong();
 
@@ -78,15 +84,51 @@ public final class BlockClient implements AutoCloseable {
    * @throws FsException ENOSPC; ETIMEDOUT if no majority took it in time; EIO if the session ended
    */
   public BlockInfo write(MetaSession session, Payload data, BlockPiece.Hint hint) {
-    Semaphore slot = uplink.awaitWhileMoving(deadline, this::awaitTurn);
+    return write(session, data, hint, BlockFormat.PLAIN);
+  }
+
+  /**
+   * As {@link #write(MetaSession, Payload, BlockPiece.Hint)}, compressed if that is wanted and
+   * pays.
+   */
+  public BlockInfo write(
+      MetaSession session, Payload data, BlockPiece.Hint hint, BlockFormat format) {
+    int permits = format.dedup() ? 1 : CHUNKS_PER_BLOCK;
+    Semaphore turn = uplink.awaitWhileMoving(deadline, limit -> awaitTurn(permits, limit));
     try {
+      // Within the turn, which thereby bounds the heap that frames take.
+      BlockCompressor.Encoded encoded = BlockCompressor.encode(format.codec(), data.views());
       BlockInfo block =
-          uplink.awaitWhileMoving(
-              deadline, limit -> writer.write(session, data, hint, Deadline.in(clock, limit)));
+          encoded.encoding().isCompressed()
+              ? uploadFrames(session, encoded, hint)
+              : upload(session, data, hint);
       long _ = writesEnded.incrementAndGet();
+      return block.withEncoding(encoded.encoding().withDedup(format.dedup()));
+    } finally {
+      turn.release(permits);
+    }
+  }
+
+  private BlockInfo upload(MetaSession session, Payload data, BlockPiece.Hint hint) {
+    return uplink.awaitWhileMoving(
+        deadline, limit -> writer.write(session, data, hint, Deadline.in(clock, limit)));
+  }
+
+  /** The upload window limits uncompressed bytes, so the saved ones count as delivered too. */
+  private BlockInfo uploadFrames(
+      MetaSession session, BlockCompressor.Encoded encoded, BlockPiece.Hint hint) {
+    CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+    var _ =
+        uplink.measure(
+            encoded.encoding().logicalLength() - encoded.length(),
+            delivered,
+            Boolean::booleanValue);
+    try (Payload frames = Payload.of(encoded.buffers().toArray(ByteBuffer[]::new))) {
+      BlockInfo block = upload(session, frames, hint);
+      delivered.complete(true);
       return block;
     } finally {
-      slot.release();
+      delivered.complete(false);
     }
   }
 
@@ -96,13 +138,24 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /**
-   * Reads a range and verifies it; the range given is at least the one asked for.
+   * Reads a range of the logical bytes and verifies it; the range given is at least the one asked
+   * for.
    *
    * @param limit how long to go on while its servers are away
    * @throws FsException ENOENT if no server has the block any more; EIO if no good copy was found
    */
   public BlockRange read(BlockInfo block, int offset, int length, Duration limit) {
-    return reader.read(block, offset, length, Deadline.in(clock, limit));
+    Deadline end = Deadline.in(clock, limit);
+    if (!block.encoding().isCompressed()) {
+      return reader.read(block, offset, length, end);
+    }
+    FrameRange frames = FrameRange.covering(block, offset, length);
+    try (BlockRange stored =
+        reader.read(block, frames.storedOffset(), frames.storedLength(), end)) {
+      return new BlockRange(
+          frames.logicalOffset(),
+          Payload.of(frames.decode(stored.offset(), stored.payload().views())));
+    }
   }
 
   /**
@@ -150,18 +203,18 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /** The caller releases what is returned. */
-  private Semaphore awaitTurn(Duration limit) {
+  private Semaphore awaitTurn(int permits, Duration limit) {
     boolean interrupted = false;
     Deadline end = Deadline.in(clock, limit);
     long ended = writesEnded.get();
     try {
       while (true) {
         try {
-          if (writes.tryAcquire(0, TimeUnit.NANOSECONDS)) {
+          if (writes.tryAcquire(permits, 0, TimeUnit.NANOSECONDS)) {
             return writes;
           }
           BeforeWait.waiting();
-          if (writes.tryAcquire(Math.max(1, end.leftNanos()), TimeUnit.NANOSECONDS)) {
+          if (writes.tryAcquire(permits, Math.max(1, end.leftNanos()), TimeUnit.NANOSECONDS)) {
             return writes;
           }
           if (ended == writesEnded.get()) {

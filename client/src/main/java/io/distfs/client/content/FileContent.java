@@ -43,6 +43,11 @@ public final class FileContent {
   @GuardedBy("lock")
   private final CommittedContent committed = new CommittedContent();
 
+  private volatile @Nullable Origin origin;
+
+  /** Where and when this client created the file. */
+  public record Origin(InodeId directory, long nanos) {}
+
   /**
    * Nothing known yet.
    *
@@ -72,6 +77,16 @@ public final class FileContent {
   /** The inode. */
   public InodeId inode() {
     return inode;
+  }
+
+  /** Null unless this client created the file. */
+  public @Nullable Origin origin() {
+    return origin;
+  }
+
+  /** This client has created the file. */
+  public void created(Origin where) {
+    origin = where;
   }
 
   /** What is reserved, and not told the servers. */

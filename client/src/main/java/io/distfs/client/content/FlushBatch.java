@@ -197,7 +197,7 @@ public final class FlushBatch {
   public static List<Segment> extents(List<Ranges.Range> ranges, int from, BlockInfo block) {
     List<Segment> extents = new ArrayList<>(ranges.size());
     int at = 0;
-    for (Ranges.Range range : cut(ranges, from, block.length())) {
+    for (Ranges.Range range : cut(ranges, from, block.logicalLength())) {
       extents.add(new Extent(range.from(), (int) range.bytes(), block.block(), at));
       at += (int) range.bytes();
     }

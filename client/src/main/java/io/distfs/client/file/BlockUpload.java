@@ -1,14 +1,12 @@
 package io.distfs.client.file;
 
+import io.distfs.client.block.BlockFormat;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.transport.Payload;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,11 +22,13 @@ final class BlockUpload {
   private final FileParts parts;
   private final RoomGate room;
   private final SpaceWait space;
+  private final SettingsCache settings;
 
   BlockUpload(FileParts parts, SpaceWait space, RoomGate room) {
     this.parts = parts;
     this.space = space;
     this.room = room;
+    this.settings = new SettingsCache(parts);
   }
 
   /**
@@ -59,7 +59,8 @@ final class BlockUpload {
       RoomGate.Shortage shortage = enter(file, batch);
       if (shortage == null) {
         try {
-          List<FlushBatch.Stored> stored = store(file, batch);
+          List<FlushBatch.Stored> stored =
+              new BatchStore(parts, file, batch, formatOf(file)).store();
           file.flushing(queue -> queue.stored(batch, stored));
           return;
         } catch (FsException e) {
@@ -104,38 +105,8 @@ final class BlockUpload {
     return room.enter(file.inode(), batch.places(file.shiftOf(batch)));
   }
 
-  /**
-   * Writes a block of all the bytes; smaller ones while the servers have room, but none in one
-   * piece. Where it fails, nothing stays on the servers.
-   */
-  private List<FlushBatch.Stored> store(FileContent file, FlushBatch batch) {
-    List<FlushBatch.Stored> stored = new ArrayList<>(1);
-    int at = 0;
-    int most = batch.bytes();
-    while (at < batch.bytes()) {
-      int length = Math.min(most, batch.bytes() - at);
-      try (Payload payload = batch.payload(at, length)) {
-        var hint = parts.hint(file.inode(), batch.placeOf(at, file.shiftOf(batch)));
-        BlockInfo block = parts.blocks().write(batch.session(), payload, hint);
-        stored.add(batch.in(block, at));
-        at += length;
-        if (block.servers().size() < block.replicasWanted()) {
-          most = batch.bytes(); // a server is left out now that had no room: the others may have
-        }
-      } catch (RuntimeException | Error e) {
-        boolean full = e instanceof FsException failure && failure.errno() == Errno.ENOSPC;
-        if (!full || length <= BlockInfo.CHECKSUM_UNIT_BYTES) {
-          stored.forEach(each -> parts.blocks().abandon(batch.session(), each.block()));
-          throw e;
-        }
-        most = half(length);
-      }
-    }
-    return stored;
-  }
-
-  /** Of whole units, so that no server rounds up what is cut. */
-  private static int half(int length) {
-    return Math.ceilDiv(length / 2, BlockInfo.CHECKSUM_UNIT_BYTES) * BlockInfo.CHECKSUM_UNIT_BYTES;
+  /** How the file's blocks are stored. A filesystem without settings costs no query. */
+  private BlockFormat formatOf(FileContent file) {
+    return room.hasSettings() ? BlockFormat.of(settings.of(file)) : BlockFormat.PLAIN;
   }
 }

@@ -74,7 +74,7 @@ public final class CachedBlocks implements AutoCloseable {
 
   /** Begins to fetch the spans of a range that are not here, as far as the limit allows. */
   public void prefetch(BlockInfo block, int offset, int length) {
-    int last = (Math.min(block.length(), offset + length) - 1) / SPAN_BYTES;
+    int last = (Math.min(block.logicalLength(), offset + length) - 1) / SPAN_BYTES;
     for (int index = offset / SPAN_BYTES; index <= last; index++) {
       int from = Math.max(offset, index * SPAN_BYTES);
       if (cache.has(block.block(), from)) {
@@ -117,7 +117,7 @@ public final class CachedBlocks implements AutoCloseable {
   }
 
   private void keep(BlockInfo block, BlockRange range) {
-    cache.put(block.block(), block.length(), range.offset(), range.payload().views());
+    cache.put(block.block(), block.logicalLength(), range.offset(), range.payload().views());
   }
 
   private void fetch(SpanAhead span) {
@@ -127,7 +127,8 @@ public final class CachedBlocks implements AutoCloseable {
       long began = System.nanoTime();
       int from = span.index() * SPAN_BYTES;
       span.arrived(
-          client.read(block, from, Math.min(SPAN_BYTES, block.length() - from), patience.get()));
+          client.read(
+              block, from, Math.min(SPAN_BYTES, block.logicalLength() - from), patience.get()));
       here = true;
       ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
     } catch (FsException e) {
@@ -162,7 +163,7 @@ public final class CachedBlocks implements AutoCloseable {
 
   private int readMissing(
       BlockInfo block, int at, ByteBuffer destination, boolean sequential, Duration limit) {
-    int spanEnd = Math.min(block.length(), (at / SPAN_BYTES + 1) * SPAN_BYTES);
+    int spanEnd = Math.min(block.logicalLength(), (at / SPAN_BYTES + 1) * SPAN_BYTES);
     int want = sequential ? spanEnd - at : Math.min(spanEnd - at, destination.remaining());
     try (BlockRange range = client.read(block, at, want, limit)) {
       boolean more = range.payload().bytes() > destination.remaining();

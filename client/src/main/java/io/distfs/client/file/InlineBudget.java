@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.block.BlockFormat;
 import io.distfs.client.content.CommittedContent;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
@@ -27,10 +28,12 @@ final class InlineBudget {
 
   private final FileParts parts;
   private final WriteCommands commands;
+  private final SettingsCache settings;
 
   InlineBudget(FileParts parts, WriteCommands commands) {
     this.parts = parts;
     this.commands = commands;
+    this.settings = new SettingsCache(parts);
   }
 
   /** Whether the file has room for the batch, maybe made just now. */
@@ -58,7 +61,14 @@ final class InlineBudget {
     BlockInfo block;
     try (Payload payload = Payload.of(views.toArray(ByteBuffer[]::new))) {
       var hint = parts.hint(file.inode(), known.segments().getFirst().offset());
-      block = parts.blocks().write(session, payload, hint);
+      block =
+          parts
+              .blocks()
+              .write(
+                  session,
+                  payload,
+                  hint,
+                  new BlockFormat(BlockFormat.of(settings.of(file)).codec(), false));
     } catch (FsException e) {
       // No room to move old data to: what is to be written now may still have its own.
       if (e.errno() == Errno.ENOSPC || (batch.isPatient() && e.errno() == Errno.ETIMEDOUT)) {

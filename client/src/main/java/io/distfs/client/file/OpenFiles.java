@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.client.content.FileContent;
 import io.distfs.client.loss.Unsaved;
 import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.error.Errno;
@@ -122,6 +123,13 @@ public final class OpenFiles {
     // Held since before it was made: it may be opened, and opened again, without ever a name.
     boolean _ = inodes.validate(file.inode(), 1);
     return described(file, attributes);
+  }
+
+  /** As {@link #made(Attributes)}; the directory's settings apply to it. */
+  public OpenDescriptor made(Attributes attributes, InodeId directory) {
+    OpenDescriptor descriptor = made(attributes);
+    descriptor.file().content().created(new FileContent.Origin(directory, parts.clock().nanos()));
+    return descriptor;
   }
 
   /** To be read before the lookup of what is then {@linkplain #holdForAMoment held}. */

@@ -47,6 +47,7 @@ final class RoomGate {
 
   private volatile boolean scarce;
   private volatile boolean tight;
+  private volatile boolean hasSettings;
 
   RoomGate(FileParts parts) {
     this.metadata = parts.metadata();
@@ -73,6 +74,11 @@ final class RoomGate {
   /** Whether there was less than plenty when it was last asked for, however long ago. */
   boolean wasTight() {
     return tight;
+  }
+
+  /** Whether anything has settings, as of a second before the last {@link #enter} or later. */
+  boolean hasSettings() {
+    return hasSettings;
   }
 
   /** Null if there is room for data in these ranges. */
@@ -185,6 +191,7 @@ final class RoomGate {
   private Answer.Room askLeader(InodeId inode, List<ByteRange> ranges) {
     Query query = new Query.RoomFor(inode, ranges);
     if (metadata.queryPatiently(query) instanceof Answer.Room room) {
+      hasSettings = room.hasSettings();
       return room;
     }
     throw new FsException(Errno.EPROTO, "unexpected response about room for inode " + inode);

@@ -72,9 +72,9 @@ final class WriteCommands {
     for (FlushBatch.Stored stored : batch.stored()) {
       BlockInfo block = stored.block();
       if (blocks.contains(block)) {
-        retained.add(block.block(), batch.payload(at, block.length()));
+        retained.add(block.block(), batch.payload(at, block.logicalLength()));
       }
-      at += block.length();
+      at += block.logicalLength();
     }
   }
 

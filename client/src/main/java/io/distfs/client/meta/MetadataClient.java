@@ -2,6 +2,7 @@ package io.distfs.client.meta;
 
 import io.distfs.client.call.Background;
 import io.distfs.client.call.MetaCalls;
+import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
@@ -59,6 +60,7 @@ public final class MetadataClient implements AutoCloseable {
   private static final int TICK_MILLIS = 50;
 
   private final Questions questions;
+  private final QueryNegotiation negotiation;
   private final ClientClock clock;
   private final Duration deadline;
   private final Outage outage;
@@ -106,6 +108,7 @@ public final class MetadataClient implements AutoCloseable {
     this.outage = new Outage(clock, deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
     this.questions = new Questions(asked, leaders, clock, deadline);
+    this.negotiation = new QueryNegotiation(questions::ask);
     this.lockWaiter = new LockWaiter(calls, leaders, clock);
     this.background = new Background();
     this.timer =
@@ -292,7 +295,7 @@ public final class MetadataClient implements AutoCloseable {
    * time is not over.
    */
   public Answer queryPatiently(Query query) {
-    return questions.ask(query);
+    return negotiation.ask(query);
   }
 
   /** Carries out a mutation and waits for it. Errnos of the outcome are thrown. */

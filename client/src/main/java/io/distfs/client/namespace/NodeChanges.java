@@ -109,7 +109,7 @@ public final class NodeChanges {
       Effect effect = mutator.create(make, reservation::assign);
       Attributes file = effect.subject();
       if (effect.creates()) {
-        return new Created(file, files.opens().made(file));
+        return new Created(file, files.opens().made(file, parent));
       }
       reservation.end();
       return new Created(file, null);
@@ -138,7 +138,7 @@ public final class NodeChanges {
                 credentials,
                 linkable);
     try {
-      return files.opens().made(mutator.create(make, reservation::assign).subject());
+      return files.opens().made(mutator.create(make, reservation::assign).subject(), directory);
     } catch (RuntimeException | Error e) {
       reservation.end();
       throw e;

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.wire.DirectoryAttribute;
 import io.distfs.shared.wire.LayoutAttribute;
 import io.distfs.shared.wire.WireLimits;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class XattrNames {
   /** As {@link #require}; EPERM for a name that is not stored but answered. */
   public static void requireChangeable(ByteString name) {
     require(name);
+    if (name.equals(DirectoryAttribute.NAME)) {
+      throw new FsException(Errno.EPERM, "settings are changed by 'distfs set'");
+    }
     if (LayoutAttribute.offset(name) >= 0) {
       throw new FsException(Errno.EPERM, "where a file lies is no attribute to change");
     }

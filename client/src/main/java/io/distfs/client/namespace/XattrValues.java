@@ -8,6 +8,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.wire.DirectoryAttribute;
 import io.distfs.shared.wire.LayoutAttribute;
 import io.distfs.shared.wire.WireLimits;
 import java.util.Arrays;
@@ -40,6 +41,11 @@ public final class XattrValues {
     long mappedFrom = LayoutAttribute.offset(name);
     if (mappedFrom >= 0) {
       return Optional.of(layout(inode, mappedFrom));
+    }
+    if (name.equals(DirectoryAttribute.NAME)) {
+      Answer _ = metadata.query(new Query.GetAttributes(inode)); // commits a pending creation
+      return Optional.of(
+          DirectoryAttribute.encode(DirectoryAttribute.describe(inode, metadata::query)));
     }
     ByteString known = cache.xattr(inode, name);
     if (known != null) {

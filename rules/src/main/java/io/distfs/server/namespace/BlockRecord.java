@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
@@ -20,6 +21,7 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
   // Tags of optional fields at the end of the row, in this order.
   private static final int VERSION_TAG = 1;
   private static final int BAD_TAG = 2;
+  private static final int ENCODING_TAG = 3;
 
   BlockRecord(BlockInfo info, long references) {
     this(info, references, 0, List.of());
@@ -48,7 +50,28 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
     if (!bad.isEmpty()) {
       writeServers(out.u8(BAD_TAG), bad);
     }
+    if (!info.encoding().isPlain()) {
+      writeEncoding(out.u8(ENCODING_TAG), info.encoding());
+    }
     return out.toBytes();
+  }
+
+  private static void writeEncoding(ValueWriter out, BlockEncoding encoding) {
+    out.u8(encoding.codec().number())
+        .i32(encoding.logicalLength())
+        .u8(encoding.frameBytes().size());
+    encoding.frameBytes().forEach(out::i32);
+    out.u8(encoding.dedup() ? 1 : 0);
+  }
+
+  private static BlockEncoding readEncoding(ValueReader in) {
+    BlockEncoding.Codec codec = BlockEncoding.Codec.of(in.u8());
+    int logicalLength = in.i32();
+    List<Integer> frameBytes = new ArrayList<>();
+    for (int left = in.u8(); left > 0; left--) {
+      frameBytes.add(in.i32());
+    }
+    return new BlockEncoding(codec, logicalLength, frameBytes, in.u8() != 0);
   }
 
   private static void writeServers(ValueWriter out, List<ServerId> servers) {
@@ -67,20 +90,22 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
     try {
       BlockInfo info = new BlockInfo(block, length, checksum, readServers(in), wanted);
       BlockRow row = readFields(in, info);
-      return new BlockRecord(info, references, row.version(), row.bad());
+      return new BlockRecord(row.info(), references, row.version(), row.bad());
     } catch (IllegalArgumentException e) {
       throw new CorruptStateException("stored block " + block + ": " + e.getMessage());
     }
   }
 
   /** An unknown tag is refused: it might say where the data is. */
-  private static BlockRow readFields(ValueReader in, BlockInfo info) {
+  private static BlockRow readFields(ValueReader in, BlockInfo plain) {
+    BlockInfo info = plain;
     long version = 0;
     List<ServerId> bad = List.of();
     while (in.hasMore()) {
       int tag = in.u8();
       switch (tag) {
         case VERSION_TAG -> version = in.i64();
+        case ENCODING_TAG -> info = plain.withEncoding(readEncoding(in));
         case BAD_TAG -> bad = readServers(in);
         default -> throw new IllegalArgumentException("unknown field " + tag);
       }

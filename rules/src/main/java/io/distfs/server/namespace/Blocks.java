@@ -1,5 +1,7 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 
@@ -11,9 +13,39 @@ import io.distfs.shared.id.ServerId;
 final class Blocks {
   private Blocks() {}
 
+  /** Enters a new block in the table. */
+  static void add(Transition transition, BlockInfo block, long references) {
+    put(transition, new BlockRecord(block, references));
+    transition.counters().blocks++;
+    if (!block.encoding().isPlain()) {
+      Refusal.when(transition.level() < Level.DATA_SERVICES, Errno.EOPNOTSUPP);
+      boolean queued = block.encoding().dedup();
+      if (queued) {
+        transition
+            .transaction()
+            .put(Table.DEDUP, DedupTable.queueKey(block.block()), NumberCodec.presence());
+      }
+      SavingsRow.add(
+          transition.transaction(), block.logicalLength() - block.length(), 0, queued ? 1 : 0);
+    }
+  }
+
   static void addReferences(Transition transition, BlockId block, int count) {
-    BlockRecord record = existing(transition, block);
-    put(transition, record.withReferences(record.references() + count));
+    BlockRecord record = transition.records().block(block);
+    if (record == null) {
+      alias(transition, block).plus(count).write(transition.transaction());
+    } else {
+      put(transition, record.withReferences(record.references() + count));
+    }
+  }
+
+  /** Deletes a duplicate. Like a repacked block, it stays a moment for readers with a stale map. */
+  static void replaceByAlias(Transition transition, BlockRecord duplicate, BlockId original) {
+    BlockInfo info = duplicate.info();
+    remove(transition, info, true);
+    new Alias(info.block(), original, duplicate.references()).write(transition.transaction());
+    addReferences(transition, original, 1);
+    SavingsRow.add(transition.transaction(), 0, info.length(), 0);
   }
 
   static void put(Transition transition, BlockRecord record) {
@@ -33,20 +65,51 @@ final class Blocks {
   }
 
   private static boolean drop(Transition transition, BlockId block, int count, boolean repacked) {
-    BlockRecord record = existing(transition, block);
+    BlockRecord record = transition.records().block(block);
+    if (record == null) {
+      return dropAlias(transition, alias(transition, block).plus(-count), repacked);
+    }
     if (record.references() > count) {
       put(transition, record.withReferences(record.references() - count));
       return true;
     }
-    transition.transaction().delete(Table.BLOCK, Keys.of(block.value()));
+    remove(transition, record.info(), repacked);
+    return false;
+  }
+
+  private static boolean dropAlias(Transition transition, Alias rest, boolean repacked) {
+    MetaTransaction transaction = transition.transaction();
+    if (rest.references() > 0) {
+      rest.write(transaction);
+      return true;
+    }
+    BlockRecord original = transition.records().block(rest.original());
+    if (original == null) {
+      throw new CorruptStateException(rest + " references a block that is not in the table");
+    }
+    transaction.delete(Table.ALIAS, Keys.of(rest.block().value()));
+    SavingsRow.add(transaction, 0, -original.info().length(), 0);
+    return drop(transition, rest.original(), 1, repacked);
+  }
+
+  private static void remove(Transition transition, BlockInfo block, boolean repacked) {
+    MetaTransaction transaction = transition.transaction();
+    transaction.delete(Table.BLOCK, Keys.of(block.block().value()));
     transition.counters().blocks--;
-    transition.freed(record.info().length());
-    for (ServerId server : record.info().servers()) {
+    transition.freed(block.length());
+    if (!block.encoding().isPlain()) {
+      boolean queued = block.encoding().dedup() && new DedupTable(transaction).isQueued(block);
+      if (block.encoding().dedup()) {
+        transaction.delete(
+            Table.DEDUP, queued ? DedupTable.queueKey(block.block()) : DedupTable.indexKey(block));
+      }
+      SavingsRow.add(transaction, block.length() - block.logicalLength(), 0, queued ? -1 : 0);
+    }
+    for (ServerId server : block.servers()) {
       if (transition.level() < Level.MEMBERS || transition.cluster().server(server) != null) {
-        queueReclaim(transition, server, block, repacked);
+        queueReclaim(transition, server, block.block(), repacked);
       }
     }
-    return false;
   }
 
   /** Number of the newest record in a server's reclaim queue, 0 if it never had one. */
@@ -96,11 +159,11 @@ final class Blocks {
         Table.RECLAIM, Keys.reclaim(server, sequence), ReclaimCodec.encode(block, repacked));
   }
 
-  private static BlockRecord existing(Transition transition, BlockId block) {
-    BlockRecord record = transition.records().block(block);
-    if (record == null) {
+  private static Alias alias(Transition transition, BlockId block) {
+    Alias alias = Alias.read(transition.transaction(), block);
+    if (alias == null) {
       throw new CorruptStateException("an extent names block " + block + ", not in the table");
     }
-    return record;
+    return alias;
   }
 }

@@ -16,6 +16,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.rules.AccessList;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Segment maps, extended attributes, the block table and the reclaim queues. One run. */
@@ -25,6 +26,7 @@ final class ContentCheck {
   private final Inspection inspection;
   private final Records records;
   private final Containment containment;
+  private final EncodingCheck encodings;
   private long inlineBytes;
 
   /** The last file that was found to have lost data: it is named once. */
@@ -34,6 +36,7 @@ final class ContentCheck {
 
   ContentCheck(Inspection inspection) {
     this.inspection = inspection;
+    this.encodings = new EncodingCheck(inspection);
     this.records = inspection.records();
     this.containment = new Containment(records.reader());
   }
@@ -47,7 +50,10 @@ final class ContentCheck {
     inspection.each(Table.HISTORY, this::history);
     inspection.compare("reserved bytes", inspection.counters().reservedBytes, reservedBytes);
     inspection.compare("inline bytes", inspection.counters().inlineBytes, inlineBytes);
-    long blocks = inspection.eachNamed(Table.BLOCK, this::countReferences, this::block);
+    Consumer<RowTally> extents = this::countReferences;
+    long blocks =
+        inspection.eachNamed(Table.BLOCK, extents.andThen(encodings::countAliases), this::block);
+    encodings.finish(extents);
     inspection.compare("number of blocks", inspection.counters().blocks, blocks);
     inspection.each(Table.RECLAIM, this::reclaim);
   }
@@ -132,10 +138,10 @@ final class ContentCheck {
   }
 
   private void checkExtent(InodeId inode, String what, Extent extent) {
-    BlockRecord block = records.block(extent.block());
+    BlockRecord block = records.resolve(extent.block());
     if (block == null) {
       inspection.problem(what + " names block " + extent.block() + ", not in the table");
-    } else if (extent.blockOffset() + extent.length() > block.info().length()) {
+    } else if (extent.blockOffset() + extent.length() > block.info().logicalLength()) {
       inspection.problem(
           what
               + " names bytes up to "
@@ -143,7 +149,7 @@ final class ContentCheck {
               + " of block "
               + extent.block()
               + ", which has "
-              + block.info().length());
+              + block.info().logicalLength());
     } else if (!inode.equals(lastLost)
         && block.info().servers().stream()
             .allMatch(server -> isGone(server) || block.bad().contains(server))) {
@@ -252,6 +258,7 @@ final class ContentCheck {
     Inspection.checkLength(key, Long.BYTES);
     BlockId id = new BlockId(Keys.numberAt(key, 0));
     BlockRecord block = BlockRecord.decode(id, value);
+    encodings.block(block.info());
     String what = "block " + id;
     inspection.compare(what + "'s reference count", block.references(), counted);
     if (counted == 0) {

@@ -150,8 +150,7 @@ final class ContentRule {
     for (BlockInfo block : blocks) {
       checkServers(transition, block);
       named.use(block.block());
-      Blocks.put(transition, new BlockRecord(block, 0));
-      transition.counters().blocks++;
+      Blocks.add(transition, block, 0);
     }
   }
 
@@ -185,10 +184,10 @@ final class ContentRule {
   }
 
   private static int length(Transition transition, BlockId block) {
-    BlockRecord record = transition.records().block(block);
+    BlockRecord record = transition.records().resolve(block);
     if (record == null) {
       throw new Refusal(Errno.EINVAL);
     }
-    return record.info().length();
+    return record.info().logicalLength();
   }
 }

@@ -21,8 +21,24 @@ public interface ExtentTable {
   /** The row of a block that an extent of this table references. */
   Referenced referenced(BlockId block);
 
-  /** A block's length, and how many extents of all files reference it. */
-  record Referenced(int length, long references) {}
+  /**
+   * What planners need of a block's row.
+   *
+   * @param length logical bytes
+   * @param references from extents of all files, and from aliases
+   * @param dedup whether it was cut for deduplication, which merging extents would undo
+   */
+  record Referenced(int length, long references, int storedLength, boolean dedup) {
+    /** A plain block. */
+    public Referenced(int length, long references) {
+      this(length, references, length, false);
+    }
+
+    /** About what so many of its logical bytes take on disk. */
+    public long stored(long bytes) {
+      return Math.ceilDiv(bytes * storedLength, length);
+    }
+  }
 
   /** The inode numbers {@code from <= n < to}, compared unsigned. */
   record Inodes(long from, long to) {

@@ -9,6 +9,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,22 +39,37 @@ final class FileMapReader {
             end = segment.offset();
             break;
           }
-          segments.add(segment);
           if (segment instanceof Extent extent) {
-            blocks.computeIfAbsent(extent.block(), block -> info(records, block));
+            BlockInfo block = blocks.computeIfAbsent(extent.block(), id -> info(records, id));
+            // An older client would return the compressed bytes as the file's.
+            Refusal.when(
+                block.encoding().isCompressed() && !query.withCompressed(), Errno.EOPNOTSUPP);
+            segments.add(
+                new Extent(extent.offset(), extent.length(), block.block(), extent.blockOffset()));
+          } else {
+            segments.add(segment);
           }
         }
       }
     }
     return new Answer.Map(
-        new FileMap(inode.attributes(), segments, List.copyOf(blocks.values()), end));
+        new FileMap(inode.attributes(), segments, distinct(blocks.values()), end));
   }
 
+  /** Several aliases can have the same original. */
+  private static List<BlockInfo> distinct(Collection<BlockInfo> blocks) {
+    Map<BlockId, BlockInfo> byId = new LinkedHashMap<>();
+    blocks.forEach(block -> byId.put(block.block(), block));
+    return List.copyOf(byId.values());
+  }
+
+  /** Readers see neither aliases nor the dedup flag, so older clients read deduplicated files. */
   private static BlockInfo info(Records records, BlockId block) {
-    BlockRecord record = records.block(block);
+    BlockRecord record = records.resolve(block);
     if (record == null) {
       throw new CorruptStateException("an extent names block " + block + ", not in the table");
     }
-    return record.info();
+    BlockInfo info = record.info();
+    return info.withEncoding(info.encoding().withDedup(false));
   }
 }

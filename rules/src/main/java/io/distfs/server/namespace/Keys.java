@@ -50,6 +50,7 @@ final class Keys {
   static final byte[] META_SNAPSHOTS = {META_SNAPSHOTS_TAG};
   static final int META_LINK_INDEX_TAG = 31;
   static final byte[] META_LINK_INDEX = {META_LINK_INDEX_TAG};
+  static final int META_SAVINGS_TAG = 20;
   static final int META_NONCE_TAG = 6;
 
   static final int SESSION_STATE_TAG = 1;

@@ -50,8 +50,9 @@ public final class NamespaceReader {
         case Query.GetXattr get -> getXattr(get);
         case Query.ListXattrs list -> listXattrs(list);
         case Query.GetFileMap get -> FileMapReader.read(records, get);
-        case Query.RoomFor room -> rooms.apply(RoomReader.read(records, room));
         case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
+        case Query.RoomFor room -> withSettings(room, rooms.apply(RoomReader.read(records, room)));
+        case Query.GetSavings _ -> SavingsRow.read(records.reader());
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);
         case Query.GetSettings get ->
@@ -76,6 +77,13 @@ public final class NamespaceReader {
       throw new Refusal(Errno.ESTALE);
     }
     return inode;
+  }
+
+  private Answer withSettings(Query.RoomFor query, Answer answer) {
+    return query.withSettings() && answer instanceof Answer.Room room
+        ? new Answer.Room(
+            room.spareBytes(), room.newBytes(), new StoredSettings(records.reader()).hasAny())
+        : answer;
   }
 
   private Answer readLink(Query.ReadLink query) {

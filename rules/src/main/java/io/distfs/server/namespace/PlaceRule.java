@@ -30,8 +30,7 @@ final class PlaceRule {
     if (transition.level() >= Level.JOINING) { // clusters grow since
       wanted = Math.max(wanted, placement.after().size());
     }
-    BlockInfo placed =
-        new BlockInfo(row.block(), row.length(), row.checksum(), placement.after(), wanted);
+    BlockInfo placed = row.withServers(placement.after(), wanted);
     Blocks.put(transition, new BlockRecord(placed, record.references()));
     for (ServerId server : placement.before()) {
       if (!placement.after().contains(server) && transition.cluster().server(server) != null) {

@@ -41,6 +41,13 @@ final class Records {
     return reader.get(Table.XATTR, Keys.xattr(inode, name));
   }
 
+  /** The row that holds an extent's data: that of its block or, for an alias, of the original. */
+  @Nullable BlockRecord resolve(BlockId block) {
+    BlockRecord record = block(block);
+    Alias alias = record == null ? Alias.read(reader, block) : null;
+    return alias == null ? record : block(alias.original());
+  }
+
   @Nullable BlockRecord block(BlockId block) {
     byte[] value = reader.get(Table.BLOCK, Keys.of(block.value()));
     return value == null ? null : BlockRecord.decode(block, value);

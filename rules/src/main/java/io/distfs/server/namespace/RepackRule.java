@@ -43,8 +43,7 @@ final class RepackRule {
     if (references == 0) {
       holders.forEach(server -> Blocks.queueReclaim(transition, server, block.block()));
     } else {
-      Blocks.put(transition, new BlockRecord(block, references));
-      transition.counters().blocks++;
+      Blocks.add(transition, block, references);
     }
     return new Result.None();
   }
@@ -57,7 +56,7 @@ final class RepackRule {
       end = source.end();
       bytes += source.length();
     }
-    Refusal.when(bytes > 0 && bytes != wish.block().length(), Errno.EINVAL);
+    Refusal.when(bytes > 0 && bytes != wish.block().logicalLength(), Errno.EINVAL);
   }
 
   /** Returns how many extents reference the new block. */

@@ -61,7 +61,7 @@ public final class ReplicaInvariant {
     List<ServerId> bad =
         row.bad().stream().filter(id -> servers.contains(id) && !verified.contains(id)).toList();
     int wanted = Math.max(map.replicas(), servers.size());
-    BlockInfo placed = new BlockInfo(info.block(), info.length(), info.checksum(), servers, wanted);
+    BlockInfo placed = info.withServers(servers, wanted);
     return new Accepted(new BlockRow(placed, row.version() + 1, bad), deletions);
   }
 }

@@ -221,7 +221,8 @@ final class SessionCheck {
 
   private void meta(byte[] key, byte[] value) {
     switch (key[0]) {
-      case 1, 2, 3, 4, Keys.META_RESERVED_TAG -> Inspection.checkLength(key, 1);
+      case 1, 2, 3, 4, Keys.META_RESERVED_TAG, Keys.META_SAVINGS_TAG ->
+          Inspection.checkLength(key, 1);
       case Keys.META_MEMBERS_TAG -> {
         Inspection.checkLength(key, 1);
         members(MembersCodec.decode(value));

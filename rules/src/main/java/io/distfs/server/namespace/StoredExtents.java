@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.BlockId;
@@ -48,11 +49,20 @@ public final class StoredExtents implements ExtentTable {
 
   @Override
   public Referenced referenced(BlockId block) {
-    BlockRecord record = records.block(block);
+    BlockRecord record = records.resolve(block);
     if (record == null) {
       throw new CorruptStateException("an extent names block " + block + ", not in the table");
     }
-    return new Referenced(record.info().length(), record.references());
+    BlockInfo info = record.info();
+    // The data of an alias is shared, so no count of its extents may seem to cover all references.
+    long references = info.block().equals(block) ? record.references() : Long.MAX_VALUE;
+    return new Referenced(info.logicalLength(), references, info.length(), info.encoding().dedup());
+  }
+
+  /** The block that holds an extent's data: its own, or the one that this was merged into. */
+  public BlockId holderOf(Extent extent) {
+    Alias alias = Alias.read(records.reader(), extent.block());
+    return alias == null ? extent.block() : alias.original();
   }
 
   @Override

@@ -54,6 +54,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.PlaceBlocks.class); // neither do these
       kinds.remove(Mutation.Heal.class);
       kinds.remove(Mutation.ChangeSettings.class);
+      kinds.remove(Mutation.MergeBlocks.class);
       kinds.remove(Mutation.AdmitServer.class);
       kinds.remove(Mutation.SeatServer.class);
       kinds.remove(Mutation.Access.class);

@@ -63,7 +63,7 @@ public final class Scenario {
   }
 
   /** The store; a test may write into it, so the next command begins with an empty cache. */
-  InMemoryMetaStore store() {
+  public InMemoryMetaStore store() {
     storeTaken = true;
     return store;
   }
@@ -126,12 +126,12 @@ public final class Scenario {
     return apply(new Command(session, sequence, Math.max(1, sequence - 10), mutation));
   }
 
-  Outcome system(Mutation mutation) {
+  public Outcome system(Mutation mutation) {
     return apply(Command.system(mutation));
   }
 
   /** A command that must succeed. */
-  Result ok(Mutation mutation) {
+  public Result ok(Mutation mutation) {
     Outcome outcome = send(mutation);
     assertThat(outcome.errno()).as("%s", mutation).isEqualTo(Errno.OK);
     return outcome.result();
@@ -159,7 +159,7 @@ public final class Scenario {
     return new Mutation.MakeNode(parent, FileName.of(name), inode, mode, 0, target, who, true);
   }
 
-  InodeId create(InodeId parent, String name) {
+  public InodeId create(InodeId parent, String name) {
     return made(make(parent, name, FileType.REGULAR, 0644));
   }
 
@@ -230,7 +230,7 @@ public final class Scenario {
   }
 
   /** A block of that length with a fresh id, on all three servers. */
-  BlockInfo block(int length) {
+  public BlockInfo block(int length) {
     BlockId id = new BlockId(nextBlock++);
     List<ServerId> servers = List.of(new ServerId(1), new ServerId(2), new ServerId(3));
     return new BlockInfo(id, length, 77, servers, 3);
@@ -259,7 +259,7 @@ public final class Scenario {
     return ((Answer.Node) ask(new Query.GetAttributes(inode))).attributes();
   }
 
-  FileMap map(InodeId inode) {
+  public FileMap map(InodeId inode) {
     return ((Answer.Map) ask(new Query.GetFileMap(inode, 0, Long.MAX_VALUE))).map();
   }
 

@@ -213,6 +213,7 @@ public final class ReferenceModel {
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.ChangeSettings _,
+          Mutation.MergeBlocks _,
           Mutation.Claim _,
           Mutation.TakeSnapshot _,
           Mutation.DeleteSnapshot _,

@@ -4,6 +4,8 @@ import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockWriter;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.replication.ReplicaReader;
+import io.distfs.shared.compress.BlockCompressor;
+import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -40,19 +42,20 @@ public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
   /** Serves {@code BLOCK_BUILD} on a pool. */
   public RequestHandler handler(Executor pool) {
     return PooledHandler.ofHeaders(
-        pool, header -> RepackCodec.encodeChecksum(build(RepackCodec.decodeBuild(header))));
+        pool, header -> RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header))));
   }
 
-  private int build(BlockBuild order) {
+  private BlockBuild.Built build(BlockBuild order) {
     if (order.length() < 1 || order.length() > Extent.BLOCK_BYTES_MAX) {
       throw new FsException(Errno.EINVAL, "order for a block of " + order.length() + " bytes");
     }
     BlockPiece.Hint hint =
         new BlockPiece.Hint(
             order.inode(), order.sources().getFirst().offset(), System.currentTimeMillis());
-    try (BlockWriter writer = store.begin(order.block(), (int) order.length(), hint)) {
-      writer.write(0, gather(order));
-      return writer.commit().join().checksum();
+    BlockCompressor.Encoded encoded = BlockCompressor.encode(order.codec(), gather(order));
+    try (BlockWriter writer = store.begin(order.block(), encoded.length(), hint)) {
+      writer.write(0, joined(encoded.buffers()));
+      return new BlockBuild.Built(writer.commit().join().checksum(), encoded.encoding());
     } catch (CompletionException e) {
       throw e.getCause() instanceof FsException known ? known : e;
     }
@@ -66,7 +69,7 @@ public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
     for (Extent source : order.sources()) {
       Part part = new Part(source, length);
       BlockInfo row = rows.get(source.block());
-      if (row == null || part.end() > row.length()) {
+      if (row == null || part.end() > row.logicalLength()) {
         throw new FsException(Errno.EINVAL, source + " does not lie in a block of the order");
       }
       parts.computeIfAbsent(row, _ -> new ArrayList<>()).add(part);
@@ -86,10 +89,30 @@ public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
       while (next < parts.size() && parts.get(next).source().blockOffset() - to < GAP_BYTES_MAX) {
         to = Math.max(to, parts.get(next++).end());
       }
-      ByteBuffer span = replicas.read(row, from, to - from);
+      ByteBuffer span = read(row, from, to - from);
       for (Part part : parts.subList(first, next)) {
         into.put(part.target(), span, part.source().blockOffset() - from, part.source().length());
       }
     }
+  }
+
+  /** A range of a block's logical bytes. */
+  private ByteBuffer read(BlockInfo row, int offset, int length) {
+    if (!row.encoding().isCompressed()) {
+      return replicas.read(row, offset, length);
+    }
+    FrameRange frames = FrameRange.covering(row, offset, length);
+    ByteBuffer stored = replicas.read(row, frames.storedOffset(), frames.storedLength());
+    return joined(List.of(frames.decode(frames.storedOffset(), stored)))
+        .slice(offset - frames.logicalOffset(), length);
+  }
+
+  private static ByteBuffer joined(List<ByteBuffer> buffers) {
+    if (buffers.size() == 1) {
+      return buffers.getFirst();
+    }
+    ByteBuffer all = ByteBuffer.allocate(buffers.stream().mapToInt(ByteBuffer::remaining).sum());
+    buffers.forEach(all::put);
+    return all.flip();
   }
 }

@@ -36,11 +36,12 @@ public record CompactionContext(
     MetadataState state,
     ReportBoard board,
     SystemCommands commands,
-    BiFunction<ServerId, BlockBuild, CompletableFuture<Integer>> builders,
+    BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders,
     BooleanSupplier isStopped) {
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  boolean isActive() {
+  /** Whether this server leads, and is not shutting down. */
+  public boolean isActive() {
     return !isStopped.getAsBoolean() && raft.isLeader() && state.level() >= Level.SELF_HEALING;
   }
 
@@ -79,7 +80,7 @@ public record CompactionContext(
   }
 
   /** Waits for a server's response, but not once the server counts as unresponsive. */
-  <T> T awaitFrom(ServerId server, CompletableFuture<T> future) {
+  public <T> T awaitFrom(ServerId server, CompletableFuture<T> future) {
     return await(
         future,
         () -> {
@@ -90,7 +91,8 @@ public record CompactionContext(
         });
   }
 
-  <T> T await(CompletableFuture<T> future) {
+  /** Waits for a result while this server leads. */
+  public <T> T await(CompletableFuture<T> future) {
     return await(future, this::requireActive);
   }
 

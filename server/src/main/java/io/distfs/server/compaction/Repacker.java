@@ -158,10 +158,10 @@ final class Repacker {
 
   /** Each holder builds its own replica: in parallel, and mostly from its own disk. */
   private BlockInfo build(BlockBuild order, List<ServerId> holders, Capacity capacity) {
-    List<CompletableFuture<Integer>> builds =
+    List<CompletableFuture<BlockBuild.Built>> builds =
         holders.stream().map(holder -> context.builders().apply(holder, order)).toList();
     List<ServerId> durable = new ArrayList<>();
-    Set<Integer> checksums = new HashSet<>();
+    Set<BlockBuild.Built> checksums = new HashSet<>();
     FsException failure = null;
     for (int i = 0; i < holders.size(); i++) {
       try {
@@ -180,19 +180,15 @@ final class Repacker {
     if (checksums.size() != 1) {
       throw new FsException(
           Errno.EIO,
-          "servers %s built block %s with different checksums; test their memory"
+          "servers %s built block %s with different checksums; test their memory, and that all can run code from /tmp"
               .formatted(durable, order.block()));
     }
-    return new BlockInfo(
-        order.block(),
-        (int) order.length(),
-        checksums.iterator().next(),
-        durable,
-        capacity.map().replicas());
+    return order.row(checksums.iterator().next(), durable, capacity.map().replicas());
   }
 
   private boolean account(StateFacts facts, BlockBuild order) {
-    if (facts.block(order.block()) == null) {
+    BlockInfo built = facts.block(order.block());
+    if (built == null) {
       return false;
     }
     long freed =
@@ -200,7 +196,7 @@ final class Repacker {
             .filter(row -> facts.block(row.block()) == null)
             .mapToLong(row -> SparsePlanner.allocated(row.length()))
             .sum();
-    freedBytes.addAndGet(freed - SparsePlanner.allocated(order.length()));
+    freedBytes.addAndGet(freed - SparsePlanner.allocated(built.length()));
     if (freed > 0) {
       freeingUntilNanos = System.nanoTime() + FREEING_NANOS;
     }

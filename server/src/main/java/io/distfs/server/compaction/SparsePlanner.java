@@ -30,7 +30,8 @@ final class SparsePlanner {
   static final int BLOCKS_MAX = 16_384;
 
   private static final Comparator<Candidate> EMPTIEST_FIRST =
-      Comparator.comparingDouble((Candidate each) -> (double) each.usage().bytes() / each.length())
+      Comparator.comparingDouble(
+              (Candidate each) -> (double) each.usage().bytes() / each.row().length())
           .thenComparing(each -> each.usage().block());
 
   private final ExtentTable table;
@@ -41,7 +42,7 @@ final class SparsePlanner {
   private long reclaimableBytes;
   private boolean partial;
 
-  private record Candidate(BlockCensus.Usage usage, int length) {}
+  private record Candidate(BlockCensus.Usage usage, ExtentTable.Referenced row) {}
 
   /** An extent with its file. */
   record Owned(InodeId inode, Extent extent) {}
@@ -81,7 +82,7 @@ final class SparsePlanner {
       return;
     }
     ExtentTable.Referenced row = table.referenced(usage.block());
-    long gain = allocated(row.length()) - allocated(usage.bytes());
+    long gain = allocated(row.storedLength()) - allocated(row.stored(usage.bytes()));
     if (row.references() != usage.extents()
         || gain <= 0
         || !isBelow(usage, row.length(), EAGER_PERCENT)) {
@@ -91,7 +92,7 @@ final class SparsePlanner {
     if (isBelow(usage, row.length(), percent)) {
       liveBytes += usage.bytes();
       extents += usage.extents();
-      best.add(new Candidate(usage, row.length()));
+      best.add(new Candidate(usage, row));
       while (extents > EXTENTS_MAX || best.size() > BLOCKS_MAX) {
         extents -= best.remove().usage().extents();
         partial = true;
@@ -113,7 +114,7 @@ final class SparsePlanner {
     List<List<Owned>> blocks = new ArrayList<>();
     for (Candidate candidate : best.stream().sorted(EMPTIEST_FIRST).toList()) {
       List<Owned> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
-      if (allocatedAfter(ofBlock) < allocated(candidate.length())) {
+      if (allocatedAfter(ofBlock, candidate.row()) < allocated(candidate.row().storedLength())) {
         blocks.add(ofBlock);
       }
     }
@@ -121,13 +122,13 @@ final class SparsePlanner {
   }
 
   /** Each file gets a block of its own, so many small clones can take more than they shared. */
-  private static long allocatedAfter(List<Owned> owners) {
+  private static long allocatedAfter(List<Owned> owners, ExtentTable.Referenced row) {
     Map<InodeId, Long> bytes =
         owners.stream()
             .collect(
                 Collectors.groupingBy(
                     Owned::inode, Collectors.summingLong(each -> each.extent().length())));
-    return bytes.values().stream().mapToLong(SparsePlanner::allocated).sum();
+    return bytes.values().stream().mapToLong(row::stored).map(SparsePlanner::allocated).sum();
   }
 
   private static boolean isBelow(BlockCensus.Usage usage, long length, int percent) {

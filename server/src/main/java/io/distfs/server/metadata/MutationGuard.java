@@ -2,10 +2,13 @@ package io.distfs.server.metadata;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import java.util.List;
 
 /**
  * What the leader refuses before it reaches the log: commands no client may send. Everything else
@@ -21,7 +24,10 @@ final class MutationGuard {
    * @throws FsException EOPNOTSUPP
    */
   static void requireLevel(Mutation mutation, int level) {
-    int wanted = Footprint.of(mutation).kind().level();
+    int wanted =
+        Math.max(
+            Footprint.of(mutation).kind().level(),
+            hasEncodedBlock(mutation) ? FeatureLevel.DATA_SERVICES : FeatureLevel.FIRST);
     if (wanted > level) {
       throw new FsException(
           Errno.EOPNOTSUPP,
@@ -50,5 +56,20 @@ final class MutationGuard {
         }
       }
     }
+  }
+
+  private static boolean hasEncodedBlock(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.WriteData write -> hasEncodedBlock(write.blocks());
+      case Mutation.AppendData append -> hasEncodedBlock(append.blocks());
+      case Mutation.RelocateData move -> hasEncodedBlock(move.blocks());
+      case Mutation.Together all ->
+          all.parts().stream().anyMatch(part -> hasEncodedBlock(part.mutation()));
+      default -> false;
+    };
+  }
+
+  private static boolean hasEncodedBlock(List<BlockInfo> blocks) {
+    return !blocks.isEmpty() && !blocks.stream().allMatch(block -> block.encoding().isPlain());
   }
 }

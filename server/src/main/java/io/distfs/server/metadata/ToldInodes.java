@@ -35,6 +35,7 @@ final class ToldInodes {
           Query.RoomFor _,
           Query.ListSnapshots _,
           Query.StatFilesystem _,
+          Query.GetSavings _,
           Query.OrphansAfter _,
           Query.GetPath _,
           Query.GetSettings _,

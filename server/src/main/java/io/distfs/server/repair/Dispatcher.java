@@ -151,12 +151,7 @@ final class Dispatcher {
     Collections.rotate(sources, rotation++);
     sources.addAll(
         cluster.servers(node -> node.isAvailable() && action.row().bad().contains(node.id())));
-    return new BlockInfo(
-        info.block(),
-        info.length(),
-        info.checksum(),
-        sources.isEmpty() ? action.targets() : sources,
-        info.replicasWanted());
+    return info.withServers(sources.isEmpty() ? action.targets() : sources, info.replicasWanted());
   }
 
   /** Proposes the row changes of all actions that their targets have confirmed. */

@@ -7,13 +7,18 @@ import java.util.List;
 /**
  * What the block table says of one block.
  *
- * @param length bytes, 1..{@link Extent#BLOCK_BYTES_MAX}
+ * @param length stored bytes, 1..{@link Extent#BLOCK_BYTES_MAX}
  * @param checksum CRC32C over the block's CRC32Cs (one per 4 KiB, little-endian, in order)
  * @param servers which servers have forced it, 1..{@link #REPLICAS_MAX}, distinct
  * @param replicasWanted how many there should be; more than {@code servers} means repair is due
  */
 public record BlockInfo(
-    BlockId block, int length, int checksum, List<ServerId> servers, int replicasWanted) {
+    BlockId block,
+    int length,
+    int checksum,
+    List<ServerId> servers,
+    int replicasWanted,
+    BlockEncoding encoding) {
   /** Greatest number of replicas. */
   public static final int REPLICAS_MAX = 7;
 
@@ -24,6 +29,9 @@ public record BlockInfo(
     servers = List.copyOf(servers);
     if (length < 1 || length > Extent.BLOCK_BYTES_MAX) {
       throw new IllegalArgumentException("block length out of range: " + length);
+    }
+    if (encoding.isCompressed() && encoding.frameOffset(encoding.frameBytes().size()) != length) {
+      throw new IllegalArgumentException("block of " + length + " bytes with " + encoding);
     }
     if (servers.isEmpty() || servers.size() > REPLICAS_MAX) {
       throw new IllegalArgumentException("block with " + servers.size() + " servers");
@@ -36,5 +44,33 @@ public record BlockInfo(
     if (replicasWanted < 1 || replicasWanted > REPLICAS_MAX) {
       throw new IllegalArgumentException("block that wants " + replicasWanted + " replicas");
     }
+  }
+
+  /**
+   * A plain block. To change an existing one use {@link #withServers}, which keeps its encoding.
+   */
+  public BlockInfo(
+      BlockId block, int length, int checksum, List<ServerId> servers, int replicasWanted) {
+    this(block, length, checksum, servers, replicasWanted, BlockEncoding.PLAIN);
+  }
+
+  /** Bytes of file data in it, which is what extents address. */
+  public int logicalLength() {
+    return encoding.isCompressed() ? encoding.logicalLength() : length;
+  }
+
+  /** The same block on other servers. */
+  public BlockInfo withServers(List<ServerId> holders, int wanted) {
+    return new BlockInfo(block, length, checksum, holders, wanted, encoding);
+  }
+
+  /** The same stored bytes, described by this encoding. */
+  public BlockInfo withEncoding(BlockEncoding described) {
+    return new BlockInfo(block, length, checksum, servers, replicasWanted, described);
+  }
+
+  /** Whether the rows allow that both hold the same data. Only their bytes can prove it. */
+  public boolean resembles(BlockInfo other) {
+    return length == other.length && checksum == other.checksum && encoding.equals(other.encoding);
   }
 }

@@ -1,14 +1,16 @@
 package io.distfs.shared.maintenance;
 
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import java.util.List;
 
 /**
  * Orders a server to store a new block that is the concatenation of these extents. The response is
- * the block's checksum, once it is durable.
+ * {@link Built}, once it is durable.
  *
  * @param inode the file that the extents belong to
  * @param rows of the blocks that the extents reference, against which the server verifies them
@@ -19,7 +21,30 @@ public record BlockBuild(BlockId block, InodeId inode, List<Extent> sources, Lis
     rows = List.copyOf(rows);
   }
 
-  /** Bytes of the new block. */
+  /** What the server has stored. */
+  public record Built(int checksum, BlockEncoding encoding) {}
+
+  /** The codec of the new block: compressed data stays compressed. */
+  public BlockEncoding.Codec codec() {
+    return rows.stream()
+        .map(BlockInfo::encoding)
+        .filter(BlockEncoding::isCompressed)
+        .map(BlockEncoding::codec)
+        .findFirst()
+        .orElse(BlockEncoding.Codec.NONE);
+  }
+
+  /** The row of the new block. */
+  public BlockInfo row(Built built, List<ServerId> servers, int replicasWanted) {
+    BlockEncoding encoding = built.encoding();
+    int stored =
+        encoding.isCompressed()
+            ? encoding.frameOffset(encoding.frameBytes().size())
+            : (int) length();
+    return new BlockInfo(block, stored, built.checksum(), servers, replicasWanted, encoding);
+  }
+
+  /** Logical bytes of the new block. */
   public long length() {
     return sources.stream().mapToLong(Extent::length).sum();
   }

@@ -75,7 +75,19 @@ public sealed interface Answer {
    * @param spareBytes nobody has reserved; {@link Long#MAX_VALUE} if the leader does not know yet
    * @param newBytes of the ranges asked about have no space yet
    */
-  record Room(long spareBytes, long newBytes) implements Answer {}
+  record Room(long spareBytes, long newBytes, boolean hasSettings) implements Answer {
+    /** Of a filesystem without any settings, where writers need not query them. */
+    public Room(long spareBytes, long newBytes) {
+      this(spareBytes, newBytes, false);
+    }
+  }
+
+  /** Bytes saved in one replica, and blocks that wait to be checked for duplicates. */
+  record Savings(long compressionBytes, long dedupBytes, long dedupPendingBlocks)
+      implements Answer {
+    /** Neither feature is in use. */
+    public static final Savings NONE = new Savings(0, 0, 0);
+  }
 
   /**
    * Snapshots, and the background work on them in the whole filesystem.

@@ -185,6 +185,7 @@ public record Footprint(
       case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ ->
           noInodes(MutationKind.SNAPSHOT_UPKEEP);
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
+      case Mutation.MergeBlocks _ -> noInodes(MutationKind.DEDUP);
       case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
       case Mutation.Access access -> noInodes(kindOf(access.change()));
       case Mutation.Members members -> noInodes(kindOf(members.change()));

@@ -545,6 +545,19 @@ public sealed interface Mutation {
   }
 
   /**
+   * Resolves blocks of the deduplication queue, in order. Entries that are stale or unsafe are
+   * skipped, and their blocks stay queued.
+   */
+  record MergeBlocks(List<BlockMerge> merges) implements Mutation {
+    /** Entries of one command. */
+    public static final int MERGES_MAX = 256;
+
+    public MergeBlocks {
+      merges = List.copyOf(merges);
+    }
+  }
+
+  /**
    * Sets these keys, or removes those given as {@link Setting#INHERIT}. EINVAL, ESTALE, ENOTDIR.
    */
   record ChangeSettings(SettingsOwner owner, Map<Setting, Long> values) implements Mutation {

@@ -47,6 +47,7 @@ public enum MutationKind {
   HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "healing"),
   REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "compaction"),
   ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
+  DEDUP(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, "deduplication"),
   ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
   SPONSOR_KEY(FeatureLevel.SPONSORED_KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
   MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, "membership"),

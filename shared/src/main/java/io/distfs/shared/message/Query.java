@@ -77,8 +77,24 @@ public sealed interface Query {
   /** listxattr: answer {@link Answer.Names}. */
   record ListXattrs(InodeId inode) implements Query {}
 
-  /** Where a range of a regular file lies: answer {@link Answer.Map}. */
-  record GetFileMap(InodeId inode, long offset, long length) implements Query {}
+  /**
+   * Where a range of a regular file lies: answer {@link Answer.Map}.
+   *
+   * @param withCompressed false, as older clients send it, gets EOPNOTSUPP for a range with a
+   *     compressed block
+   */
+  record GetFileMap(InodeId inode, long offset, long length, boolean withCompressed)
+      implements Query {
+    /** As every server understands it. */
+    public GetFileMap(InodeId inode, long offset, long length) {
+      this(inode, offset, length, false);
+    }
+
+    /** As servers with compression understand it. */
+    public GetFileMap includingCompressed() {
+      return new GetFileMap(inode, offset, length, true);
+    }
+  }
 
   /**
    * Whether data may be written there: what of these ranges has no space yet, neither data nor a
@@ -87,8 +103,15 @@ public sealed interface Query {
    * data: reserved space is not lent to it.
    *
    * @param ranges 1..{@link Mutation#SEGMENTS_MAX}
+   * @param withSettings asks for {@link Answer.Room#hasSettings}; older servers respond with
+   *     EBADMSG
    */
-  record RoomFor(InodeId inode, List<ByteRange> ranges) implements Query {
+  record RoomFor(InodeId inode, List<ByteRange> ranges, boolean withSettings) implements Query {
+    /** As every server understands it. */
+    public RoomFor(InodeId inode, List<ByteRange> ranges) {
+      this(inode, ranges, false);
+    }
+
     public RoomFor {
       ranges = List.copyOf(ranges);
     }
@@ -102,6 +125,8 @@ public sealed interface Query {
    * @param after only snapshots with a higher number
    */
   record ListSnapshots(InodeId directory, boolean recursive, long after) implements Query {}
+  /** What compression and deduplication save: {@link Answer.Savings}. */
+  record GetSavings() implements Query {}
 
   /** statfs: answer {@link Answer.Statistics}. */
   record StatFilesystem() implements Query {}

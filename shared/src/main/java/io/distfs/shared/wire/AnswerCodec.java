@@ -15,6 +15,8 @@ public final class AnswerCodec {
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
   private static final int SETTINGS = 18;
+  private static final int ROOM_WITH_SETTINGS = 19;
+  private static final int SAVINGS = 20;
   private static final int LOCK = 16;
   private static final int SNAPSHOTS = 30;
   private static final int ROOM = 13;
@@ -49,6 +51,11 @@ public final class AnswerCodec {
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
       case Answer.Names names -> AnswerFields.write(writer, names);
       case Answer.Map map -> FileMapCodec.write(writer, map.map());
+      case Answer.Savings saved -> {
+        writer.i64(saved.compressionBytes());
+        writer.i64(saved.dedupBytes());
+        writer.i64(saved.dedupPendingBlocks());
+      }
       case Answer.Room room -> {
         writer.u63("spare bytes", room.spareBytes());
         writer.u63("new bytes", room.newBytes());
@@ -73,7 +80,10 @@ public final class AnswerCodec {
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
       case NAMES -> AnswerFields.readNames(reader);
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
-      case ROOM -> new Answer.Room(reader.u63("spare bytes"), reader.u63("new bytes"));
+      case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
+      case ROOM, ROOM_WITH_SETTINGS ->
+          new Answer.Room(
+              reader.u63("spare bytes"), reader.u63("new bytes"), tag == ROOM_WITH_SETTINGS);
       case STATISTICS -> new Answer.Statistics(AnswerFields.readStatistics(reader));
       case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
       case ORPHANS -> AnswerFields.readOrphans(reader);
@@ -93,7 +103,8 @@ public final class AnswerCodec {
       case Answer.Bytes _ -> BYTES;
       case Answer.Names _ -> NAMES;
       case Answer.Map _ -> MAP;
-      case Answer.Room _ -> ROOM;
+      case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
+      case Answer.Savings _ -> SAVINGS;
       case Answer.Statistics _ -> STATISTICS;
       case Answer.Settings _ -> SETTINGS;
       case Answer.Orphans _ -> ORPHANS;

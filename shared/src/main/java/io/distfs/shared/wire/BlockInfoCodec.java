@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
@@ -10,6 +11,9 @@ public final class BlockInfoCodec {
   /** Id, length, checksum, replicas wanted, number of servers, one server. */
   private static final int BYTES_MIN = Long.BYTES + 2 * Integer.BYTES + 2 + Short.BYTES;
 
+  /** Set in the byte of wanted replicas if an encoding follows. Older decoders refuse the value. */
+  private static final int ENCODED = 0x80;
+
   private BlockInfoCodec() {}
 
   /** Writes a block. */
@@ -17,8 +21,34 @@ public final class BlockInfoCodec {
     IdCodec.write(writer, info.block());
     writer.i32(info.length());
     writer.i32(info.checksum());
-    writer.u8(info.replicasWanted());
+    writer.u8(info.replicasWanted() | (info.encoding().isPlain() ? 0 : ENCODED));
     IdCodec.writeServers(writer, info.servers(), BlockInfo.REPLICAS_MAX);
+    if (!info.encoding().isPlain()) {
+      writeEncoding(writer, info.encoding());
+    }
+  }
+
+  static void writeEncoding(WireWriter writer, BlockEncoding encoding) {
+    writer.u8(encoding.codec().number());
+    writer.i32(encoding.logicalLength());
+    writer.count8("frames", encoding.frameBytes().size(), BlockEncoding.FRAMES_MAX);
+    encoding.frameBytes().forEach(writer::i32);
+    writer.flag(encoding.dedup());
+  }
+
+  static BlockEncoding readEncoding(WireReader reader) {
+    try {
+      BlockEncoding.Codec codec = BlockEncoding.Codec.of(reader.u8());
+      int logicalLength = reader.i32();
+      int frames = reader.count8("frames", BlockEncoding.FRAMES_MAX, Integer.BYTES);
+      return new BlockEncoding(
+          codec,
+          logicalLength,
+          Decoding.readAll(reader, frames, WireReader::i32),
+          reader.flag("dedup"));
+    } catch (IllegalArgumentException e) {
+      throw reader.invalid("want the encoding of a block", e);
+    }
   }
 
   /** Reads a block. */
@@ -28,8 +58,13 @@ public final class BlockInfoCodec {
     int checksum = reader.i32();
     int replicasWanted = reader.u8();
     List<ServerId> servers = IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX);
+    BlockEncoding encoding =
+        (replicasWanted & ENCODED) == 0 ? BlockEncoding.PLAIN : readEncoding(reader);
+    // A flag with a plain encoding stays in the value and is refused: older servers could not read
+    // it.
+    int wanted = encoding.isPlain() ? replicasWanted : replicasWanted & ~ENCODED;
     try {
-      return new BlockInfo(block, length, checksum, servers, replicasWanted);
+      return new BlockInfo(block, length, checksum, servers, wanted, encoding);
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want a block of the block table", e);
     }

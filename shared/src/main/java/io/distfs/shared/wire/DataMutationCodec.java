@@ -1,5 +1,7 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.Mutation;
 
 /** Bytes of the mutations that came to a file's data later than the first ones. Stateless. */
@@ -57,5 +59,28 @@ final class DataMutationCodec {
         reader.i64(),
         reader.i64(),
         TimestampCodec.read(reader));
+  }
+
+  static void writeMerges(WireWriter writer, Mutation.MergeBlocks command) {
+    writer.count16("merges", command.merges().size(), Mutation.MergeBlocks.MERGES_MAX);
+    for (BlockMerge merge : command.merges()) {
+      IdCodec.write(writer, merge.block());
+      IdCodec.write(writer, merge.original());
+      writer.i64(merge.version());
+      IdCodec.writeServers(writer, merge.verified(), BlockInfo.REPLICAS_MAX);
+    }
+  }
+
+  static Mutation.MergeBlocks readMerges(WireReader reader) {
+    int count = reader.count16("merges", Mutation.MergeBlocks.MERGES_MAX, 3 * Long.BYTES);
+    return new Mutation.MergeBlocks(Decoding.readAll(reader, count, DataMutationCodec::readMerge));
+  }
+
+  private static BlockMerge readMerge(WireReader reader) {
+    return new BlockMerge(
+        IdCodec.readBlock(reader),
+        IdCodec.readBlock(reader),
+        reader.i64(),
+        IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX));
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
@@ -35,6 +36,9 @@ public final class LayoutAttribute {
   /** Of an answer with the most segments and replicas there can be; more is refused. */
   private static final int BYTES_MAX = 1 << 20;
 
+  /** Frame lengths hardly deflate, so fewer segments fit where blocks are compressed. */
+  private static final int COMPRESSED_SEGMENTS_MAX = 256;
+
   private LayoutAttribute() {}
 
   /** The offset a name asks for, or -1 if it is another attribute's. */
@@ -56,7 +60,8 @@ public final class LayoutAttribute {
   }
 
   /** The value of the attribute. */
-  public static ByteString encode(FileMap map) {
+  public static ByteString encode(FileMap whole) {
+    FileMap map = fitting(whole);
     List<Segment> segments = map.segments().stream().map(LayoutAttribute::blank).toList();
     ByteBuffer answer =
         AnswerCodec.encode(
@@ -70,6 +75,20 @@ public final class LayoutAttribute {
       throw new FsException(Errno.EIO, "a file map cannot be deflated: " + e, e);
     }
     return ByteString.wrap(deflated.toByteArray());
+  }
+
+  private static FileMap fitting(FileMap map) {
+    if (map.segments().size() <= COMPRESSED_SEGMENTS_MAX
+        || map.blocks().stream().allMatch(block -> block.encoding().isPlain())) {
+      return map;
+    }
+    // Blocks are listed in the order of their first extents.
+    List<BlockInfo> blocks = map.blocks().stream().limit(COMPRESSED_SEGMENTS_MAX).toList();
+    return new FileMap(
+        map.attributes(),
+        map.segments().subList(0, COMPRESSED_SEGMENTS_MAX),
+        blocks,
+        map.segments().get(COMPRESSED_SEGMENTS_MAX).offset());
   }
 
   private static Segment blank(Segment segment) {

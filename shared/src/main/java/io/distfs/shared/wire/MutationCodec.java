@@ -46,6 +46,7 @@ public final class MutationCodec {
   private static final int DELETE_SNAPSHOT = 45;
   private static final int PURGE_SNAPSHOTS = 46;
   private static final int INDEX_LINKS = 47;
+  private static final int MERGE_BLOCKS = 34;
   private static final int RAISE_LEVEL = 50;
   private static final int PLACE_BLOCKS = 51;
   private static final int ADMIT_SERVER = 52;
@@ -94,6 +95,7 @@ public final class MutationCodec {
       case Mutation.UnlockOwner unlock -> LockCodec.write(writer, unlock);
       case Mutation.RenameWithWhiteout rename -> NodeMutationCodec.write(writer, rename);
       case Mutation.MakeUnnamed make -> NodeMutationCodec.write(writer, make);
+      case Mutation.MergeBlocks merge -> DataMutationCodec.writeMerges(writer, merge);
       case Mutation.ChangeSettings change -> SettingsCodec.write(writer, change);
       case Mutation.SetFlags set -> InodeMutationCodec.write(writer, set);
       case Mutation.DropPrivileges drop -> InodeMutationCodec.write(writer, drop);
@@ -171,6 +173,7 @@ public final class MutationCodec {
       case INDEX_LINKS -> new Mutation.IndexLinks();
       case NOT_YET -> new Mutation.NotYet();
       case GRANT_INODES_CLOSING -> SessionMutationCodec.readGrantInodes(reader, true);
+      case MERGE_BLOCKS -> DataMutationCodec.readMerges(reader);
       case CHANGE_SETTINGS -> SettingsCodec.readChange(reader);
       case SET_FLAGS -> InodeMutationCodec.readSetFlags(reader);
       case RAISE_LEVEL -> new Mutation.RaiseLevel(reader.u8());
@@ -222,6 +225,7 @@ public final class MutationCodec {
       case Mutation.IndexLinks _ -> INDEX_LINKS;
       case Mutation.RenameWithWhiteout _ -> RENAME_WITH_WHITEOUT;
       case Mutation.MakeUnnamed _ -> MAKE_UNNAMED;
+      case Mutation.MergeBlocks _ -> MERGE_BLOCKS;
       case Mutation.ChangeSettings _ -> CHANGE_SETTINGS;
       case Mutation.SetFlags _ -> SET_FLAGS;
       case Mutation.DropPrivileges drop ->

@@ -21,6 +21,9 @@ public final class QueryCodec {
   private static final int ORPHANS_AFTER = 9;
   private static final int GET_PATH = 10;
   private static final int GET_SETTINGS = 23;
+  private static final int GET_FILE_MAP_COMPRESSED = 24;
+  private static final int ROOM_FOR_SETTINGS = 25;
+  private static final int GET_SAVINGS = 26;
   private static final int FIND_LOCK = 20;
   private static final int LIST_SNAPSHOTS = 30;
   private static final int ROOM_FOR = 15;
@@ -74,18 +77,19 @@ public final class QueryCodec {
       }
       case Query.ListXattrs list -> inode(writer, LIST_XATTRS, list.inode());
       case Query.GetFileMap get -> {
-        inode(writer, GET_FILE_MAP, get.inode());
+        inode(writer, get.withCompressed() ? GET_FILE_MAP_COMPRESSED : GET_FILE_MAP, get.inode());
         writer.u63("offset", get.offset());
         writer.u63("length", get.length());
       }
       case Query.RoomFor room -> {
-        inode(writer, ROOM_FOR, room.inode());
+        inode(writer, room.withSettings() ? ROOM_FOR_SETTINGS : ROOM_FOR, room.inode());
         writer.count16("ranges", room.ranges().size(), Mutation.SEGMENTS_MAX);
         for (ByteRange range : room.ranges()) {
           writer.u63("offset", range.offset());
           writer.u63("length", range.length());
         }
       }
+      case Query.GetSavings _ -> writer.u8(GET_SAVINGS);
       case Query.StatFilesystem _ -> writer.u8(STAT_FILESYSTEM);
       case Query.OrphansAfter after -> {
         writer.u8(ORPHANS_AFTER);
@@ -122,10 +126,14 @@ public final class QueryCodec {
               IdCodec.readInode(reader),
               BytesCodec.read(reader, "xattr name", WireLimits.XATTR_NAME_BYTES_MAX));
       case LIST_XATTRS -> new Query.ListXattrs(IdCodec.readInode(reader));
-      case GET_FILE_MAP ->
+      case GET_FILE_MAP, GET_FILE_MAP_COMPRESSED ->
           new Query.GetFileMap(
-              IdCodec.readInode(reader), reader.u63("offset"), reader.u63("length"));
-      case ROOM_FOR -> readRoomFor(reader);
+              IdCodec.readInode(reader),
+              reader.u63("offset"),
+              reader.u63("length"),
+              tag == GET_FILE_MAP_COMPRESSED);
+      case ROOM_FOR, ROOM_FOR_SETTINGS -> readRoomFor(reader, tag == ROOM_FOR_SETTINGS);
+      case GET_SAVINGS -> new Query.GetSavings();
       case STAT_FILESYSTEM -> new Query.StatFilesystem();
       case ORPHANS_AFTER ->
           new Query.OrphansAfter(
@@ -160,10 +168,11 @@ public final class QueryCodec {
     return new Query.ReadDirectories(Decoding.readAll(reader, count, IdCodec::readInode));
   }
 
-  private static Query.RoomFor readRoomFor(WireReader reader) {
+  private static Query.RoomFor readRoomFor(WireReader reader, boolean withSettings) {
     InodeId inode = IdCodec.readInode(reader);
     int count = reader.count16("ranges", Mutation.SEGMENTS_MAX, RANGE_BYTES);
-    return new Query.RoomFor(inode, Decoding.readAll(reader, count, QueryCodec::readRange));
+    return new Query.RoomFor(
+        inode, Decoding.readAll(reader, count, QueryCodec::readRange), withSettings);
   }
 
   private static ByteRange readRange(WireReader reader) {

@@ -36,13 +36,19 @@ public final class RepackCodec {
   }
 
   /** The response to {@code BLOCK_BUILD}. */
-  public static ByteBuffer encodeChecksum(int checksum) {
-    return Decoding.encode(checksum, WireWriter::i32);
+  public static ByteBuffer encodeBuilt(BlockBuild.Built built) {
+    WireWriter writer = new WireWriter();
+    writer.i32(built.checksum());
+    BlockInfoCodec.writeEncoding(writer, built.encoding());
+    return writer.toBuffer();
   }
 
-  /** Reverses {@link #encodeChecksum}. */
-  public static int decodeChecksum(ByteBuffer bytes) {
-    return Decoding.decode("checksum of a built block", bytes, WireReader::i32);
+  /** Reverses {@link #encodeBuilt}. */
+  public static BlockBuild.Built decodeBuilt(ByteBuffer bytes) {
+    return Decoding.decode(
+        "built block",
+        bytes,
+        reader -> new BlockBuild.Built(reader.i32(), BlockInfoCodec.readEncoding(reader)));
   }
 
   static void write(WireWriter writer, Mutation.Repack repack) {

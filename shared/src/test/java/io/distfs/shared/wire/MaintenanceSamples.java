@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
@@ -58,8 +59,8 @@ final class MaintenanceSamples {
             RepackCodec::decodeBuild),
         new Sample<>(
             "maintenance/build-reply",
-            0x1234_5678,
-            RepackCodec::encodeChecksum,
-            RepackCodec::decodeChecksum));
+            new BlockBuild.Built(0x1234_5678, BlockEncoding.PLAIN),
+            RepackCodec::encodeBuilt,
+            RepackCodec::decodeBuilt));
   }
 }

@@ -29,6 +29,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
+import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
@@ -165,6 +166,10 @@ final class MutationSamples {
         new Mutation.ChangeSettings(
             SettingsOwner.of(new InodeId(34)),
             Map.of(Setting.COMPRESSION, 1L, Setting.TRASH, Setting.INHERIT)));
+    all.put(
+        "merge-blocks",
+        new Mutation.MergeBlocks(
+            List.of(new BlockMerge(new BlockId(9), new BlockId(8), 2, List.of(new ServerId(3))))));
     all.put("raise-level", new Mutation.RaiseLevel(3));
     all.put(
         "place-blocks",

@@ -66,6 +66,9 @@ final class ReplySamples {
   static Map<String, Query> queries() {
     Map<String, Query> all = new LinkedHashMap<>();
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
+    all.put("get-savings", new Query.GetSavings());
+    all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
+    all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
     all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
@@ -115,6 +118,8 @@ final class ReplySamples {
     all.put("names", new Answer.Names(List.of(ByteString.of("user.k"), ByteString.of("user.l"))));
     all.put(
         "map", new Answer.Map(new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288)));
+    all.put("savings", new Answer.Savings(1, 2, 3));
+    all.put("room-with-settings", new Answer.Room(1, 2, true));
     all.put("room", new Answer.Room(1L << 30, 513));
     all.put(
         "statistics",

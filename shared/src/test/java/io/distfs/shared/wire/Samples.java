@@ -7,6 +7,7 @@ import static io.distfs.shared.wire.Values.MAP;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
@@ -124,6 +125,20 @@ final class Samples {
             "block/copy",
             new BlockCopy(
                 new BlockInfo(BLOCK, 8704, 0x1234_5678, List.of(new ServerId(2)), 3), 17, true),
+            CopyCodec::encode,
+            CopyCodec::decode),
+        new Sample<>(
+            "block/copy-encoded",
+            new BlockCopy(
+                new BlockInfo(
+                    new BlockId(9),
+                    80,
+                    7,
+                    List.of(new ServerId(2)),
+                    3,
+                    new BlockEncoding(BlockEncoding.Codec.ZSTD, 8192, List.of(80), true)),
+                0,
+                false),
             CopyCodec::encode,
             CopyCodec::decode),
         new Sample<>(

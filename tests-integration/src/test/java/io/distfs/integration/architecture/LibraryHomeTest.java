@@ -16,6 +16,7 @@ class LibraryHomeTest {
   private static final String NETTY = "io.netty..";
   private static final String TLS = "javax.net.ssl..";
   private static final String[] JRAFT = {"com.alipay..", "com.google.protobuf..", "com.lmax.."};
+  private static final String CODECS = "io.airlift.compress..";
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] JNR = {"jnr..", "com.kenai.jffi..", "ru.serce.jnrfuse.."};
   private static final String PROMETHEUS = "io.prometheus..";
@@ -57,6 +58,9 @@ class LibraryHomeTest {
           .dependOnClassesThat()
           .resideInAPackage(ROCKSDB);
 
+  @ArchTest
+  static final ArchRule codecsLiveInCompress = home("io.distfs.shared.compress..", CODECS);
+
   @ArchTest static final ArchRule jnrLivesInItsAdapter = home("io.distfs.mount.jnr..", JNR);
 
   @ArchTest
@@ -90,6 +94,7 @@ class LibraryHomeTest {
                       TLS,
                       ROCKSDB,
                       JACKSON,
+                      CODECS,
                       PROMETHEUS,
                       PICOCLI,
                       LOGBACK)

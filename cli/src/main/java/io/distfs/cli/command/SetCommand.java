@@ -1,0 +1,93 @@
+package io.distfs.cli.command;
+
+import io.distfs.cli.place.MountedDirectory;
+import io.distfs.cli.view.SettingsView;
+import io.distfs.client.admin.AdminSession;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingText;
+import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.wire.DirectoryAttribute;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code distfs set DIR KEY=VALUE...}: changes the settings of a directory. */
+@Command(
+    name = "set",
+    mixinStandardHelpOptions = true,
+    description = "Change a directory's compression, deduplication, snapshots, quota or trash.",
+    footerHeading = "%nKeys (each also takes off, and inherit to remove the setting):%n",
+    footer = {
+      "  compression=zstd|lz4|on    Compress new data. Inherited.",
+      "  dedup=on                   Deduplicate new data. Inherited.",
+      "  snapshots=PERIOD:N,...     Keep N minutely, hourly, daily, weekly, monthly.",
+      "  quota=SIZE                 Limit the bytes in this tree.",
+      "  quota-files=COUNT          Limit the inodes in this tree.",
+      "  trash=DAYSd                Keep removed files in /.trash. Inherited."
+    })
+final class SetCommand implements Callable<Integer> {
+  /** Mounts cache the settings for new data this long. */
+  private static final Duration CACHED = Duration.ofSeconds(1);
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+  private Path path = Path.of(".");
+
+  @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE", description = "Settings.")
+  private List<String> assignments = new ArrayList<>();
+
+  @Mixin private ClusterOptions options = new ClusterOptions();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Map<Setting, Long> values;
+    try {
+      values = SettingText.parseAssignments(assignments);
+    } catch (FsException e) {
+      options.tell("distfs: " + e.detail());
+      return ExitCodes.USAGE;
+    }
+    MountedDirectory directory = MountedDirectory.of(path);
+    SettingsView view;
+    try (AdminSession session = new AdminSession(options.servers(directory.path()), "distfs set")) {
+      change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
+      view =
+          new SettingsView(
+              DirectoryAttribute.describe(directory.inode(), session.metadata()::query));
+    }
+    if (values.containsKey(Setting.COMPRESSION) || values.containsKey(Setting.DEDUP)) {
+      Thread.sleep(CACHED);
+    }
+    if (values.getOrDefault(Setting.COMPRESSION, Setting.OFF) > Setting.OFF) {
+      options.tell(
+          "Data written from now on is compressed. Mounts older than 0.2.0 cannot read it.");
+    }
+    options.print(view::json, () -> "");
+    return ExitCodes.OK;
+  }
+
+  private void change(AdminSession session, Mutation change) throws IOException {
+    try {
+      Result _ = session.metadata().mutate(change);
+    } catch (FsException e) {
+      String reason =
+          switch (e.errno()) {
+            case EBADMSG, EOPNOTSUPP ->
+                "the feature level is not enabled; upgrade all servers, then run 'distfs upgrade --now'";
+            case EROFS -> "snapshots are read-only";
+            case ESTALE -> "the directory was removed";
+            default -> throw e;
+          };
+      throw new IOException("cannot change the settings of " + path + ": " + reason, e);
+    }
+  }
+}

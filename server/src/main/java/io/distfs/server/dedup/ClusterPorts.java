@@ -1,0 +1,87 @@
+package io.distfs.server.dedup;
+
+import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.namespace.DedupTable;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.replication.ReplicaReader;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockCopy;
+import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.Mutation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@link DedupPorts} of a running server. Waits end when it stops leading. Thread-safe. */
+record ClusterPorts(
+    CompactionContext context,
+    ReplicaReader replicas,
+    BiFunction<ServerId, BlockCopy, CompletableFuture<?>> copies)
+    implements DedupPorts {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPorts.class);
+
+  @Override
+  public boolean isActive() {
+    return context.isActive() && context.state().level() >= FeatureLevel.DATA_SERVICES;
+  }
+
+  @Override
+  public <T> T read(Function<DedupTable, T> reading) {
+    try (MetaStore.Snapshot snapshot = context.state().snapshot()) {
+      return reading.apply(new DedupTable(snapshot));
+    }
+  }
+
+  @Override
+  public ClusterMap map() {
+    return context.state().clusterMap();
+  }
+
+  @Override
+  public ByteBuffer bytes(BlockInfo block) {
+    return replicas.assemble(block);
+  }
+
+  /**
+   * Waits for no deletions: a server is listed only after those of this block are done, and a later
+   * one changes the row's version, which voids the merge.
+   */
+  @Override
+  public List<ServerId> verify(BlockInfo block) {
+    Map<ServerId, CompletableFuture<?>> orders = new LinkedHashMap<>();
+    block
+        .servers()
+        .forEach(
+            server -> orders.put(server, copies.apply(server, new BlockCopy(block, 0, false))));
+    List<ServerId> intact = new ArrayList<>();
+    orders.forEach(
+        (server, order) -> {
+          try {
+            var _ = context.awaitFrom(server, order);
+            intact.add(server);
+          } catch (FsException e) {
+            LOG.debug("server {} has not verified block {}: {}", server, block.block(), e.detail());
+          }
+        });
+    return intact;
+  }
+
+  @Override
+  public void commit(Mutation.MergeBlocks command) {
+    Errno errno = context.await(context.commands().propose(command)).errno();
+    if (errno != Errno.OK) {
+      throw new FsException(errno, "merging blocks was refused");
+    }
+  }
+}

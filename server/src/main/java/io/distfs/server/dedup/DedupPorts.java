@@ -1,0 +1,29 @@
+package io.distfs.server.dedup;
+
+import io.distfs.server.namespace.DedupTable;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.Mutation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
+
+/** What deduplication needs of the cluster. Every method may block, and throw an FsException. */
+interface DedupPorts {
+  /** Whether this server leads, at the feature level of data services. */
+  boolean isActive();
+
+  /** Reads one view of the state. */
+  <T> T read(Function<DedupTable, T> reading);
+
+  ClusterMap map();
+
+  /** The stored bytes, verified against the row. EIO if no replica has them. */
+  ByteBuffer bytes(BlockInfo block);
+
+  /** Has the holders read the block from their disks; returns those on which it is intact. */
+  List<ServerId> verify(BlockInfo block);
+
+  void commit(Mutation.MergeBlocks command);
+}

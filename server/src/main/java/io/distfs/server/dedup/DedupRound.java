@@ -1,0 +1,88 @@
+package io.distfs.server.dedup;
+
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockMerge;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides about one batch of queued blocks. A checksum only finds candidates: blocks are merged
+ * when all their bytes are equal. Used once, by one thread.
+ */
+final class DedupRound {
+  /** CRC32C collisions are easy to construct, so the reads for one block are bounded. */
+  private static final int CANDIDATES_MAX = 4;
+
+  private final DedupPorts ports;
+  private final List<BlockMerge> merges = new ArrayList<>();
+  private final List<BlockRow> unique = new ArrayList<>();
+  private final Map<BlockRow, List<ServerId>> verified = new HashMap<>();
+  private @Nullable FsException obstacle;
+
+  DedupRound(DedupPorts ports) {
+    this.ports = ports;
+  }
+
+  /** The verdicts so far, in the order in which they must be applied. */
+  List<BlockMerge> merges() {
+    return merges;
+  }
+
+  /** Why a block had to stay in the queue, or null. */
+  @Nullable FsException obstacle() {
+    return obstacle;
+  }
+
+  void decide(BlockRow block) {
+    try {
+      for (BlockRow original : candidates(block.info())) {
+        if (haveEqualBytes(block.info(), original.info())) {
+          merges.add(
+              new BlockMerge(
+                  block.block(), original.block(), original.version(), verify(original)));
+          return;
+        }
+      }
+      unique.add(block);
+      merges.add(BlockMerge.unique(block.block()));
+    } catch (FsException e) {
+      obstacle = e;
+    }
+  }
+
+  private List<BlockRow> candidates(BlockInfo block) {
+    List<BlockRow> indexed = ports.read(table -> table.candidates(block, CANDIDATES_MAX));
+    return Stream.concat(indexed.stream(), unique.stream())
+        .filter(other -> other.info().resembles(block))
+        .limit(CANDIDATES_MAX)
+        .toList();
+  }
+
+  private boolean haveEqualBytes(BlockInfo block, BlockInfo original) {
+    try {
+      return ports.bytes(block).equals(ports.bytes(original));
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO) {
+        throw e;
+      }
+      return false; // lost or deleted: waiting would not help
+    }
+  }
+
+  private List<ServerId> verify(BlockRow original) {
+    List<ServerId> intact = verified.computeIfAbsent(original, row -> ports.verify(row.info()));
+    if (!ports.read(table -> table.areEnough(original, intact, ports.map()))) {
+      throw new FsException(
+          Errno.EAGAIN, "block " + original.block() + " lacks replicas; see 'distfs servers'");
+    }
+    return intact;
+  }
+}

@@ -1,0 +1,127 @@
+package io.distfs.server.dedup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.server.namespace.Clusters;
+import io.distfs.server.namespace.DedupTable;
+import io.distfs.server.namespace.Scenario;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockEncoding;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.Mutation;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The leader's decisions, on the real state machine. All blocks here have the same checksum. */
+class DeduplicatorTest implements DedupPorts {
+  private final Scenario fs = new Scenario();
+  private final InodeId file = fs.create(InodeId.ROOT, "file");
+  private final Map<BlockId, ByteBuffer> contents = new HashMap<>();
+  private long now;
+  private int serversUp = 3;
+  private final Deduplicator deduplicator = new Deduplicator(this, () -> now);
+
+  @BeforeEach
+  void enable() {
+    assertThat(fs.system(new Mutation.RaiseLevel(FeatureLevel.DATA_SERVICES)).errno())
+        .isEqualTo(Errno.OK);
+  }
+
+  private BlockId write(int offset, int content) {
+    BlockInfo block = fs.block(1).withEncoding(BlockEncoding.PLAIN.withDedup(true));
+    contents.put(block.block(), ByteBuffer.wrap(new byte[] {(byte) content}));
+    fs.ok(
+        new Mutation.WriteData(
+            file,
+            List.of(new Extent(offset, 1, block.block(), 0)),
+            List.of(block),
+            Timestamp.EPOCH));
+    return block.block();
+  }
+
+  private List<BlockId> blocksAfterRun() {
+    now += Deduplicator.OBSTACLE_PAUSE_NANOS;
+    deduplicator.run();
+    deduplicator.run();
+    return fs.map(file).segments().stream().map(segment -> ((Extent) segment).block()).toList();
+  }
+
+  @Test
+  void onlyEqualBytesAreMergedWithinARoundAndAcrossRounds() {
+    BlockId one = write(0, 1);
+    BlockId two = write(1, 2);
+    var _ = write(2, 1);
+    assertThat(blocksAfterRun()).containsExactly(one, two, one);
+
+    var _ = write(3, 2);
+    assertThat(blocksAfterRun()).containsExactly(one, two, one, two);
+    assertThat(deduplicator.activities()).isEmpty();
+  }
+
+  @Test
+  void duplicateWaitsUntilItsOriginalHasAllReplicas() {
+    BlockId original = write(0, 1);
+    BlockId copy = write(1, 1);
+    serversUp = 2;
+    assertThat(blocksAfterRun()).containsExactly(original, copy);
+    assertThat(deduplicator.activities()).singleElement().asString().contains("lacks replicas");
+
+    serversUp = 3;
+    assertThat(blocksAfterRun()).containsExactly(original, original);
+  }
+
+  @Test
+  void copyOfALostBlockIsKept() {
+    BlockId lost = write(0, 1);
+    BlockId copy = write(1, 1);
+    contents.remove(lost);
+
+    assertThat(blocksAfterRun()).containsExactly(lost, copy);
+    assertThat(deduplicator.activities()).isEmpty();
+  }
+
+  @Override
+  public boolean isActive() {
+    return true;
+  }
+
+  @Override
+  public <T> T read(Function<DedupTable, T> reading) {
+    return reading.apply(new DedupTable(fs.store()));
+  }
+
+  @Override
+  public ClusterMap map() {
+    return Clusters.ofThree();
+  }
+
+  @Override
+  public ByteBuffer bytes(BlockInfo block) {
+    return Optional.ofNullable(contents.get(block.block()))
+        .orElseThrow(() -> new FsException(Errno.EIO, "lost"));
+  }
+
+  @Override
+  public List<ServerId> verify(BlockInfo block) {
+    return block.servers().subList(0, serversUp);
+  }
+
+  @Override
+  public void commit(Mutation.MergeBlocks command) {
+    assertThat(fs.system(command).errno()).isEqualTo(Errno.OK);
+  }
+}
