@@ -14,6 +14,7 @@ import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.BlockCodec;
 import java.time.Duration;
@@ -21,10 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Copies a block from another server into the own store. Thread-safe; blocks for as long as the
- * network and the disk take, each answer within {@link #PIECE_LIMIT}.
+ * network and the disk take, until a source makes no progress for {@link #PIECE_LIMIT}.
  *
  * <p>What counts is the checksum in the block's row, not what the source says of itself: a copy
  * that has rotted with its checksums does not spread.
@@ -38,6 +40,7 @@ public final class BlockFetch {
 
   private final RpcClient rpc;
   private final BlockStore store;
+  private final AtomicInteger receiving = new AtomicInteger();
 
   /** Copies by way of these, which stay the caller's. */
   public BlockFetch(RpcClient rpc, BlockStore store) {
@@ -73,14 +76,7 @@ public final class BlockFetch {
     int offset = writer.position();
     int bytes = Math.min(PIECE_BYTES, writer.length() - offset);
     BlockRead wanted = new BlockRead(writer.block(), offset, bytes);
-    var answer =
-        await(
-            rpc.call(
-                source,
-                Lane.BULK,
-                MessageKind.BLOCK_READ,
-                RpcClient.Outgoing.of(BlockCodec.encodeRead(wanted)),
-                PIECE_LIMIT));
+    Reply answer = receive(source, wanted);
     try (Payload payload = answer.payload()) {
       BlockRead.Reply reply = BlockCodec.decodeReadReply(answer.header());
       if (reply.offset() != offset || payload.bytes() != bytes) {
@@ -92,6 +88,21 @@ public final class BlockFetch {
       writer.write(offset, Payloads.contiguous(payload), reply.checksums());
       return reply.checksums();
     }
+  }
+
+  private Reply receive(HostPort source, BlockRead wanted) {
+    var request = RpcClient.Outgoing.of(BlockCodec.encodeRead(wanted));
+    receiving.incrementAndGet();
+    try {
+      return await(rpc.call(source, Lane.BULK, MessageKind.BLOCK_READ, request, PIECE_LIMIT));
+    } finally {
+      receiving.decrementAndGet();
+    }
+  }
+
+  /** Whether a copy waits for the network, which times out by itself, unlike a hung disk. */
+  boolean isReceiving() {
+    return receiving.get() > 0;
   }
 
   private static <T> T await(CompletableFuture<T> future) {

@@ -50,6 +50,7 @@ public final class CopyService {
     try {
       BlockCopy order = CopyCodec.decode(request.header());
       pool.execute(() -> answer(order, responder));
+      responder.reportProgressWhile(keeper::isReceiving);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
     } catch (RejectedExecutionException e) {

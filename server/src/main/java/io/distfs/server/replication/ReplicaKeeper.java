@@ -45,6 +45,11 @@ public final class ReplicaKeeper {
     }
   }
 
+  /** See {@link BlockFetch#isReceiving}. */
+  boolean isReceiving() {
+    return fetch.isReceiving();
+  }
+
   private boolean verify(BlockInfo row) {
     try {
       store.verifyOnDisk(row);

@@ -131,7 +131,8 @@ public record ClusterScrub(
                 .forEach(
                     ExtentTable.Inodes.ALL,
                     (inode, extent) -> {
-                      if (files.size() < JobProgress.FILES_MAX && blocks.contains(table.holderOf(extent))) {
+                      if (files.size() < JobProgress.FILES_MAX
+                          && blocks.contains(table.holderOf(extent))) {
                         files.add(inode);
                       }
                     });

@@ -125,6 +125,7 @@ public sealed interface Query {
    * @param after only snapshots with a higher number
    */
   record ListSnapshots(InodeId directory, boolean recursive, long after) implements Query {}
+
   /** What compression and deduplication save: {@link Answer.Savings}. */
   record GetSavings() implements Query {}
 
