@@ -19,6 +19,7 @@ assemble_tree() { # TREE ARCHITECTURE
   # The one key that has no default is where the service may write.
   sed 's|^#data:$|data: /var/lib/distfs/server|' "$root/conf/server.yaml" >"$tree/etc/distfs/server.yaml"
   cp "$root/conf/mount.yaml" "$tree/etc/distfs/"
+  install -Dm 644 -t "$tree/share/doc/distfs/monitoring" "$root"/conf/monitoring/*
   cp "$root"/systemd/* "$tree/systemd/"
   install -Dm 644 "$root/packaging/needrestart.conf" "$tree/etc/needrestart/conf.d/distfs.conf"
   install -Dm 644 "$root/bin/completion/distfs.bash" "$tree/share/bash-completion/completions/distfs"

@@ -15,7 +15,7 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status servers copies heal rebalance get set info stat verify upgrade token keys generate-completion help
+    _distfs_words "status health servers copies heal rebalance get set info stat verify upgrade token keys generate-completion help
       --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"

@@ -1,9 +1,11 @@
 package io.distfs.server;
 
 import io.distfs.server.metadata.LeaderDuties;
+import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.metadata.LeaseService;
 import io.distfs.server.metadata.LockService;
 import io.distfs.server.metadata.MetadataService;
+import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.shared.transport.MessageKind;
@@ -51,6 +53,10 @@ final class MetadataServices {
 
   SystemCommands commands() {
     return commands;
+  }
+
+  LeaderFigures figures(MetadataState state) {
+    return LeaderFigures.of(metadata, state);
   }
 
   LeaseService leases() {

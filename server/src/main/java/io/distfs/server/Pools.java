@@ -1,8 +1,9 @@
 package io.distfs.server;
 
+import io.distfs.shared.metrics.MeasuredPool;
+import io.distfs.shared.metrics.Metrics;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,8 +14,10 @@ final class Pools {
   private Pools() {}
 
   /** As {@link #bounded}, stopped with all else. */
-  static ExecutorService of(Closing closing, String name, int threads, int queued) {
-    ExecutorService pool = bounded(name, threads, queued);
+  static ExecutorService of(
+      Closing closing, Metrics metrics, String name, int threads, int queued) {
+    MeasuredPool pool = bounded(name, threads, queued);
+    pool.export(metrics, name.replace("distfs-", ""));
     closing.add(name + " pool", () -> stop(pool));
     return pool;
   }
@@ -24,14 +27,11 @@ final class Pools {
    * at once: later the system may have no thread to give, and who waits for the task would wait for
    * ever.
    */
-  static ExecutorService bounded(String name, int threads, int queued) {
+  static MeasuredPool bounded(String name, int threads, int queued) {
     AtomicInteger number = new AtomicInteger();
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
+    MeasuredPool pool =
+        new MeasuredPool(
             threads,
-            threads,
-            0,
-            TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(queued),
             task ->
                 Thread.ofPlatform().name(name + "-" + number.incrementAndGet()).unstarted(task));

@@ -90,6 +90,7 @@ final class RepairServices {
             self, core.peers(), store, new BlockFetch(core.rpc(), store), blocks.replicas());
     orders =
         new CopyService(blocks.reclaimer(), keeper, core.pools().copiers(), transfers::idleNanos);
+    core.exportMaintenance("repair", orders::bytes);
     badReplicas = new ReplicaReports(self, messages::reportBad);
     store.onDamage(badReplicas::report);
     strays = new ReplicaReports(self, messages::reportStrays);

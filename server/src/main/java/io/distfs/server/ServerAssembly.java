@@ -205,7 +205,7 @@ public final class ServerAssembly implements AutoCloseable {
     BlockStore blocks = closing.add("block store", openBlocks(folder, space));
 
     // Pools, network, consensus.
-    ServerPools pools = ServerPools.start(closing);
+    ServerPools pools = ServerPools.start(closing, metrics);
     network.follow(keys, peers);
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     RpcMetrics rpcMetrics = new RpcMetrics(metrics);
@@ -330,6 +330,10 @@ public final class ServerAssembly implements AutoCloseable {
     upkeep.schedule(closing, chores);
     repairs.schedule(closing);
 
+    MonitoringServices monitoring =
+        new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);
+    monitoring.schedule(closing, chores);
+
     // From here on requests come in.
     Map<MessageKind, RequestHandler> adminHandlers =
         new EnumMap<>(members.adminHandlers(upgrades, maintenance));
@@ -338,6 +342,7 @@ public final class ServerAssembly implements AutoCloseable {
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
+    handlers.putAll(monitoring.handlers());
     handlers.putAll(blockServices.handlers());
     handlers.putAll(upkeep.handlers());
     handlers.putAll(repairs.handlers(members.relay()));

@@ -10,7 +10,9 @@ import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.NettyRpcClient;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** What the services of one server share. {@link ServerAssembly} owns and closes all of it. */
 record ServerCore(
@@ -32,5 +34,13 @@ record ServerCore(
 
   LiveSettings live() {
     return settings.live().get();
+  }
+
+  void exportMaintenance(String activity, LongSupplier bytes) {
+    metrics.totals(
+        "maintenance_bytes_total",
+        "Data that background work has processed.",
+        List.of("activity"),
+        out -> out.add((double) bytes.getAsLong(), activity));
   }
 }

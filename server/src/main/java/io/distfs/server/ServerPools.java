@@ -3,6 +3,7 @@ package io.distfs.server;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
+import io.distfs.shared.metrics.Metrics;
 import java.util.concurrent.ExecutorService;
 
 /** The thread pools of a server. They outlive the network and Raft, which hand them tasks. */
@@ -33,15 +34,15 @@ record ServerPools(
   /** A leader orders one at a time; the others are of its predecessors. */
   private static final int BUILDS_QUEUED_MAX = 4;
 
-  static ServerPools start(Closing closing) {
+  static ServerPools start(Closing closing, Metrics metrics) {
     return new ServerPools(
-        Pools.of(closing, "distfs-read", READERS, READS_QUEUED_MAX),
-        Pools.of(closing, "distfs-keep-alive", 1, READS_QUEUED_MAX),
-        Pools.of(closing, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
-        Pools.of(closing, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
-        Pools.of(closing, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
-        Pools.of(closing, "distfs-verify", 1, VerifyService.QUEUED_MAX),
-        Pools.of(closing, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
-        Pools.of(closing, "distfs-block-build", 1, BUILDS_QUEUED_MAX));
+        Pools.of(closing, metrics, "distfs-read", READERS, READS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-keep-alive", 1, READS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-verify", 1, VerifyService.QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-block-build", 1, BUILDS_QUEUED_MAX));
   }
 }

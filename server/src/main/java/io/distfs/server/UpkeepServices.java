@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 
 /**
@@ -57,6 +58,7 @@ final class UpkeepServices {
   private final BlockBuilder builder;
   private final Scrubber scrubber;
   private final Deduplicator deduplicator;
+  private final LongAdder compactedBytes = new LongAdder();
   private volatile boolean stopped;
 
   UpkeepServices(
@@ -96,6 +98,12 @@ final class UpkeepServices {
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
+    core.exportMaintenance("scrub", scrubber::bytesRead);
+    core.exportMaintenance("compaction", compactedBytes::sum);
+  }
+
+  boolean isScrubOverdue() {
+    return scrubber.isOverdue();
   }
 
   Map<MessageKind, RequestHandler> handlers() {
@@ -170,7 +178,12 @@ final class UpkeepServices {
 
   private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
     return call(server, MessageKind.BLOCK_BUILD, RepackCodec.encodeBuild(order), BUILD_LIMIT)
-        .thenApply(RepackCodec::decodeBuilt);
+        
+        .thenApply(
+            reply -> {
+              compactedBytes.add(order.length());
+              return RepackCodec.decodeBuilt(reply);
+            });
   }
 
   private CompletableFuture<ScrubReport> pollScrub(ServerId server, ScrubRequest request) {

@@ -24,6 +24,7 @@ import picocli.CommandLine.HelpCommand;
     },
     subcommands = {
       StatusCommand.class,
+      HealthCommand.class,
       ServersCommand.class,
       CopiesCommand.class,
       HealCommand.class,

@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
@@ -41,20 +42,7 @@ public final class ClusterView {
 
   /** What is wrong, a sentence each; empty if all is well. */
   public List<String> problems() {
-    List<String> problems = new ArrayList<>();
-    if (state.leader() == null) {
-      problems.add("no leader: a majority of the servers must be running");
-    } else if (state.reports().isEmpty()) {
-      problems.add("the leader does not answer");
-    } else {
-      state.map().servers().forEach(server -> addProblem(server, problems));
-      RepairView repair = repair();
-      if (repair != null) {
-        repair.addProblems(problems);
-      }
-    }
-    activities.stream().filter(Activity::problem).map(Activity::detail).forEach(problems::add);
-    return problems;
+    return Health.problems(state, activities);
   }
 
   /** {@code distfs status} for people. */
@@ -242,22 +230,6 @@ public final class ClusterView {
             .mapToInt(member -> Math.max(0, member.report().program().levelHighest()))
             .min()
             .orElse(0);
-  }
-
-  private void addProblem(ServerInfo server, List<String> problems) {
-    ClusterState.Member member = member(server.id());
-    String who = "server " + server.id() + " at " + server.address();
-    if (member == null) {
-      problems.add(who + " has not reported to the leader: it is down, or just starts");
-    } else if (!member.alive()) {
-      problems.add(who + " has not reported for " + Units.age(member.ageMillis()));
-    } else if (member.report().diskFull()) {
-      problems.add(
-          who + " has a full disk: too little is left for metadata to grow; make room there");
-    } else if (member.report().opening()) {
-      problems.add(
-          who + " still reads the tables of its block files; others answer for its blocks");
-    }
   }
 
   /** Empty unless a leader with self-healing has responded. */

@@ -39,20 +39,6 @@ record RepairView(RepairStatus status) {
     return count == 1 ? "1 block has" : Units.count(count) + " blocks have";
   }
 
-  /** What an administrator has to know at once. */
-  void addProblems(List<String> problems) {
-    if (status.withoutCopy() > 0) {
-      problems.add(
-          blocks(status.withoutCopy())
-              + " no copy on any server of the cluster: reading them fails until one that has it"
-              + " returns; 'distfs verify' names the files");
-    }
-    if (status.withOneCopy() > 0) {
-      problems.add(
-          blocks(status.withOneCopy()) + " only one copy: stop no server until more are made");
-    }
-  }
-
   Map<String, Long> json() {
     Map<String, Long> json = new LinkedHashMap<>();
     json.put("blocksWithoutCopy", status.withoutCopy());

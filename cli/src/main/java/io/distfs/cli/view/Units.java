@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.config.TimeSpan;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -25,11 +26,7 @@ public final class Units {
 
   /** About how long something will take. */
   public static String duration(long seconds) {
-    long minutes = Math.round(seconds / 60.0);
-    if (seconds < 100) {
-      return seconds + " s";
-    }
-    return minutes < 100 ? minutes + " min" : Math.round(minutes / 60.0) + " h";
+    return TimeSpan.about(seconds);
   }
 
   /** A point in time, to the minute. */

@@ -325,8 +325,11 @@ public final class AdminClient implements AutoCloseable {
   }
 
   ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {
-    HostPort leader = leader(clusterState()).address();
-    return call(leader, kind, header, limit(leader));
+    return ask(leader(clusterState()).address(), kind, header);
+  }
+
+  ByteBuffer ask(HostPort server, MessageKind kind, ByteBuffer header) {
+    return call(server, kind, header, limit(server));
   }
 
   private static Duration limit(HostPort server) {

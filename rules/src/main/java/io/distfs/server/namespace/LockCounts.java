@@ -49,4 +49,9 @@ final class LockCounts {
     }
     return inodes;
   }
+
+  static long total(MetaReader reader, SessionId session) {
+    byte[] count = reader.get(Table.LOCK_COUNT, Keys.of(session.value()));
+    return count == null ? 0 : NumberCodec.decode(count);
+  }
 }

@@ -119,6 +119,13 @@ public final class StateFacts {
     return records.counters().blocks;
   }
 
+  /** Locks that all sessions hold. */
+  public long lockCount() {
+    return sessions().stream()
+        .mapToLong(each -> LockCounts.total(records.reader(), each.session()))
+        .sum();
+  }
+
   /** Sessions that are open. */
   public long sessionCount() {
     return records.counters().sessions;

@@ -113,7 +113,10 @@ final class BlockReads {
     boolean kept = false;
     try {
       requireRange(held, offset, length);
+      long began = System.nanoTime();
       PinnedBlock pinned = slice(held, offset, length, verified);
+      counters.reads.recordSince(began);
+      counters.bytesRead.add(length);
       kept = true;
       return pinned;
     } catch (InternalError e) {

@@ -12,6 +12,8 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.metrics.Timer;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -503,6 +505,19 @@ public final class BlockStore implements AutoCloseable {
   public BlockUsage usage() {
     requireOpen();
     return files.usage();
+  }
+
+  /** Exports the store's I/O under that disk label. */
+  public void export(Metrics metrics, String disk) {
+    context.counters().export(metrics, disk);
+    if (context.forces() instanceof ForcePool pool) {
+      pool.export(metrics);
+    }
+  }
+
+  /** The durations of its fsyncs. */
+  public Timer fsyncs() {
+    return context.counters().fsyncs;
   }
 
   /** Events so far. */

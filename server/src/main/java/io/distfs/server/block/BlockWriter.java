@@ -78,7 +78,10 @@ public final class BlockWriter implements AutoCloseable {
       requireNext(offset, piece.remaining());
       ByteBuffer data = piece.slice();
       addChecksums(data, expected);
+      long began = System.nanoTime();
       run.file().store(dataOffset + offset, data);
+      store.counters().writes.recordSince(began);
+      store.counters().bytesWritten.add(data.limit());
       position += data.limit();
       piece.position(piece.limit());
     } catch (RuntimeException | Error e) {

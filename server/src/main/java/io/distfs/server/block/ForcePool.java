@@ -1,9 +1,10 @@
 package io.distfs.server.block;
 
 import io.distfs.server.block.space.BlockLocation;
+import io.distfs.shared.metrics.MeasuredPool;
+import io.distfs.shared.metrics.Metrics;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -22,18 +23,17 @@ final class ForcePool implements Executor, AutoCloseable {
   private static final long STOP_SECONDS_MAX = 5;
 
   private final AtomicInteger threads = new AtomicInteger();
-  private final ThreadPoolExecutor pool =
-      new ThreadPoolExecutor(
-          THREADS,
-          THREADS,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1),
-          this::thread);
+  private final MeasuredPool pool =
+      new MeasuredPool(
+          THREADS, new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1), this::thread);
 
   /** Starts its threads: later the system may have none to give, and nobody else would force. */
   ForcePool() {
     int _ = pool.prestartAllCoreThreads();
+  }
+
+  void export(Metrics metrics) {
+    pool.export(metrics, "block-fsync");
   }
 
   private Thread thread(Runnable work) {

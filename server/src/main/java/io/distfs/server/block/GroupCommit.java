@@ -172,12 +172,15 @@ final class GroupCommit {
     } finally {
       lock.unlock();
     }
+    long began = counters.fsyncs.begin();
     try {
       medium.force(); // the commit: from here on the batch is durable
       counters.forces.increment();
       return null;
     } catch (IOException | RuntimeException | Error e) { // whatever it was: nobody else is told
       return fail("force failed", e);
+    } finally {
+      counters.fsyncs.end(began);
     }
   }
 

@@ -45,12 +45,16 @@ public final class ClusterService {
     this.board = board;
   }
 
+  /** The cluster as this server sees it, with the addresses that work on this machine. */
+  public ClusterState state() {
+    List<ClusterState.Member> reports = raft.isLeader() ? board.members() : List.of();
+    return new ClusterState(map.seenHere(), self, raft.leader(), reports, exchange.local());
+  }
+
   /** {@code CLUSTER}: any server answers, only the leader knows of reports. */
   public void cluster(Request request, Responder responder) {
     request.payload().close();
-    List<ClusterState.Member> reports = raft.isLeader() ? board.members() : List.of();
-    ClusterState known =
-        new ClusterState(map.seenHere(), self, raft.leader(), reports, exchange.local());
+    ClusterState known = state();
     ClusterState state = request.key() == null ? known : known.asOthersReachIt();
     responder.reply(ClusterCodec.encodeState(state, request.header()), Payload.empty());
   }

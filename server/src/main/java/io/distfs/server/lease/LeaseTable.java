@@ -535,4 +535,14 @@ public final class LeaseTable {
       holders.remove(recall.inode(), session.holder);
     }
   }
+
+  /** Leases that sessions hold now. */
+  public int leaseCount() {
+    return holders.size();
+  }
+
+  /** Recalls in this term. */
+  public long recallCount() {
+    return outbox.count();
+  }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
   private final long term;
   private final Set<SessionId> due = new LinkedHashSet<>();
-  private int lastRecall;
+  private long lastRecall;
 
   Outbox(long term) {
     this.term = term;
@@ -44,6 +44,10 @@ final class Outbox {
   void cancel(LeaseSession session) {
     session.recalls.clear();
     due.remove(session.id);
+  }
+
+  long count() {
+    return lastRecall;
   }
 
   List<SessionId> due() {

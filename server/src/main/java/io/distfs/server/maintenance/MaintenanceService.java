@@ -78,7 +78,8 @@ public final class MaintenanceService {
     return PooledHandler.ofHeaders(pool, _ -> MaintenanceCodec.encodeStatus(status()));
   }
 
-  private MaintenanceStatus status() {
+  /** The background work; may ask other servers. Throws NotLeaderException. */
+  public MaintenanceStatus status() {
     requireLeader(raft.term());
     return new MaintenanceStatus(
         activities.stream().flatMap(source -> source.get().stream()).toList(),

@@ -363,7 +363,7 @@ public final class MetadataService {
   }
 
   /** As {@link #space}, to judge by: none until the servers have told a new leader of theirs. */
-  private Space knownSpace(MetaStore.Snapshot snapshot) {
+  Space knownSpace(MetaStore.Snapshot snapshot) {
     return board.isComplete(state.clusterMap()) ? space(snapshot) : NO_SPACE;
   }
 

@@ -15,6 +15,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcClient;
@@ -62,6 +63,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
   private final NodeImpl node;
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  private final Timer commits = new Timer();
   private volatile int groupSize;
   private volatile long abstainsUntilNanos = System.nanoTime();
 
@@ -216,7 +218,14 @@ public final class JRaftEngine implements RaftEngine, Voters {
     // A copy, because JRaft keeps the bytes in memory long after they are in the log.
     byte[] bytes = new byte[entry.remaining()];
     entry.duplicate().get(bytes);
-    Proposal proposal = new Proposal(this::leader, () -> GroupThreads.landed(names.group()));
+    long began = System.nanoTime();
+    Proposal proposal =
+        new Proposal(
+            this::leader,
+            () -> {
+              commits.recordSince(began);
+              GroupThreads.landed(names.group());
+            });
     // With the term: an entry made in one term of ours must not slip into a later one.
     if (!isTaken(() -> node.apply(new Task(ByteBuffer.wrap(bytes), proposal, term)))) {
       proposal.refused();
@@ -276,6 +285,16 @@ public final class JRaftEngine implements RaftEngine, Voters {
   public boolean isCaughtUp() {
     return isLeader()
         || requests.leaderCommitted() - node.getLastAppliedLogIndex() <= LAG_ENTRIES_MAX;
+  }
+
+  /** From proposal to application, of the entries that this server has led. */
+  public Timer commits() {
+    return commits;
+  }
+
+  /** The durations of appends to the log, fsync included. */
+  public Timer logWrites() {
+    return disk.writes();
   }
 
   long committedIndex() {

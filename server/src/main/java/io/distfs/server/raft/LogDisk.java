@@ -1,5 +1,6 @@
 package io.distfs.server.raft;
 
+import io.distfs.shared.metrics.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -23,6 +24,8 @@ final class LogDisk {
 
   private static final long IDLE = Long.MIN_VALUE;
 
+  private final Timer writes = new Timer();
+  private long timedNanos;
   private volatile int servers;
   private final LongSupplier nanoClock;
   private volatile long beganNanos = IDLE;
@@ -40,11 +43,17 @@ final class LogDisk {
     servers = voters;
   }
 
+  Timer writes() {
+    return writes;
+  }
+
   void writeBegan() {
+    timedNanos = writes.begin();
     beganNanos = nanoClock.getAsLong();
   }
 
   void writeEnded() {
+    writes.end(timedNanos);
     beganNanos = IDLE;
   }
 

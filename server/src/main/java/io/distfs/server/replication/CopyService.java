@@ -10,6 +10,7 @@ import io.distfs.shared.wire.CopyCodec;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ public final class CopyService {
   private final Reclaimer reclaimer;
   private final ReplicaKeeper keeper;
   private final Executor pool;
+  private final LongAdder bytes = new LongAdder();
   private final LongSupplier sinceClientNanos;
 
   /**
@@ -58,12 +60,18 @@ public final class CopyService {
     }
   }
 
+  /** Bytes of the replicas that this server has copied or verified on order. */
+  public long bytes() {
+    return bytes.sum();
+  }
+
   private void answer(BlockCopy order, Responder responder) {
     long begun = System.nanoTime();
     try {
       reclaimer.requireDone(order.deletedBefore());
       begun = System.nanoTime(); // that wait is no load to rest from
       keeper.ensure(order.block());
+      bytes.add(order.block().length());
       responder.reply(ByteBuffer.allocate(0), Payload.empty());
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());

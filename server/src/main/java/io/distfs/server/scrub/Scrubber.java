@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -40,6 +41,8 @@ public final class Scrubber {
   private final LinkedHashMap<ScrubRequest, ScrubReport> requests = new LinkedHashMap<>();
 
   private volatile ScrubReport current = ScrubReport.IDLE;
+  private volatile boolean isOverdue;
+  private final LongAdder bytesRead = new LongAdder();
   private ScrubPass pass;
   private @Nullable ScrubPosition saved;
   private long savedMillis;
@@ -103,6 +106,10 @@ public final class Scrubber {
         timeToGo = new TimeToGo();
       }
     }
+    isOverdue =
+        period.isPositive()
+            && !pass.isFinished()
+            && now() - pass.position().beganMillis() > period.toMillis();
     if (pass.isFinished() || (serving.isEmpty() && period.isZero())) {
       current = ScrubReport.IDLE;
       return false;
@@ -110,13 +117,25 @@ public final class Scrubber {
     long used = parts.store().usage().usedBytes();
     long began = now();
     while (isDue(period, used) && Math.abs(now() - began) < SLICE_MILLIS) {
+      long before = pass.position().bytesRead();
       pass.step();
+      bytesRead.add(pass.position().bytesRead() - before);
     }
     publish(period, used);
     if (pass.isFinished() || Math.abs(now() - savedMillis) >= SAVE_MILLIS) {
       save();
     }
     return isDue(period, used);
+  }
+
+  /** Whether the pass under way has taken longer than the period. Thread-safe. */
+  public boolean isOverdue() {
+    return isOverdue;
+  }
+
+  /** Bytes read since this server started. Thread-safe. */
+  public long bytesRead() {
+    return bytesRead.sum();
   }
 
   /** Stores the position, if it has changed. Not while {@link #run} is running. */

@@ -42,4 +42,13 @@ public final class TimeSpan {
     }
     return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
   }
+
+  /** A time for people, rounded to seconds, minutes or hours. */
+  public static String about(long seconds) {
+    long minutes = Math.round(seconds / 60.0);
+    if (seconds < 100) {
+      return seconds + " s";
+    }
+    return minutes < 100 ? minutes + " min" : Math.round(minutes / 60.0) + " h";
+  }
 }

@@ -1,6 +1,7 @@
 package io.distfs.shared.metrics;
 
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -26,6 +27,7 @@ public final class Timer {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final AtomicLongArray buckets = new AtomicLongArray(BOUNDS_NANOS.length + 1);
+  private final AtomicInteger running = new AtomicInteger();
   private final LongAdder sumNanos = new LongAdder();
 
   /** Counts one duration. */
@@ -41,6 +43,23 @@ public final class Timer {
   /** Counts the time since a reading of {@link System#nanoTime}. */
   public void recordSince(long beganNanos) {
     record(System.nanoTime() - beganNanos);
+  }
+
+  /** Begins an operation that may hang; pass the result to {@link #end}. */
+  public long begin() {
+    running.incrementAndGet();
+    return System.nanoTime();
+  }
+
+  /** Ends and records what {@link #begin} began. */
+  public void end(long beganNanos) {
+    recordSince(beganNanos);
+    running.decrementAndGet();
+  }
+
+  /** Whether an operation has begun and not ended. */
+  public boolean isRunning() {
+    return running.get() > 0;
   }
 
   /** How many durations were recorded. */

@@ -34,6 +34,8 @@ final class KeyRules {
           MessageKind.STRAY_REPLICAS,
           MessageKind.SERVER_ADMIN,
           MessageKind.SERVER_REPORT,
+          MessageKind.HEALTH,
+          MessageKind.VITALS,
           MessageKind.RAFT);
 
   private static final Set<MessageKind> MOUNT =
@@ -48,6 +50,7 @@ final class KeyRules {
           MessageKind.BLOCK_READ,
           MessageKind.BLOCK_ABANDON,
           MessageKind.BLOCK_LOCATE,
+          MessageKind.HEALTH,
           MessageKind.ACTIVITIES,
           MessageKind.VERIFY,
           MessageKind.AWAIT_LOCK,

@@ -68,6 +68,10 @@ public enum MessageKind {
   MAINTAIN(50),
   /** Asks the leader what background work is under way. */
   ACTIVITIES(51),
+  /** Asks a server for the cluster's health as it sees it. */
+  HEALTH(70),
+  /** A server asks another for its clock and the state of its disk. */
+  VITALS(71),
   /** A range of a replica as it is, damaged or not, with the checksums of the whole block. */
   BLOCK_SALVAGE(52),
   /** The leader has a server assemble a new block from ranges of others. */

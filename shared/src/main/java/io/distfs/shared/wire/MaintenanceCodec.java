@@ -172,7 +172,7 @@ public final class MaintenanceCodec {
   }
 
   /** A text for people is cut rather than refused. */
-  private static void writeLine(WireWriter writer, String text) {
+  static void writeLine(WireWriter writer, String text) {
     writer.text("line", text.substring(0, Math.min(text.length(), CHARACTERS_MAX)));
   }
 

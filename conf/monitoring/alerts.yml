@@ -1,0 +1,173 @@
+# Prometheus alert rules. Scrape all servers of a cluster in one job whose name begins with "distfs".
+# Cluster metrics move with the leader, so the rules aggregate by job.
+groups:
+  - name: distfs
+    rules:
+      - alert: DistfsNoLeader
+        expr: max by (job) (distfs_raft_is_leader) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster has no leader"
+          description: "Run 'distfs health'; start a majority of the servers; if they are lost, see 'distfs-server recover'."
+      - alert: DistfsBlocksLost
+        expr: max by (job) (distfs_health_check{code="BLOCKS_LOST"}) == 1
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "Blocks have no intact replica"
+          description: "Run 'distfs health'; bring back a server that had them; 'distfs verify' names the files."
+      - alert: DistfsBlocksLastCopy
+        expr: max by (job) (distfs_health_check{code="BLOCKS_LAST_COPY"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Blocks are down to one replica"
+          description: "Run 'distfs health'; stop no server until more are made."
+      - alert: DistfsBlocksDegraded
+        expr: max by (job) (distfs_health_check{code="BLOCKS_DEGRADED"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Blocks are under-replicated"
+          description: "Run 'distfs health'; wait for the repair; 'distfs heal' hurries it."
+      - alert: DistfsBlocksUncounted
+        expr: max by (job) (distfs_health_check{code="BLOCKS_UNCOUNTED"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader has not counted the replicas yet"
+          description: "Run 'distfs health'; wait, and stop no server meanwhile."
+      - alert: DistfsRepairStalled
+        expr: max by (job) (distfs_health_check{code="REPAIR_STALLED"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The repair has no target, or made no progress for a minute"
+          description: "Run 'distfs health'; start or add a server, or free space."
+      - alert: DistfsServerDown
+        expr: max by (job) (distfs_health_check{code="SERVER_DOWN"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server has not reported for 5 s"
+          description: "Run 'distfs health'; start it, or replace it with 'distfs-server join --replace'."
+      - alert: DistfsServerStarting
+        expr: max by (job) (distfs_health_check{code="SERVER_STARTING"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server is loading its block tables"
+          description: "Run 'distfs health'; wait; other replicas serve its blocks."
+      - alert: DistfsSpaceLow
+        expr: max by (job) (distfs_health_check{code="SPACE_LOW"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Less than 15 % of the filesystem is free"
+          description: "Run 'distfs health'; remove files, or add capacity."
+      - alert: DistfsSpaceFull
+        expr: max by (job) (distfs_health_check{code="SPACE_FULL"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Less than 2 % of the filesystem is free"
+          description: "Run 'distfs health'; remove files, or add capacity."
+      - alert: DistfsMetadataDiskFull
+        expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of a server's data directory is full"
+          description: "Run 'distfs health'; free space on the disk of its data directory."
+      - alert: DistfsDiskErrors
+        expr: max by (job) (distfs_health_check{code="DISK_ERRORS"}) == 1
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "A server had an I/O or checksum error in the last hour"
+          description: "Run 'distfs health'; check the server's log, dmesg and smartctl; replace the disk if errors recur."
+      - alert: DistfsDiskSlow
+        expr: max by (job) (distfs_health_check{code="DISK_SLOW"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server's fsyncs have taken over 1 s for a minute"
+          description: "Run 'distfs health'; check the disk and what else uses it, or replace it."
+      - alert: DistfsMountUnresponsive
+        expr: max by (job) (distfs_health_check{code="MOUNT_UNRESPONSIVE"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A mount that holds leases does not respond"
+          description: "Run 'distfs health'; check its host, or run 'distfs mounts evict' with its session."
+      - alert: DistfsClockSkew
+        expr: max by (job) (distfs_health_check{code="CLOCK_SKEW"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server's clock differs from the leader's by over 2 s"
+          description: "Run 'distfs health'; run NTP on all servers."
+      - alert: DistfsUpgradePending
+        expr: max by (job) (distfs_health_check{code="UPGRADE_PENDING"}) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "Servers differ in version, or support a feature level that is not scheduled"
+          description: "Run 'distfs health'; install one version on all servers, then run 'distfs upgrade'."
+      - alert: DistfsScrubOverdue
+        expr: max by (job) (distfs_health_check{code="SCRUB_OVERDUE"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "A server's scrub has outlasted its period"
+          description: "Run 'distfs health'; run 'distfs scrub', or raise scrub-period."
+      - alert: DistfsDomainAtRisk
+        expr: max by (job) (distfs_health_check{code="DOMAIN_AT_RISK"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "One failure domain holds at least half of the voters"
+          description: "Run 'distfs health'; spread the servers over at least three failure domains."
+      - alert: DistfsMaintenanceFailed
+        expr: max by (job) (distfs_health_check{code="MAINTENANCE_FAILED"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Other background work cannot proceed"
+          description: "Run 'distfs health'; see the leader's log."
+      - alert: DistfsTargetDown
+        expr: up{job=~"distfs.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: "Check the process and its http setting."
+      - alert: DistfsFrequentElections
+        expr: max by (job) (changes(distfs_raft_term[15m])) > 4
+        for: 0s
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader changes often"
+          description: "Check the servers' logs, network and load."
+      - alert: DistfsSlowCommits
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(distfs_commit_duration_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One commit in a hundred takes over 0.5 s"
+          description: "Compare distfs_wal_fsync_duration_seconds of the servers."
+      - alert: DistfsFullWithinADay
+        expr: predict_linear(max by (job) (distfs_filesystem_free_bytes)[6h:5m], 86400) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The filesystem will be full within a day"
+          description: "Remove files, or add capacity."
+      - alert: DistfsLostChanges
+        expr: increase(distfs_mount_lost_changes_total[1h]) > 0 or increase(distfs_session_lost_changes_total[1h]) > 0
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "A mount could not save changes"
+          description: "The mount's log names the files."

@@ -1,0 +1,41 @@
+package io.distfs.server.metadata;
+
+import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.Space;
+import io.distfs.server.namespace.StateFacts;
+
+/**
+ * Counts of the filesystem at one moment, as the leader knows them. Immutable.
+ *
+ * @param totalBytes as df shows it; 0 until the servers have reported theirs
+ * @param recalls of leases in this term
+ */
+public record LeaderFigures(
+    long totalBytes,
+    long freeBytes,
+    long inodes,
+    long sessions,
+    long staleSessions,
+    long locks,
+    long leases,
+    long recalls) {
+  /** Reads them; takes a few lookups for each session. */
+  public static LeaderFigures of(MetadataService service, MetadataState state) {
+    Integer leases = service.leases().leases().with(LeaseTable::leaseCount);
+    Long recalls = service.leases().leases().with(LeaseTable::recallCount);
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      StateFacts facts = new StateFacts(snapshot);
+      Space space = service.knownSpace(snapshot);
+      return new LeaderFigures(
+          space.usableBytes(),
+          Math.max(0, space.spareBytes() - facts.reservedBytes()),
+          facts.inodes(),
+          facts.sessionCount(),
+          facts.staleSessions().size(),
+          facts.lockCount(),
+          leases == null ? 0 : leases,
+          recalls == null ? 0 : recalls);
+    }
+  }
+}

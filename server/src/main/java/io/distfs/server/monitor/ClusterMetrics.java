@@ -1,0 +1,150 @@
+package io.distfs.server.monitor;
+
+import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.shared.health.Health;
+import io.distfs.shared.health.HealthCode;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Observations;
+import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.metrics.Metrics;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics of the whole cluster. Only the leader exports them, from the monitor's last round.
+ */
+public final class ClusterMetrics {
+  private final Metrics metrics;
+  private final HealthMonitor monitor;
+
+  private ClusterMetrics(Metrics metrics, HealthMonitor monitor) {
+    this.metrics = metrics;
+    this.monitor = monitor;
+  }
+
+  /** Registers them. */
+  public static void export(Metrics metrics, HealthMonitor monitor) {
+    ClusterMetrics cluster = new ClusterMetrics(metrics, monitor);
+    metrics.gauges(
+        "health_check",
+        "1 while the health code applies.",
+        List.of("code", "severity"),
+        cluster::health);
+    cluster.filesystem();
+    cluster.replicas();
+  }
+
+  /** A server without a leader can judge nothing else, and exports only that code. */
+  private void health(Metrics.Samples out) {
+    HealthMonitor.Sample sample = monitor.last();
+    if (sample == null) {
+      return;
+    }
+    HealthReport report =
+        Health.evaluate(sample.state(), sample.maintenance().activities(), sample.observed());
+    for (HealthCode code :
+        report.has(HealthCode.NO_LEADER)
+            ? EnumSet.of(HealthCode.NO_LEADER)
+            : EnumSet.allOf(HealthCode.class)) {
+      out.add(report.has(code) ? 1 : 0, code.name(), code.severity().word());
+    }
+  }
+
+  private void filesystem() {
+    Function<HealthMonitor.Sample, @Nullable Observations> space =
+        sample -> sample.observed().totalBytes() > 0 ? sample.observed() : null;
+    gauge(
+        "filesystem_size_bytes", "Usable size after replication.", space, Observations::totalBytes);
+    gauge(
+        "filesystem_free_bytes",
+        "Usable free space after replication.",
+        space,
+        Observations::freeBytes);
+    gauge(
+        "reclaimable_bytes",
+        "Space that compaction could free.",
+        sample -> sample.maintenance().reclaimableBytes() < 0 ? null : sample.maintenance(),
+        MaintenanceStatus::reclaimableBytes);
+    figure("inodes", "Files, directories and other inodes.", LeaderFigures::inodes);
+    figure("sessions", "Client sessions, stale ones included.", LeaderFigures::sessions);
+    figure(
+        "sessions_stale",
+        "Sessions that are kept although their clients do not respond.",
+        LeaderFigures::staleSessions);
+    figure("locks", "File locks held.", LeaderFigures::locks);
+    figure("leases", "Leases held.", LeaderFigures::leases);
+    metrics.totals(
+        "lease_recalls_total",
+        "Leases recalled in this term.",
+        List.of(),
+        source(
+            HealthMonitor.Sample::figures, (figures, out) -> out.add((double) figures.recalls())));
+  }
+
+  private void replicas() {
+    Function<HealthMonitor.Sample, @Nullable RepairStatus> repair =
+        sample -> sample.state().local().repair();
+    gauge(
+        "repair_pending_bytes",
+        "Data to copy until every block has its replicas.",
+        repair,
+        RepairStatus::bytesToCopy);
+    metrics.gauges(
+        "blocks_degraded",
+        "Blocks with fewer replicas than wanted.",
+        List.of("state"),
+        source(
+            repair,
+            (status, out) -> {
+              out.add((double) status.withoutCopy(), "lost");
+              out.add((double) status.withOneCopy(), "last_copy");
+              out.add((double) status.withFewerCopies(), "under_replicated");
+            }));
+    metrics.gauges(
+        "servers",
+        "Servers of the cluster.",
+        List.of("state"),
+        source(
+            HealthMonitor.Sample::state,
+            (state, out) -> {
+              Stream.of(ServerStatus.State.values())
+                  .forEach(each -> out.add(0, Metrics.label(each)));
+              state.local().servers().forEach(server -> out.add(1, Metrics.label(server.state())));
+            }));
+  }
+
+  private void figure(String name, String help, ToLongFunction<LeaderFigures> value) {
+    gauge(name, help, HealthMonitor.Sample::figures, value);
+  }
+
+  private <T> void gauge(
+      String name,
+      String help,
+      Function<HealthMonitor.Sample, @Nullable T> part,
+      ToLongFunction<T> value) {
+    metrics.gauges(
+        name,
+        help,
+        List.of(),
+        source(part, (known, out) -> out.add((double) value.applyAsLong(known))));
+  }
+
+  /** What is unknown is left out, not exported as 0. */
+  private <T> Metrics.Source source(
+      Function<HealthMonitor.Sample, @Nullable T> part, BiConsumer<T, Metrics.Samples> values) {
+    return out -> {
+      HealthMonitor.Sample sample = monitor.last();
+      T known = sample == null || sample.figures() == null ? null : part.apply(sample);
+      if (known != null) {
+        values.accept(known, out);
+      }
+    };
+  }
+}

@@ -1,0 +1,220 @@
+package io.distfs.server.monitor;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.Health;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.Vitals;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.HealthCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gathers what {@link Health} needs, on the leader and on servers that know none. {@link #run} is
+ * for one thread, the rest thread-safe.
+ */
+public final class HealthMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);
+  private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Parts parts;
+  private long repairBusyNanos;
+  private volatile @Nullable Sample last;
+
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<HealthReport> relayed;
+
+  @GuardedBy("this")
+  private long relayedNanos;
+
+  /**
+   * What it works with.
+   *
+   * @param maintenance asked only while this server leads, like {@code figures}
+   */
+  public record Parts(
+      Supplier<ClusterState> state,
+      Supplier<MaintenanceStatus> maintenance,
+      Supplier<LeaderFigures> figures,
+      OwnVitals own,
+      RpcClient rpc,
+      LongSupplier nanoClock) {}
+
+  /** One round's result; without figures unless this server leads. */
+  record Sample(
+      ClusterState state,
+      MaintenanceStatus maintenance,
+      Observations observed,
+      @Nullable LeaderFigures figures) {}
+
+  /** Over these parts, which stay the caller's. */
+  public HealthMonitor(Parts parts) {
+    this.parts = parts;
+    this.repairBusyNanos = parts.nanoClock().getAsLong();
+  }
+
+  /** One round, every few seconds. */
+  public void run() {
+    ClusterState state = parts.state().get();
+    boolean leads = state.answering().equals(state.leader());
+    Duration repairIdle = repairIdle(state.local().repair());
+    if (!leads && state.leader() != null) {
+      last = null;
+      return;
+    }
+    try {
+      LeaderFigures figures = leads ? parts.figures().get() : null;
+      last =
+          new Sample(
+              state,
+              leads ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN,
+              observe(state, repairIdle, figures),
+              figures);
+    } catch (NotLeaderException _) {
+      last = null;
+    }
+  }
+
+  private Duration repairIdle(@Nullable RepairStatus repair) {
+    long now = parts.nanoClock().getAsLong();
+    if (repair == null
+        || repair.withOneCopy() + repair.withFewerCopies() == 0
+        || repair.bytesPerSecond() > 0) {
+      repairBusyNanos = now;
+    }
+    return Duration.ofNanos(now - repairBusyNanos);
+  }
+
+  private Observations observe(
+      ClusterState state, Duration repairIdle, @Nullable LeaderFigures figures) {
+    Map<ServerId, CompletableFuture<Observations.Polled>> polls = new TreeMap<>();
+    state
+        .map()
+        .servers()
+        .forEach(
+            server -> polls.put(server.id(), poll(server, server.id().equals(state.answering()))));
+    List<Observations.Polled> polled = new ArrayList<>();
+    Set<ServerId> unreachable = new HashSet<>();
+    polls.forEach(
+        (server, poll) -> {
+          try {
+            polled.add(poll.join());
+          } catch (CompletionException e) {
+            boolean isOlder =
+                e.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
+            if (!isOlder) {
+              unreachable.add(server);
+            }
+          }
+        });
+
+    return new Observations(
+        polled,
+        unreachable,
+        repairIdle,
+        figures == null ? 0 : figures.totalBytes(),
+        figures == null ? 0 : figures.freeBytes());
+  }
+
+  private CompletableFuture<Observations.Polled> poll(ServerInfo server, boolean isSelf) {
+    long asked = System.currentTimeMillis();
+    CompletableFuture<Vitals> vitals =
+        isSelf
+            ? CompletableFuture.completedFuture(parts.own().get())
+            : parts
+                .rpc()
+                .question(
+                    server.address(), MessageKind.VITALS, ByteBuffer.allocate(0), REQUEST_LIMIT)
+                .thenApply(HealthCodec::decodeVitals);
+    return vitals.thenApply(
+        told -> new Observations.Polled(server.id(), told, asked, System.currentTimeMillis()));
+  }
+
+  /** Null on a follower. */
+  @Nullable Sample last() {
+    return last;
+  }
+
+  /** This server's own view, as {@code HEALTH} returns it. */
+  public HealthReport ownReport() {
+    Sample sample = last;
+    return Health.evaluate(
+        parts.state().get(),
+        sample == null ? List.of() : sample.maintenance().activities(),
+        sample == null ? Observations.NONE : sample.observed());
+  }
+
+  /**
+   * The leader's report, asked for at most once a second; this server's own if none responds.
+   * Blocks.
+   */
+  public HealthReport report() {
+    ClusterState state = parts.state().get();
+    ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
+    try {
+      if (leader != null && !leader.id().equals(state.answering())) {
+        return relay(leader.address()).join();
+      }
+    } catch (CompletionException e) {
+      LOG.debug("the leader does not report its health: {}", Reasons.of(e.getCause()));
+    }
+    return ownReport();
+  }
+
+  private synchronized CompletableFuture<HealthReport> relay(HostPort leader) {
+    long now = parts.nanoClock().getAsLong();
+    if (relayed == null || now - relayedNanos >= RELAY_NANOS) {
+      relayedNanos = now;
+      relayed =
+          parts
+              .rpc()
+              .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
+              .thenApply(HealthCodec::decodeReport)
+              .exceptionallyCompose(
+                  failure ->
+                      failure.getCause() instanceof FsException known
+                              && known.errno() == Errno.EOPNOTSUPP
+                          ? ofOlderLeader(leader)
+                          : CompletableFuture.failedFuture(failure));
+    }
+    return relayed;
+  }
+
+  private CompletableFuture<HealthReport> ofOlderLeader(HostPort leader) {
+    return parts
+        .rpc()
+        .question(leader, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
+        .thenApply(
+            reply ->
+                Health.evaluate(ClusterCodec.decodeState(reply), List.of(), Observations.NONE));
+  }
+}

@@ -1,0 +1,61 @@
+package io.distfs.server.monitor;
+
+import io.distfs.shared.health.Vitals;
+import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.HealthCodec;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** This server's {@link Vitals}. {@link #sample} is for one thread, the rest thread-safe. */
+public final class OwnVitals {
+  /** Damage is repaired by itself, so the finding must last long enough to be noticed. */
+  private static final long ERRORS_KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final List<SlowDisk> disks;
+  private final LongSupplier errors;
+  private final BooleanSupplier isScrubOverdue;
+  private long errorsSeen;
+  private long lastErrorNanos;
+  private volatile long recentErrors;
+  private volatile boolean isSlow;
+
+  /**
+   * @param errors disk errors since the start
+   */
+  public OwnVitals(List<Timer> fsyncs, LongSupplier errors, BooleanSupplier isScrubOverdue) {
+    this.disks = fsyncs.stream().map(SlowDisk::new).toList();
+    this.errors = errors;
+    this.isScrubOverdue = isScrubOverdue;
+  }
+
+  /** Looks at the disks; to be called every few seconds. */
+  public void sample(long nowNanos) {
+    long now = errors.getAsLong();
+    if (now > errorsSeen) {
+      errorsSeen = now;
+      lastErrorNanos = nowNanos;
+    }
+    recentErrors = nowNanos - lastErrorNanos < ERRORS_KEPT_NANOS ? errorsSeen : 0;
+    boolean any = false;
+    for (SlowDisk disk : disks) {
+      any |= disk.isSlow(nowNanos);
+    }
+    isSlow = any;
+  }
+
+  Vitals get() {
+    return new Vitals(
+        System.currentTimeMillis(), recentErrors, isSlow, isScrubOverdue.getAsBoolean());
+  }
+
+  /** Serves {@code VITALS}. */
+  public void serve(Request request, Responder responder) {
+    request.payload().close();
+    responder.reply(HealthCodec.encodeVitals(get()), Payload.empty());
+  }
+}

@@ -1,0 +1,242 @@
+package io.distfs.shared.health;
+
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.config.TimeSpan;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.Program;
+import io.distfs.shared.message.RepairStatus;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds what is wrong with a cluster, for commands, dashboard and metrics alike. Pure. */
+public final class Health {
+  private static final int SPACE_LOW_PERCENT = 15;
+  private static final int SPACE_FULL_PERCENT = 2;
+  private static final long SKEW_MILLIS_MAX = 2_000;
+  private static final Duration REPAIR_IDLE_MAX = Duration.ofMinutes(1);
+
+  /**
+   * Scripts rely on the exit status of {@code distfs status}, so further codes do not change it.
+   */
+  private static final Set<String> DEGRADING =
+      Stream.of(
+              HealthCode.NO_LEADER,
+              HealthCode.SERVER_DOWN,
+              HealthCode.SERVER_STARTING,
+              HealthCode.METADATA_DISK_FULL,
+              HealthCode.BLOCKS_LOST,
+              HealthCode.BLOCKS_LAST_COPY,
+              HealthCode.REPAIR_STALLED,
+              HealthCode.MAINTENANCE_FAILED)
+          .map(HealthCode::name)
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final ClusterState state;
+  private final Observations observed;
+  private final List<HealthCheck> found = new ArrayList<>();
+
+  private Health(ClusterState state, Observations observed) {
+    this.state = state.asOthersReachIt();
+    this.observed = observed;
+  }
+
+  /** Evaluates one server's view, which must be the leader's if there is one that responds. */
+  public static HealthReport evaluate(
+      ClusterState state, List<Activity> activities, Observations observed) {
+    Health health = new Health(state, observed);
+    if (state.leader() == null || state.reports().isEmpty()) {
+      health.noLeader();
+    } else {
+      state.map().servers().forEach(server -> health.server(server.id()));
+      health.blocks();
+      health.space();
+      health.versions();
+      observed.servers().forEach(health::vitals);
+      state.local().awaited().forEach(health::mount);
+      activities.forEach(health::activity);
+    }
+    return new HealthReport(health.found);
+  }
+
+  /** The findings that make {@code distfs status} degraded, a sentence each. */
+  public static List<String> problems(ClusterState state, List<Activity> activities) {
+    return evaluate(state, activities, Observations.NONE).checks().stream()
+        .filter(check -> DEGRADING.contains(check.code()))
+        .map(check -> check.message() + ": " + check.remedy())
+        .toList();
+  }
+
+  private void add(HealthCode code, String message) {
+    found.add(code.finding(message));
+  }
+
+  private String name(ServerId id) {
+    ServerInfo server = state.map().server(id);
+    return "server " + id + (server == null ? "" : " at " + server.address());
+  }
+
+  private void noLeader() {
+    String silent =
+        observed.unreachable().stream().sorted().map(this::name).collect(Collectors.joining(", "));
+    add(
+        HealthCode.NO_LEADER,
+        (state.leader() == null ? "no leader" : "the leader does not answer")
+            + (silent.isEmpty() ? "" : "; no response from " + silent));
+  }
+
+  private void server(ServerId id) {
+    ClusterState.Member member =
+        state.reports().stream()
+            .filter(each -> each.report().server().equals(id))
+            .findFirst()
+            .orElse(null);
+    if (member == null) {
+      add(HealthCode.SERVER_DOWN, name(id) + " has not reported to the leader");
+    } else if (!member.alive()) {
+      add(HealthCode.SERVER_DOWN, name(id) + " has not reported for " + time(member.ageMillis()));
+    } else if (member.report().diskFull()) {
+      add(HealthCode.METADATA_DISK_FULL, name(id) + " has a full disk, so metadata cannot grow");
+    } else if (member.report().opening()) {
+      add(HealthCode.SERVER_STARTING, name(id) + " still reads the tables of its block files");
+    }
+  }
+
+  private void blocks() {
+    RepairStatus repair = state.local().repair();
+    if (repair == null) {
+      if (state.local().level() >= ClusterState.Local.REPAIRS) {
+        add(HealthCode.BLOCKS_UNCOUNTED, "the leader is still counting the replicas");
+      }
+      return;
+    }
+    if (repair.withoutCopy() > 0) {
+      add(
+          HealthCode.BLOCKS_LOST,
+          blocksHave(repair.withoutCopy()) + " no copy on any server of the cluster");
+    }
+    if (repair.withOneCopy() > 0) {
+      add(HealthCode.BLOCKS_LAST_COPY, blocksHave(repair.withOneCopy()) + " only one copy");
+    }
+    if (repair.withFewerCopies() > 0) {
+      String toGo =
+          repair.bytesPerSecond() == 0
+              ? ""
+              : "; about "
+                  + time(
+                      TimeUnit.SECONDS.toMillis(
+                          Math.ceilDiv(repair.bytesToCopy(), repair.bytesPerSecond())))
+                  + " to go";
+      add(
+          HealthCode.BLOCKS_DEGRADED,
+          blocksHave(repair.withFewerCopies()) + " fewer copies than wanted" + toGo);
+    }
+    if (!repair.isWhole() && observed.repairIdle().compareTo(REPAIR_IDLE_MAX) >= 0) {
+      add(
+          HealthCode.REPAIR_STALLED,
+          "no missing replica has been made for " + time(observed.repairIdle().toMillis()));
+    }
+  }
+
+  private void space() {
+    double percent =
+        observed.totalBytes() == 0 ? 100 : 100.0 * observed.freeBytes() / observed.totalBytes();
+    if (percent < SPACE_LOW_PERCENT) {
+      add(
+          percent < SPACE_FULL_PERCENT ? HealthCode.SPACE_FULL : HealthCode.SPACE_LOW,
+          "%s of %s free (%d %%)"
+              .formatted(
+                  ByteSize.about(observed.freeBytes()),
+                  ByteSize.about(observed.totalBytes()),
+                  (int) percent));
+    }
+  }
+
+  private void versions() {
+    List<Program> programs =
+        state.reports().stream()
+            .filter(ClusterState.Member::alive)
+            .map(member -> member.report().program())
+            .distinct()
+            .toList();
+    if (programs.size() > 1) {
+      add(
+          HealthCode.UPGRADE_PENDING,
+          "the servers run different versions: "
+              + programs.stream()
+                  .map(program -> program.version().isEmpty() ? "unknown" : program.version())
+                  .collect(Collectors.joining(", ")));
+    } else if (!programs.isEmpty()
+        && programs.getFirst().levelHighest() > state.local().level()
+        && state.local().plan() == null) {
+      add(
+          HealthCode.UPGRADE_PENDING,
+          "the cluster is at feature level %d, and the servers support %d"
+              .formatted(state.local().level(), programs.getFirst().levelHighest()));
+    }
+  }
+
+  private void vitals(Observations.Polled polled) {
+    String who = name(polled.server());
+    Vitals vitals = polled.vitals();
+    if (vitals.diskErrors() > 0) {
+      add(
+          HealthCode.DISK_ERRORS,
+          who
+              + " had I/O or checksum errors in the last hour ("
+              + vitals.diskErrors()
+              + " since its start)");
+    }
+    if (vitals.isDiskSlow()) {
+      add(HealthCode.DISK_SLOW, "fsync on " + who + " has taken over 1 s for a minute");
+    }
+    if (vitals.isScrubOverdue()) {
+      add(HealthCode.SCRUB_OVERDUE, who + " has not finished its scrub within scrub-period");
+    }
+    if (polled.skewMillis() > SKEW_MILLIS_MAX) {
+      add(
+          HealthCode.CLOCK_SKEW,
+          "the clock of " + who + " differs from the leader's by " + time(polled.skewMillis()));
+    }
+  }
+
+  private void mount(AwaitedMount mount) {
+    String name =
+        new String(mount.name().toByteArray(), StandardCharsets.UTF_8)
+            .replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+    add(
+        HealthCode.MOUNT_UNRESPONSIVE,
+        "mount %s (session %s) has been unresponsive for %s, and others may wait for it"
+            .formatted(name, mount.session(), time(mount.lateMillis())));
+  }
+
+  private void activity(Activity activity) {
+    if (activity.problem()) {
+      add(
+          activity.name().equals("repair")
+              ? HealthCode.REPAIR_STALLED
+              : HealthCode.MAINTENANCE_FAILED,
+          activity.detail());
+    } else if (activity.detail().startsWith("failure domain ")) {
+      add(HealthCode.DOMAIN_AT_RISK, activity.detail());
+    }
+  }
+
+  private static String blocksHave(long count) {
+    return count == 1 ? "1 block has" : String.format(Locale.ROOT, "%,d blocks have", count);
+  }
+
+  private static String time(long millis) {
+    return TimeSpan.about(TimeUnit.MILLISECONDS.toSeconds(millis));
+  }
+}

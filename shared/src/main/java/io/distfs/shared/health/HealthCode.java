@@ -1,0 +1,48 @@
+package io.distfs.shared.health;
+
+/** What can be wrong with a cluster. Alerts depend on the names, so none is ever renamed. */
+public enum HealthCode {
+  NO_LEADER(
+      Severity.CRITICAL,
+      "start a majority of the servers; if they are lost, see 'distfs-server recover'"),
+  BLOCKS_LOST(
+      Severity.CRITICAL, "bring back a server that had them; 'distfs verify' names the files"),
+  BLOCKS_LAST_COPY(Severity.CRITICAL, "stop no server until more are made"),
+  BLOCKS_DEGRADED(Severity.WARNING, "wait for the repair; 'distfs heal' hurries it"),
+  BLOCKS_UNCOUNTED(Severity.WARNING, "wait, and stop no server meanwhile"),
+  REPAIR_STALLED(Severity.WARNING, "start or add a server, or free space"),
+  SERVER_DOWN(Severity.WARNING, "start it, or replace it with 'distfs-server join --replace'"),
+  SERVER_STARTING(Severity.WARNING, "wait; other replicas serve its blocks"),
+  SPACE_LOW(Severity.WARNING, "remove files, or add capacity"),
+  SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),
+  METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),
+  DISK_ERRORS(
+      Severity.WARNING,
+      "check the server's log, dmesg and smartctl; replace the disk if errors recur"),
+  DISK_SLOW(Severity.WARNING, "check the disk and what else uses it, or replace it"),
+  MOUNT_UNRESPONSIVE(
+      Severity.WARNING, "check its host, or run 'distfs mounts evict' with its session"),
+  CLOCK_SKEW(Severity.WARNING, "run NTP on all servers"),
+  UPGRADE_PENDING(
+      Severity.WARNING, "install one version on all servers, then run 'distfs upgrade'"),
+  SCRUB_OVERDUE(Severity.WARNING, "run 'distfs scrub', or raise scrub-period"),
+  DOMAIN_AT_RISK(Severity.WARNING, "spread the servers over at least three failure domains"),
+  MAINTENANCE_FAILED(Severity.WARNING, "see the leader's log");
+
+  private final Severity severity;
+  private final String remedy;
+
+  HealthCode(Severity severity, String remedy) {
+    this.severity = severity;
+    this.remedy = remedy;
+  }
+
+  /** The same for every finding of this code. */
+  public Severity severity() {
+    return severity;
+  }
+
+  HealthCheck finding(String message) {
+    return new HealthCheck(name(), severity, message, remedy);
+  }
+}

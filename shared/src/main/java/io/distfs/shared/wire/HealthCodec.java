@@ -1,0 +1,76 @@
+package io.distfs.shared.wire;
+
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Severity;
+import io.distfs.shared.health.Vitals;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Bytes of the responses to {@code HEALTH} and {@code VITALS}. Decoders throw EBADMSG. Stateless.
+ */
+public final class HealthCodec {
+  private static final int CHECKS_MAX = 128;
+  private static final int CHECK_BYTES_MIN = 3 * Short.BYTES + 1;
+
+  private HealthCodec() {}
+
+  /** The most severe findings of a report. */
+  public static ByteBuffer encodeReport(HealthReport report) {
+    List<HealthCheck> checks = report.checks().stream().limit(CHECKS_MAX).toList();
+    WireWriter writer = new WireWriter();
+    writer.count8("checks", checks.size(), CHECKS_MAX);
+    for (HealthCheck check : checks) {
+      writer.text("code", check.code());
+      writer.flag(check.severity() == Severity.CRITICAL);
+      MaintenanceCodec.writeLine(writer, check.message());
+      MaintenanceCodec.writeLine(writer, check.remedy());
+    }
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeReport}. */
+  public static HealthReport decodeReport(ByteBuffer bytes) {
+    return Decoding.decode(
+        "health report",
+        bytes,
+        reader ->
+            new HealthReport(
+                Decoding.readAll(
+                    reader,
+                    reader.count8("checks", CHECKS_MAX, CHECK_BYTES_MIN),
+                    HealthCodec::readCheck)));
+  }
+
+  private static HealthCheck readCheck(WireReader reader) {
+    return new HealthCheck(
+        reader.text("code"),
+        reader.flag("critical") ? Severity.CRITICAL : Severity.WARNING,
+        reader.text("message"),
+        reader.text("remedy"));
+  }
+
+  /** A server's vitals. */
+  public static ByteBuffer encodeVitals(Vitals vitals) {
+    WireWriter writer = new WireWriter();
+    writer.i64(vitals.clockMillis());
+    writer.u63("disk errors", vitals.diskErrors());
+    writer.flag(vitals.isDiskSlow());
+    writer.flag(vitals.isScrubOverdue());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeVitals}. */
+  public static Vitals decodeVitals(ByteBuffer bytes) {
+    return Decoding.decode(
+        "vitals",
+        bytes,
+        reader ->
+            new Vitals(
+                reader.i64(),
+                reader.u63("disk errors"),
+                reader.flag("disk slow"),
+                reader.flag("scrub overdue")));
+  }
+}

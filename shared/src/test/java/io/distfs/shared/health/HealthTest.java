@@ -1,0 +1,146 @@
+package io.distfs.shared.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.Program;
+import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.wire.HealthCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Every code appears for its cause alone, and for no healthy cluster. */
+class HealthTest {
+  private static final ServerId ONE = new ServerId(1);
+  private static final ServerId TWO = new ServerId(2);
+  private static final Program PROGRAM = new Program(8, "0.2.0");
+
+  private @Nullable ServerId leader = ONE;
+  private ServerReport second = report(TWO, false);
+  private long ageMillis = 5_000;
+  private int level = 8;
+  private @Nullable RepairStatus repair = new RepairStatus(0, 0, 0, 0, 0);
+  private Duration repairIdle = Duration.ofSeconds(59);
+  private long freeBytes = 150;
+  private Vitals vitals = new Vitals(12_000, 0, false, false);
+  private List<AwaitedMount> awaited = List.of();
+  private Activity activity = new Activity("scrub", "reading", 1, 1, false);
+
+  private static ServerReport report(ServerId server, boolean diskFull) {
+    return new ServerReport(server, 1000, 0, 0, 1, 0, diskFull).withProgram(PROGRAM, null);
+  }
+
+  private HealthReport evaluate() {
+    List<ServerInfo> servers =
+        Stream.of(ONE, TWO)
+            .map(
+                id ->
+                    new ServerInfo(
+                        id, new UUID(0, id.value()), new HostPort("host" + id, 7400), 100, ""))
+            .toList();
+    ClusterState state =
+        new ClusterState(
+            new ClusterMap(new ClusterId(new UUID(1, 1)), 1, Timestamp.EPOCH, 2, servers),
+            ONE,
+            leader,
+            List.of(
+                new ClusterState.Member(report(ONE, false), 0),
+                new ClusterState.Member(second, ageMillis)),
+            new ClusterState.Local(level, null, "", repair, List.of(), List.of(), awaited));
+    return Health.evaluate(
+        state,
+        List.of(activity),
+        new Observations(
+            List.of(new Observations.Polled(TWO, vitals, 5_000, 10_000)),
+            Set.of(TWO),
+            repairIdle,
+            1000,
+            freeBytes));
+  }
+
+  private void provoke(HealthCode code) {
+    switch (code) {
+      case NO_LEADER -> leader = null;
+      case BLOCKS_LOST -> repair = new RepairStatus(1, 0, 0, 0, 0);
+      case BLOCKS_LAST_COPY -> repair = new RepairStatus(0, 1, 0, 9, 0);
+      case BLOCKS_DEGRADED -> repair = new RepairStatus(0, 0, 1, 600, 1);
+      case BLOCKS_UNCOUNTED -> repair = null;
+      case REPAIR_STALLED -> activity = new Activity("repair", "no target", 0, -1, true);
+      case SERVER_DOWN -> ageMillis++;
+      case SERVER_STARTING -> second = second.withOpening(true);
+      case SPACE_LOW -> freeBytes--;
+      case SPACE_FULL -> freeBytes = 19;
+      case METADATA_DISK_FULL -> second = report(TWO, true);
+      case DISK_ERRORS -> vitals = new Vitals(5_000, 1, false, false);
+      case DISK_SLOW -> vitals = new Vitals(5_000, 0, true, false);
+      case SCRUB_OVERDUE -> vitals = new Vitals(5_000, 0, false, true);
+      case CLOCK_SKEW -> vitals = new Vitals(2_999, 0, false, false);
+      case MOUNT_UNRESPONSIVE ->
+          awaited =
+              List.of(new AwaitedMount(new SessionId(7), ByteString.of("x:/a\033\u202eb"), 6_000));
+      case UPGRADE_PENDING -> level--;
+      case DOMAIN_AT_RISK ->
+          activity = new Activity("warning", "failure domain a has 2 of 3 voters", 0, -1, false);
+      case MAINTENANCE_FAILED -> activity = new Activity("compact", "failed", 0, -1, true);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachCauseGivesItsCode(HealthCode code) {
+    assertThat(evaluate().status()).isEqualTo(Severity.OK);
+    provoke(code);
+    HealthReport report = evaluate();
+    assertThat(report.checks()).extracting(HealthCheck::code).containsExactly(code.name());
+    assertThat(HealthCodec.decodeReport(HealthCodec.encodeReport(report))).isEqualTo(report);
+  }
+
+  @Test
+  void findingsNameTheirObjectsAndTheWorstComesFirst() {
+    Stream.of(HealthCode.BLOCKS_DEGRADED, HealthCode.MOUNT_UNRESPONSIVE, HealthCode.SPACE_FULL)
+        .forEach(this::provoke);
+    repairIdle = Duration.ofMinutes(1);
+    second = second.withProgram(new Program(9, "0.3.0"), null);
+    assertThat(evaluate().text())
+        .startsWith("health: critical\n\nSPACE_FULL")
+        .contains("about 10 min", "x:/a??b", "REPAIR_STALLED", "0.2.0, 0.3.0");
+    provoke(HealthCode.NO_LEADER);
+    assertThat(evaluate().text()).contains("server 2 at host2:7400");
+  }
+
+  @Test
+  void messagesKeepTheirBytes() {
+    assertThat(
+            HealthCodec.encodeReport(
+                new HealthReport(List.of(new HealthCheck("A", Severity.CRITICAL, "b", "c")))))
+        .isEqualTo(bytes("01" + "010041" + "01" + "010062" + "010063"));
+    Vitals sample = new Vitals(1, 2, true, false);
+    String golden = "0100000000000000" + "0200000000000000" + "0100";
+    assertThat(HealthCodec.encodeVitals(sample)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(sample);
+  }
+
+  private static ByteBuffer bytes(String hex) {
+    return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+  }
+}
