@@ -178,7 +178,6 @@ final class UpkeepServices {
 
   private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
     return call(server, MessageKind.BLOCK_BUILD, RepackCodec.encodeBuild(order), BUILD_LIMIT)
-        
         .thenApply(
             reply -> {
               compactedBytes.add(order.length());

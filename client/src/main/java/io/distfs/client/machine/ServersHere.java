@@ -25,7 +25,8 @@ import java.util.List;
  * is. Thread-safe.
  */
 public final class ServersHere {
-  private static final Duration STATE_LIMIT = Duration.ofSeconds(3);
+  /** Includes loading the transport in a JVM that has just started, maybe on a busy machine. */
+  private static final Duration STATE_LIMIT = Duration.ofSeconds(10);
 
   /** The leader may have another server's address looked up first. */
   private static final Duration SOCKET_LIMIT = Duration.ofSeconds(10);
