@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 
@@ -33,17 +34,28 @@ final class RoomReader {
 
   /** What an overwrite frees: not the data that the newest snapshot of the file shows. */
   private static long replaced(MetaReader reader, Inode inode, ByteRange range, long snapshot) {
+    boolean saves = !SavingsRow.read(reader).equals(Answer.Savings.NONE);
     long bytes = 0;
     try (SegmentScan scan = new SegmentScan(reader, inode.id, range.offset(), range.end())) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
         Table table = segment instanceof Extent ? Table.EXTENT : Table.INLINE;
         byte[] row = snapshot == 0 ? null : reader.get(table, Keys.segment(inode.id, segment));
         if (row == null || Birth.of(row) > snapshot) {
-          bytes += overlap(range, segment.offset(), segment.end());
+          long logical = overlap(range, segment.offset(), segment.end());
+          bytes +=
+              saves && segment instanceof Extent extent ? stored(reader, extent, logical) : logical;
         }
       }
     }
     return bytes;
+  }
+
+  /** Compressed bytes free only their share of a block, and deduplicated ones may free nothing. */
+  private static long stored(MetaReader reader, Extent extent, long logicalBytes) {
+    BlockRecord record = new Records(reader).block(extent.block());
+    return record == null || record.info().encoding().dedup()
+        ? 0
+        : logicalBytes * record.info().length() / record.info().logicalLength();
   }
 
   private static long kept(MetaReader reader, Inode inode, ByteRange range) {

@@ -8,6 +8,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockEncoding.Codec;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Segment;
@@ -122,6 +123,16 @@ class EncodedBlockRulesTest {
     assertThat(fs.store().get(Table.BLOCK, Keys.of(block.value())))
         .asHexString()
         .endsWith(version + encoding);
+  }
+
+  @Test
+  void overwriteNeedsTheSpaceThatWasSaved() {
+    var _ = write(0, 7, CHUNK.withDedup(false));
+    var _ = write(LOGICAL, 7, CHUNK);
+    var overwrite = new Query.RoomFor(file, List.of(new ByteRange(0, 2 * LOGICAL)));
+
+    assertThat(RoomReader.read(new Records(fs.store()), overwrite).newBytes())
+        .isEqualTo(2 * LOGICAL - STORED);
   }
 
   @Test

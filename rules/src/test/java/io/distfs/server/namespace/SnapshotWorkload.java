@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
@@ -13,6 +14,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +51,9 @@ final class SnapshotWorkload {
   }
 
   Mutation next() {
+    if (new DedupTable(state).pending() > 0 && random.nextInt(6) == 0) {
+      return merge();
+    }
     return switch (random.nextInt(44)) {
       case 0, 1, 2, 3 -> scenario.make(directory(), name(), FileType.REGULAR, 0644);
       case 4, 5, 6 -> scenario.make(directory(), name(), FileType.DIRECTORY, 0755);
@@ -103,11 +108,28 @@ final class SnapshotWorkload {
     };
   }
 
+  /** Merges the queued blocks. Flagged blocks of one length have the same content. */
+  private Mutation merge() {
+    DedupTable table = new DedupTable(state);
+    List<BlockMerge> merges = new ArrayList<>();
+    for (BlockRow row : table.queued(0, 4)) {
+      BlockRow original = table.candidates(row.info(), 1).stream().findAny().orElse(row);
+      merges.add(
+          new BlockMerge(
+              row.block(), original.block(), original.version(), original.info().servers()));
+    }
+    return new Mutation.MergeBlocks(merges);
+  }
+
   private Mutation writeBlock() {
-    BlockInfo block = scenario.block(length());
+    boolean flagged = random.nextBoolean();
+    BlockInfo block =
+        scenario.block(flagged ? 4 : length()).withEncoding(BlockEncoding.PLAIN.withDedup(flagged));
     blocks.put(
         block.block(),
-        new String(random.ints(block.length(), 'a', 'z').toArray(), 0, block.length()));
+        flagged
+            ? "same"
+            : new String(random.ints(block.length(), 'a', 'z').toArray(), 0, block.length()));
     return Scenario.write(
         file(), List.of(Scenario.extent(offset(), block.length(), block, 0)), block);
   }
