@@ -1,7 +1,7 @@
 package io.distfs.benchmark.command;
 
+import io.distfs.benchmark.mount.JsonReport;
 import io.distfs.benchmark.mount.ProcessCpu;
-import io.distfs.benchmark.mount.Report;
 import io.distfs.benchmark.mount.Suite;
 import io.distfs.benchmark.mount.Target;
 import io.distfs.shared.ProductVersion;
@@ -109,7 +109,7 @@ public final class MountBench implements Callable<Integer> {
                 archive,
                 serverPid == null ? null : new ProcessCpu(serverPid),
                 secondMount == null ? null : secondMount.resolve(work.getFileName())),
-            new Report(label, System.out));
+            new JsonReport(label, System.out));
     return suite.run(groups) ? 0 : EXIT_INCOMPLETE;
   }
 }

@@ -1,5 +1,6 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.workload.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

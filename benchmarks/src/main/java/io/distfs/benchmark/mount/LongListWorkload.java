@@ -1,5 +1,8 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.workload.Report;
+import io.distfs.shared.workload.SmallFilesWorkload;
+import io.distfs.shared.workload.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

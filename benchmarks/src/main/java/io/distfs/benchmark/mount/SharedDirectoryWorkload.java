@@ -1,5 +1,7 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.workload.Report;
+import io.distfs.shared.workload.Threads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,5 +1,9 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.workload.AppendWorkload;
+import io.distfs.shared.workload.RandomWorkload;
+import io.distfs.shared.workload.SequentialWorkload;
+import io.distfs.shared.workload.SmallFilesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +28,7 @@ public final class Suite {
   private final @Nullable Path archive;
   private final @Nullable ProcessCpu server;
   private final @Nullable Path secondMount;
-  private final Report report;
+  private final JsonReport report;
 
   /** How much each workload does. */
   public record Sizes(int bigMebibytes, int files, int appends, int seconds) {
@@ -50,7 +54,7 @@ public final class Suite {
    *
    * @param warmUpSeconds how long work like what is measured is done before it; 0 for none
    */
-  public Suite(Target target, Sizes sizes, int warmUpSeconds, Given given, Report report) {
+  public Suite(Target target, Sizes sizes, int warmUpSeconds, Given given, JsonReport report) {
     this.target = target;
     this.sizes = sizes;
     this.warmUp = new WarmUp(target.directory(), warmUpSeconds);
@@ -105,8 +109,8 @@ public final class Suite {
     sequential.read("seq_read_cold", report);
     sequential.read("seq_read_warm", report);
     makeCold();
-    new RandomReadWorkload(file, RANDOM_READ_THREADS, TimeUnit.SECONDS.toNanos(sizes.seconds()))
-        .run("rand_read_4k_16t", report);
+    new RandomWorkload(file, RANDOM_READ_THREADS, TimeUnit.SECONDS.toNanos(sizes.seconds()))
+        .read("rand_read_4k_16t", 0, report);
     Files.delete(file);
   }
 

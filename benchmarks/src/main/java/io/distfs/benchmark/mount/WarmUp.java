@@ -1,9 +1,10 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.workload.AppendWorkload;
+import io.distfs.shared.workload.Report;
+import io.distfs.shared.workload.SequentialWorkload;
+import io.distfs.shared.workload.SmallFilesWorkload;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
@@ -14,9 +15,7 @@ import java.util.concurrent.TimeUnit;
  * then is a system that has been up for some time, not its start. Nothing of it stays.
  */
 final class WarmUp {
-  private static final Report SILENT =
-      new Report(
-          "", new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+  private static final Report SILENT = (_, _, _) -> {};
   private static final int BIG_MEBIBYTES = 256;
   private static final int FILES = 800;
   private static final int APPENDS = 500;

@@ -186,11 +186,20 @@ public final class RawFile implements AutoCloseable {
 
   /** Makes durable all that was written, as {@code fdatasync(2)}. */
   public void force() throws IOException {
+    sync(FDATASYNC);
+  }
+
+  /** Makes the whole filesystem durable, as {@code syncfs(2)}. */
+  public void syncFilesystem() throws IOException {
+    sync(LibC.function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)));
+  }
+
+  private void sync(MethodHandle call) throws IOException {
     use.readLock().lock();
     try {
       requireOpen();
       MemorySegment state = LibC.state();
-      int result = (int) FDATASYNC.invokeExact(state, descriptor);
+      int result = (int) call.invokeExact(state, descriptor);
       if (result != 0) {
         throw new IOException(file + " cannot be fsynced: " + Errno.of(LibC.errno(state)));
       }

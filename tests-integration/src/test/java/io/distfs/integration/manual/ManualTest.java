@@ -46,7 +46,8 @@ class ManualTest {
           }
 
           @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
             if (file.toString().endsWith(".md")) {
               pages.put(file, Files.readString(file));
             } else if (attributes.isRegularFile() && attributes.size() < SOURCE_BYTES_MAX) {
@@ -62,7 +63,8 @@ class ManualTest {
   void generatedFilesAreUpToDate() throws IOException, ReflectiveOperationException {
     GeneratedFiles.contents(ROOT)
         .forEach(
-            (file, content) -> assertThat(file).as("run scripts/update-reference").hasContent(content));
+            (file, content) ->
+                assertThat(file).as("run scripts/update-reference").hasContent(content));
   }
 
   @Test
@@ -75,7 +77,9 @@ class ManualTest {
   @Test
   void everyPageIsLinked() {
     Set<Path> linked = new HashSet<>();
-    links().stream().filter(link -> !link.file().equals(link.from())).forEach(link -> linked.add(link.file()));
+    links().stream()
+        .filter(link -> !link.file().equals(link.from()))
+        .forEach(link -> linked.add(link.file()));
     assertThat(pages.keySet())
         .filteredOn(page -> page.startsWith(ROOT.resolve("docs")))
         .filteredOn(page -> !linked.contains(page) && !linked.contains(page.getParent()))
@@ -96,25 +100,40 @@ class ManualTest {
   }
 
   @Test
- void troubleshootingQuotesExistingMessages() throws IOException {
- String page = Files.readString(ROOT.resolve("docs/operations/troubleshooting.md"));
- List<String> fragments = page.lines().filter(line -> line.startsWith("| `")).flatMap(row -> QUOTED.matcher(row.substring(0, row.indexOf(" | "))).results()).flatMap(quote -> Stream.of(quote.group(1).split("…"))).map(String::strip).toList();
- List<String> product = sources.entrySet().stream().filter(source -> !ROOT.relativize(source.getKey()).toString().contains("src/test/")).map(Map.Entry::getValue).toList();
- assertThat(fragments).isNotEmpty();
- assertThat(fragments).filteredOn(fragment -> product.stream().noneMatch(text -> text.contains(fragment))).isEmpty();
-}
+  void troubleshootingQuotesExistingMessages() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/operations/troubleshooting.md"));
+    List<String> fragments =
+        page.lines()
+            .filter(line -> line.startsWith("| `"))
+            .flatMap(row -> QUOTED.matcher(row.substring(0, row.indexOf(" | "))).results())
+            .flatMap(quote -> Stream.of(quote.group(1).split("…")))
+            .map(String::strip)
+            .toList();
+    List<String> product =
+        sources.entrySet().stream()
+            .filter(source -> !ROOT.relativize(source.getKey()).toString().contains("src/test/"))
+            .map(Map.Entry::getValue)
+            .toList();
+    assertThat(fragments).isNotEmpty();
+    assertThat(fragments)
+        .filteredOn(fragment -> product.stream().noneMatch(text -> text.contains(fragment)))
+        .isEmpty();
+  }
 
   private static List<Link> links() {
     List<Link> links = new ArrayList<>();
     pages.forEach(
-        (page, text) -> Markdown.localLinks(text).forEach(target -> links.add(new Link(page, target))));
+        (page, text) ->
+            Markdown.localLinks(text).forEach(target -> links.add(new Link(page, target))));
     return links;
   }
 
   private record Link(Path from, String target) {
 
     Path file() {
-      return target.startsWith("#") ? from : from.resolveSibling(target.replaceFirst("#[^/]*$", "")).normalize();
+      return target.startsWith("#")
+          ? from
+          : from.resolveSibling(target.replaceFirst("#[^/]*$", "")).normalize();
     }
 
     boolean isBroken() {

@@ -1,6 +1,9 @@
-package io.distfs.benchmark.mount;
+package io.distfs.shared.workload;
 
+import io.distfs.shared.libc.RawFile;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -8,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
 /** One big file: written with fsync, read cold and warm; every MiB carries its number. */
-final class SequentialWorkload {
+public final class SequentialWorkload {
   private static final int PIECE_BYTES = 1 << 20;
   private static final long SEED = 42;
 
@@ -16,12 +19,12 @@ final class SequentialWorkload {
   private final int pieces;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(PIECE_BYTES);
 
-  SequentialWorkload(Path file, int mebibytes) {
+  public SequentialWorkload(Path file, int mebibytes) {
     this.file = file;
     this.pieces = mebibytes;
   }
 
-  void write(String name, Report report) throws IOException {
+  public void write(String name, Report report) throws IOException {
     fillRandom();
     long begin = System.nanoTime();
     try (FileChannel channel =
@@ -42,18 +45,23 @@ final class SequentialWorkload {
     report.throughput(name, bytes(), System.nanoTime() - begin);
   }
 
-  void read(String name, Report report) throws IOException {
+  /** Reads and checks the file, possibly from the page cache. */
+  public void read(String name, Report report) throws IOException {
+    read(name, 0, report);
+  }
+
+  /** Reads and checks the file, opened with these flags of open(2). */
+  public void read(String name, int flags, Report report) throws IOException {
     long begin = System.nanoTime();
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    try (RawFile input = RawFile.openToRead(file, flags);
+        Arena arena = Arena.ofConfined()) {
+      MemorySegment memory = arena.allocate(PIECE_BYTES, RawFile.pageBytes());
       for (int piece = 0; piece < pieces; piece++) {
-        buffer.clear();
-        while (buffer.hasRemaining()) {
-          if (channel.read(buffer) < 0) {
-            throw new IOException(file + " ends within MiB " + piece + " of " + pieces);
-          }
-        }
-        if (buffer.getInt(0) != piece) {
-          throw new IOException(file + ": MiB " + piece + " holds the stamp " + buffer.getInt(0));
+        Threads.checkInterrupt();
+        input.readFully((long) piece * PIECE_BYTES, memory);
+        int stamp = memory.asByteBuffer().getInt(0);
+        if (stamp != piece) {
+          throw new IOException(file + ": MiB " + piece + " holds the stamp " + stamp);
         }
       }
     }

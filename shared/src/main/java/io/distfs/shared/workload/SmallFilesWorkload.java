@@ -1,4 +1,4 @@
-package io.distfs.benchmark.mount;
+package io.distfs.shared.workload;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,14 +15,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** Files of 4 KiB in 40 directories: create, stat, list, read, overwrite, rename, unlink. */
-final class SmallFilesWorkload {
+public final class SmallFilesWorkload {
   private static final int FILE_BYTES = 4096;
-  private static final int DIRECTORIES = 40;
+
+  /** Each thread works in its own directories, so this also limits the threads. */
+  public static final int DIRECTORIES = 40;
 
   private final Path base;
   private final int files;
 
-  SmallFilesWorkload(Path base, int files) {
+  public SmallFilesWorkload(Path base, int files) {
     this.base = base;
     this.files = files;
   }
@@ -33,13 +35,13 @@ final class SmallFilesWorkload {
     void on(Path file) throws IOException;
   }
 
-  void makeDirectories() throws IOException {
+  public void makeDirectories() throws IOException {
     for (int directory = 0; directory < DIRECTORIES; directory++) {
       Files.createDirectories(directory(directory));
     }
   }
 
-  void create(String name, int threads, boolean sync, Report report)
+  public void create(String name, int threads, boolean sync, Report report)
       throws InterruptedException, ExecutionException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(
@@ -49,7 +51,8 @@ final class SmallFilesWorkload {
         report);
   }
 
-  void overwrite(String name, Report report) throws InterruptedException, ExecutionException {
+  public void overwrite(String name, Report report)
+      throws InterruptedException, ExecutionException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(
         name,
@@ -58,7 +61,7 @@ final class SmallFilesWorkload {
         report);
   }
 
-  void stat(String name, Report report) throws InterruptedException, ExecutionException {
+  public void stat(String name, Report report) throws InterruptedException, ExecutionException {
     timed(
         name,
         1,
@@ -70,22 +73,22 @@ final class SmallFilesWorkload {
         report);
   }
 
-  void read(String name, Report report) throws InterruptedException, ExecutionException {
+  public void read(String name, Report report) throws InterruptedException, ExecutionException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(name, 1, file -> readFile(file, buffer), report);
   }
 
-  void rename(String name, Report report) throws InterruptedException, ExecutionException {
+  public void rename(String name, Report report) throws InterruptedException, ExecutionException {
     timed(name, 1, file -> Files.move(file, renamed(file)), report);
   }
 
-  void unlink(String name, boolean renamed, int threads, Report report)
+  public void unlink(String name, boolean renamed, int threads, Report report)
       throws InterruptedException, ExecutionException {
     timed(name, threads, file -> Files.delete(renamed ? renamed(file) : file), report);
   }
 
   /** As {@code ls -lR}: every entry with its attributes. */
-  void list(String name, Report report) throws IOException {
+  public void list(String name, Report report) throws IOException {
     AtomicLong seen = new AtomicLong();
     long begin = System.nanoTime();
     Files.walkFileTree(
@@ -103,7 +106,7 @@ final class SmallFilesWorkload {
     report.seconds(name, System.nanoTime() - begin);
   }
 
-  void removeDirectories() throws IOException {
+  public void removeDirectories() throws IOException {
     for (int directory = 0; directory < DIRECTORIES; directory++) {
       Files.delete(directory(directory));
     }
@@ -127,11 +130,12 @@ final class SmallFilesWorkload {
   private void inDirectory(int directory, FileOperation operation) throws IOException {
     Path parent = directory(directory);
     for (int file = directory; file < files; file += DIRECTORIES) {
+      Threads.checkInterrupt();
       operation.on(parent.resolve("f" + file));
     }
   }
 
-  List<Path> directories() {
+  public List<Path> directories() {
     return IntStream.range(0, DIRECTORIES).mapToObj(this::directory).toList();
   }
 

@@ -1,4 +1,4 @@
-package io.distfs.benchmark.mount;
+package io.distfs.shared.workload;
 
 import java.util.Arrays;
 

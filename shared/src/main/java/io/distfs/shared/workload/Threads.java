@@ -1,6 +1,7 @@
-package io.distfs.benchmark.mount;
+package io.distfs.shared.workload;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -9,17 +10,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Work split over threads. Stateless. */
-final class Threads {
+public final class Threads {
   private Threads() {}
 
   /** What one of the threads does. */
   @FunctionalInterface
-  interface Part {
+  public interface Part {
     void run(int thread) throws IOException;
   }
 
   /** Runs the part of each thread, numbered from 0; returns when all are done. */
-  static void runEach(int threads, Part part) throws InterruptedException, ExecutionException {
+  public static void runEach(int threads, Part part)
+      throws InterruptedException, ExecutionException {
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       List<Future<?>> running = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
@@ -31,9 +33,20 @@ final class Threads {
                   return null;
                 }));
       }
-      for (Future<?> one : running) {
-        one.get();
+      try {
+        for (Future<?> one : running) {
+          one.get();
+        }
+      } finally {
+        var _ = pool.shutdownNow(); // after a failure or an interrupt, the others stop early
       }
+    }
+  }
+
+  /** Lets a loop of uninterruptible system calls stop. */
+  static void checkInterrupt() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("interrupted");
     }
   }
 }

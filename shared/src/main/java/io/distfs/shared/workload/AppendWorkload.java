@@ -1,4 +1,4 @@
-package io.distfs.benchmark.mount;
+package io.distfs.shared.workload;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,17 +13,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Records of 1 KiB appended to a log, an fsync after each: the latency of a commit. */
-final class AppendWorkload {
+public final class AppendWorkload {
   private static final int RECORD_BYTES = 1024;
   private static final int RECORDS_MAX = 1_000_000;
 
   private final Path log;
 
-  AppendWorkload(Path log) {
+  public AppendWorkload(Path log) {
     this.log = log;
   }
 
-  void run(String name, int records, Report report) throws IOException {
+  public void run(String name, int records, Report report) throws IOException {
     Latencies latencies = new Latencies(records);
     append(latencies, new AtomicBoolean());
     report.latencies(name, latencies);
@@ -31,7 +31,7 @@ final class AppendWorkload {
   }
 
   /** Appends while the other workload runs in this thread, and reports the appends. */
-  void runDuring(String name, SequentialWorkload other, Report report)
+  public void runDuring(String name, SequentialWorkload other, Report report)
       throws IOException, InterruptedException, ExecutionException {
     Latencies latencies = new Latencies(RECORDS_MAX);
     AtomicBoolean stop = new AtomicBoolean();

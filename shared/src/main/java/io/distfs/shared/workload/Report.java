@@ -1,0 +1,40 @@
+package io.distfs.shared.workload;
+
+/** Receives the figures of workloads. */
+@FunctionalInterface
+public interface Report {
+  double MEBIBYTE = 1 << 20;
+  double NANOS_PER_SECOND = 1e9;
+  double NANOS_PER_MILLI = 1e6;
+
+  /** Takes one figure. */
+  void figure(String workload, double value, String unit);
+
+  /** Bytes moved in so many nanoseconds, as MiB/s. */
+  default void throughput(String workload, long bytes, long nanos) {
+    figure(workload, bytes / MEBIBYTE / (nanos / NANOS_PER_SECOND), "MiB/s");
+  }
+
+  /** Things done in so many nanoseconds, as unit per second. */
+  default void rate(String workload, long count, long nanos, String unit) {
+    figure(workload, count / (nanos / NANOS_PER_SECOND), unit);
+  }
+
+  /** A wall-clock time. */
+  default void seconds(String workload, long nanos) {
+    figure(workload, nanos / NANOS_PER_SECOND, "s");
+  }
+
+  /** Time for each of many operations. */
+  default void micros(String workload, double micros) {
+    figure(workload, micros, "us");
+  }
+
+  /** Latency percentiles and the rate of operations done one after the other. */
+  default void latencies(String workload, Latencies latencies) {
+    figure(workload + "_p50", latencies.percentile(50) / NANOS_PER_MILLI, "ms");
+    figure(workload + "_p99", latencies.percentile(99) / NANOS_PER_MILLI, "ms");
+    figure(workload + "_max", latencies.percentile(100) / NANOS_PER_MILLI, "ms");
+    rate(workload, latencies.count(), latencies.sumNanos(), "ops/s");
+  }
+}
