@@ -94,7 +94,7 @@ public final class ClusterView {
             .map(ServerId::toString)
             .collect(Collectors.joining(", "));
     return repair.text()
-        + (silent.isEmpty() ? "" : ", if those of the silent server " + silent + " count");
+        + (silent.isEmpty() ? "" : ", counting those on unresponsive server " + silent);
   }
 
   private boolean isSilent(ServerInfo server) {
@@ -213,13 +213,12 @@ public final class ClusterView {
   private String next() {
     LevelPlan plan = state.local().plan();
     if (plan != null) {
-      return ", and "
+      return ", rising to "
           + plan.level()
-          + " from "
-          + Instant.ofEpochSecond(plan.beginsSeconds())
-          + " on";
+          + " at "
+          + Instant.ofEpochSecond(plan.beginsSeconds());
     }
-    return levelOfAll() > state.local().level() ? ": 'distfs upgrade' begins the next" : "";
+    return levelOfAll() > state.local().level() ? "; 'distfs upgrade' enables the next" : "";
   }
 
   /** The highest level that every server knows; 0 where one is silent. */

@@ -108,7 +108,7 @@ final class ClusterViewTest {
   void copiesAreNotCalledWholeBeforeTheyAreCountedNorWithoutASilentServer() {
     assertThat(repairing(null).statusText()).contains("copies    being counted");
     assertThat(repairing(new RepairStatus(0, 0, 0, 0, 0), 12_000).statusText())
-        .contains("every block has its copies, if those of the silent server 2 count");
+        .contains("every block has its copies, counting those on unresponsive server 2");
   }
 
   @Test

@@ -249,7 +249,7 @@ public final class Files {
     behind.commit();
     watch.report();
     if (lost != null) {
-      throw new FsException(lost.errno(), "not everything written is durable", lost);
+      throw new FsException(lost.errno(), "some written data is not durable", lost);
     }
   }
 

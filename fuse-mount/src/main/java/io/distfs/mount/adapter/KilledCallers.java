@@ -140,7 +140,7 @@ public final class KilledCallers implements AutoCloseable {
       interrupted.removeIf(this::isDone);
       closingSince.keySet().removeIf(pid -> !Files.exists(Path.of("/proc", pid.toString())));
     } catch (RuntimeException | Error e) {
-      LOG.error("looking after killed callers failed", e); // and is tried again
+      LOG.error("checking for killed callers failed", e); // and is tried again
     }
   }
 
@@ -156,7 +156,7 @@ public final class KilledCallers implements AutoCloseable {
           return false; // the next look finds it ended, or killed
         }
         if (pid != 0) {
-          LOG.info("process {} was killed; its request ends without it", pid);
+          LOG.info("process {} was killed; its request continues in the background", pid);
         }
         slot.abandoned = unique;
         answer.accept(asks == Asks.FOR_A_NAME ? FailedLookups.UNJUDGED : Errno.EINTR, unique);

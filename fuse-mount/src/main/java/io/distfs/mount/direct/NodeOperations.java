@@ -147,7 +147,7 @@ final class NodeOperations {
   private Attributes byNumber(InodeId inode) {
     Attributes found = vfs.getAttributes(inode);
     if (found.nlink() == 0) {
-      throw new FsException(Errno.ESTALE, "inode " + inode + " has no name any more");
+      throw new FsException(Errno.ESTALE, "inode " + inode + " is unlinked");
     }
     return found;
   }

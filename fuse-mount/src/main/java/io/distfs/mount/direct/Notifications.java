@@ -136,7 +136,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
         () ->
             CompletableFuture.supplyAsync(() -> send(inode, offset, length), threads)
                 .completeOnTimeout(false, WRITTEN_MILLIS_MAX, TimeUnit.MILLISECONDS),
-        "dropping written pages of inode " + inode);
+        "invalidating written pages of inode " + inode);
   }
 
   /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
@@ -145,7 +145,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
         () -> {
           boolean _ = send(inode, offset, length);
         },
-        "dropping the kernel's pages of inode " + inode);
+        "invalidating the kernel's pages of inode " + inode);
   }
 
   /**
@@ -200,7 +200,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
       MemorySegment.copy(name, 0, message, JAVA_BYTE, first, name.length);
       int refused = device.write(LibC.state(arena), message, bytes);
       if (refused != 0 && refused != Errno.ENOENT.number()) {
-        LOG.warn("a name in inode {} not expired: {}", parent, Errno.of(refused).words());
+        LOG.warn("a dentry in inode {} was not expired: {}", parent, Errno.of(refused).words());
       }
     }
   }
@@ -217,7 +217,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + RANGE, length);
       int refused = device.write(LibC.state(arena), message, bytes);
       if (refused != 0 && refused != Errno.ENOENT.number()) {
-        LOG.warn("inode {} not dropped: {}", inode, Errno.of(refused).words());
+        LOG.warn("inode {} was not invalidated: {}", inode, Errno.of(refused).words());
       }
       return refused == 0;
     }

@@ -108,7 +108,7 @@ public final class FuseMount implements FuseAdapter {
   @Override
   public void close() {
     if (!locksEnded()) {
-      LOG.error("a lock is still being asked for; what libfuse holds stays until the end");
+      LOG.error("a lock request is still pending; libfuse's resources are freed at exit");
       return;
     }
     mapped.close();

@@ -79,7 +79,7 @@ final class SessionLoop {
       startOne();
     } catch (OutOfMemoryError e) { // how the JVM says that the system gives it no thread
       int _ = threads.decrementAndGet();
-      LOG.warn("no thread for more requests while all wait: {}", e.getMessage());
+      LOG.warn("all workers are blocked, and no thread can be started: {}", e.getMessage());
     }
   }
 
@@ -103,7 +103,7 @@ final class SessionLoop {
       serve(arena, killed.slot());
     } catch (RuntimeException | Error e) {
       failed = true;
-      LOG.error("a worker failed unexpectedly; the mount ends", e);
+      LOG.error("a worker failed unexpectedly; stopping the mount", e);
       session.fuse().fuse_session_exit(session.address());
     } finally {
       killed.close(); // the mount is ending: every worker is about to
@@ -177,7 +177,7 @@ final class SessionLoop {
   private void end(int received) {
     if (received < 0) {
       failed = true;
-      LOG.error("reading requests failed: {}; the mount ends", Errno.of(-received).words());
+      LOG.error("reading requests failed: {}; stopping the mount", Errno.of(-received).words());
     }
     session.fuse().fuse_session_exit(session.address());
   }

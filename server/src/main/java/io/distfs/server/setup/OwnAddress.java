@@ -230,7 +230,7 @@ public final class OwnAddress {
         Errno.EINVAL,
         "this machine has "
             + have
-            + ": say which one the others reach it by, with --address or 'address:' in server.yaml");
+            + ": choose the one to advertise with --address, or 'address:' in server.yaml");
   }
 
   private static String text(Candidate candidate) {
