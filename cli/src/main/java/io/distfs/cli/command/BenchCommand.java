@@ -1,7 +1,5 @@
 package io.distfs.cli.command;
 
-
-
 import io.distfs.cli.bench.Benchmark;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.json.JsonText;

@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
@@ -12,13 +13,9 @@ import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterView {
   private final ClusterState state;
   private final List<Activity> activities;
+  private final ClusterSummary summary;
 
   /** The view of one server's answer, best the leader's. */
   public ClusterView(ClusterState state) {
@@ -38,6 +36,17 @@ public final class ClusterView {
   public ClusterView(ClusterState state, List<Activity> activities) {
     this.state = state.asOthersReachIt();
     this.activities = List.copyOf(activities);
+    this.summary = new ClusterSummary(state, activities);
+  }
+
+  /** The JSON of {@code distfs status}. */
+  public Map<String, @Nullable Object> statusJson() {
+    return summary.statusJson();
+  }
+
+  /** The JSON of {@code distfs servers}. */
+  public List<Map<String, @Nullable Object>> serversJson() {
+    return summary.serversJson();
   }
 
   /** What is wrong, a sentence each; empty if all is well. */
@@ -51,14 +60,17 @@ public final class ClusterView {
     line(text, "cluster", state.map().cluster().toString());
     line(text, "epoch", Long.toString(state.map().epoch()));
     line(text, "replicas", Integer.toString(state.map().replicas()));
-    ServerInfo leader = leader();
+    ServerInfo leader = summary.leader();
     line(text, "leader", leader == null ? "none" : leader.id() + " at " + leader.address());
-    line(text, "servers", aliveCount() + " alive of " + state.map().servers().size());
+    line(text, "servers", summary.aliveCount() + " alive of " + state.map().servers().size());
     String versions = versions(state);
     if (!versions.isEmpty()) {
       line(text, "version", versions + ", level " + state.local().level() + next());
     }
-    line(text, "blocks", Units.bytes(usedBytes()) + " of " + Units.bytes(totalBytes()) + " raw");
+    line(
+        text,
+        "blocks",
+        Units.bytes(summary.usedBytes()) + " of " + Units.bytes(summary.totalBytes()) + " raw");
     String copies = copies();
     if (!copies.isEmpty()) {
       line(text, "copies", copies);
@@ -98,35 +110,11 @@ public final class ClusterView {
   }
 
   private boolean isSilent(ServerInfo server) {
-    ClusterState.Member member = member(server.id());
-    return status(server)
+    ClusterState.Member member = summary.member(server.id());
+    return summary
+        .status(server)
         .map(each -> each.state() == ServerStatus.State.SILENT)
         .orElse(member != null && !member.alive());
-  }
-
-  /** {@code distfs status --json}. */
-  public Map<String, @Nullable Object> statusJson() {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    ServerInfo leader = leader();
-    json.put("cluster", state.map().cluster().toString());
-    json.put("epoch", state.map().epoch());
-    json.put("replicas", state.map().replicas());
-    json.put("leader", leader == null ? null : leader.id().value());
-    json.put("leaderAddress", leader == null ? null : leader.address().toString());
-    json.put("serversAlive", aliveCount());
-    json.put("servers", state.map().servers().size());
-    json.put("level", state.local().level());
-    json.put("levelOfAllServers", levelOfAll());
-    json.put("rawTotalBytes", totalBytes());
-    json.put("rawUsedBytes", usedBytes());
-    RepairView repair = repair();
-    json.put("repair", repair == null ? null : repair.json());
-    json.put("waiting", state.local().waiting().stream().map(WaitingView::json).toList());
-    json.put("awaited", state.local().awaited().stream().map(AwaitedView::json).toList());
-    json.put("activities", activities.stream().map(ActivityView::json).toList());
-    json.put("healthy", problems().isEmpty());
-    json.put("problems", problems());
-    return json;
   }
 
   /** {@code distfs servers} for people. */
@@ -135,13 +123,13 @@ public final class ClusterView {
         new TextTable(
             "ID", "ADDRESS", "STATE", "ROLE", "USED", "TOTAL", "BLOCKS", "APPLIED", "SEEN");
     for (ServerInfo server : state.map().servers()) {
-      ClusterState.Member member = member(server.id());
+      ClusterState.Member member = summary.member(server.id());
       if (member == null) {
         table.row(
             id(server),
             server.address().toString(),
             condition(server, "unknown"),
-            role(server),
+            summary.role(server),
             "-",
             "-",
             "-",
@@ -152,7 +140,7 @@ public final class ClusterView {
             id(server),
             server.address().toString(),
             condition(server, condition(member)),
-            role(server),
+            summary.role(server),
             Units.bytes(member.report().usedBytes()),
             Units.bytes(member.report().totalBytes()),
             Units.count(member.report().blocks()),
@@ -165,37 +153,6 @@ public final class ClusterView {
       text.append(WaitingView.text(waiting)).append('\n');
     }
     return text.toString();
-  }
-
-  /** {@code distfs servers --json}. */
-  public List<Map<String, @Nullable Object>> serversJson() {
-    List<Map<String, @Nullable Object>> list = new ArrayList<>();
-    for (ServerInfo server : state.map().servers()) {
-      Map<String, @Nullable Object> json = new LinkedHashMap<>();
-      json.put("id", server.id().value());
-      json.put("uuid", server.uuid().toString());
-      json.put("address", server.address().toString());
-      json.put("role", role(server));
-      json.put("weight", server.weight());
-      json.put("failureDomain", server.failureDomain());
-      ClusterState.Member member = member(server.id());
-      json.put("alive", member != null && member.alive());
-      json.put("state", status(server).map(ClusterView::word).orElse(null));
-      json.put("voter", status(server).map(ServerStatus::voter).orElse(null));
-      if (member != null) {
-        json.put("lastSeenMillis", member.ageMillis());
-        json.put("totalBytes", member.report().totalBytes());
-        json.put("usedBytes", member.report().usedBytes());
-        json.put("blocks", member.report().blocks());
-        json.put("appliedIndex", member.report().appliedIndex());
-        json.put("diskFull", member.report().diskFull());
-        json.put("opening", member.report().opening());
-        json.put("version", member.report().program().version());
-      }
-      list.add(json);
-    }
-    state.local().waiting().forEach(waiting -> list.add(WaitingView.json(waiting)));
-    return list;
   }
 
   /** The versions that servers have told, newest last. */
@@ -213,42 +170,21 @@ public final class ClusterView {
   private String next() {
     LevelPlan plan = state.local().plan();
     if (plan != null) {
-      return ", rising to "
-          + plan.level()
-          + " at "
-          + Instant.ofEpochSecond(plan.beginsSeconds());
+      return ", rising to " + plan.level() + " at " + Instant.ofEpochSecond(plan.beginsSeconds());
     }
-    return levelOfAll() > state.local().level() ? "; 'distfs upgrade' enables the next" : "";
-  }
-
-  /** The highest level that every server knows; 0 where one is silent. */
-  private int levelOfAll() {
-    return state.reports().size() < state.map().servers().size()
-        ? 0
-        : state.reports().stream()
-            .mapToInt(member -> Math.max(0, member.report().program().levelHighest()))
-            .min()
-            .orElse(0);
-  }
-
-  /** Empty unless a leader with self-healing has responded. */
-  private Optional<ServerStatus> status(ServerInfo server) {
-    return state.local().servers().stream()
-        .filter(each -> each.server().equals(server.id()))
-        .findFirst();
-  }
-
-  private static String word(ServerStatus status) {
-    return status.state().name().toLowerCase(Locale.ROOT);
+    return summary.levelOfAll() > state.local().level()
+        ? "; 'distfs upgrade' enables the next"
+        : "";
   }
 
   /** The server's state if it is out of service, else what its report says. */
   private String condition(ServerInfo server, String reported) {
-    return status(server)
+    return summary
+        .status(server)
         .filter(
             each ->
                 each.state() != ServerStatus.State.UP && each.state() != ServerStatus.State.SILENT)
-        .map(ClusterView::word)
+        .map(ClusterSummary::word)
         .orElse(reported);
   }
 
@@ -262,40 +198,10 @@ public final class ClusterView {
     return member.report().opening() ? "opening" : "alive";
   }
 
-  private @Nullable ServerInfo leader() {
-    ServerId leader = state.leader();
-    return leader == null ? null : state.map().server(leader);
-  }
-
-  private ClusterState.@Nullable Member member(ServerId id) {
-    for (ClusterState.Member member : state.reports()) {
-      if (member.report().server().equals(id)) {
-        return member;
-      }
-    }
-    return null;
-  }
-
-  private String role(ServerInfo server) {
-    return server.id().equals(state.leader()) ? "leader" : "follower";
-  }
-
   /** Null if the leader does not know yet, or is older than repair. */
   private @Nullable RepairView repair() {
     RepairStatus repair = state.local().repair();
     return repair == null ? null : new RepairView(repair);
-  }
-
-  private long aliveCount() {
-    return state.reports().stream().filter(ClusterState.Member::alive).count();
-  }
-
-  private long totalBytes() {
-    return state.reports().stream().mapToLong(member -> member.report().totalBytes()).sum();
-  }
-
-  private long usedBytes() {
-    return state.reports().stream().mapToLong(member -> member.report().usedBytes()).sum();
   }
 
   private static String id(ServerInfo server) {

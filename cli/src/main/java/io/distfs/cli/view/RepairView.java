@@ -2,9 +2,7 @@ package io.distfs.cli.view;
 
 import io.distfs.shared.message.RepairStatus;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** How far lacking copies are made anew, as the operator sees it. Immutable. */
 record RepairView(RepairStatus status) {
@@ -37,15 +35,5 @@ record RepairView(RepairStatus status) {
 
   private static String blocks(long count) {
     return count == 1 ? "1 block has" : Units.count(count) + " blocks have";
-  }
-
-  Map<String, Long> json() {
-    Map<String, Long> json = new LinkedHashMap<>();
-    json.put("blocksWithoutCopy", status.withoutCopy());
-    json.put("blocksWithOneCopy", status.withOneCopy());
-    json.put("blocksWithFewerCopies", status.withFewerCopies());
-    json.put("bytesToCopy", status.bytesToCopy());
-    json.put("bytesPerSecond", status.bytesPerSecond());
-    return json;
   }
 }

@@ -54,7 +54,8 @@ final class FileOpener {
     if (!credentials.isRoot()) {
       refusedOpens.add(created.attributes().inode());
       throw new FsException(
-          Errno.ESTALE, "'" + name + "' in inode " + parent + " was just created by another client");
+          Errno.ESTALE,
+          "'" + name + "' in inode " + parent + " was just created by another client");
     }
     return open(created.attributes().inode(), openFlags, credentials);
   }

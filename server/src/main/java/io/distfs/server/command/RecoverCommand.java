@@ -101,7 +101,10 @@ final class RecoverCommand implements Callable<Integer> {
         self.id(), map.cluster());
     if (map.servers().size() > 1) {
       print(
-          "On other surviving servers: distfs-server recover --config FILE --join" + " %s%nFor each lost server N: distfs-server join --replace N%nKeep the old" + " servers off until then: a majority of them would keep serving the old" + " files.",
+          "On other surviving servers: distfs-server recover --config FILE --join"
+              + " %s%nFor each lost server N: distfs-server join --replace N%nKeep the old"
+              + " servers off until then: a majority of them would keep serving the old"
+              + " files.",
           address);
     }
   }

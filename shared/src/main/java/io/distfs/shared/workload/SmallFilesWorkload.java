@@ -31,7 +31,7 @@ public final class SmallFilesWorkload {
 
   /** What is done to one file. */
   @FunctionalInterface
-  interface FileOperation {
+  public interface FileOperation {
     void on(Path file) throws IOException;
   }
 

@@ -1,0 +1,182 @@
+package io.distfs.shared.health;
+
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.message.WaitingServer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Totals and JSON of a cluster's state, for the command line and the HTTP API. Immutable. */
+public record ClusterSummary(ClusterState state, List<Activity> activities) {
+
+  /** Shows the servers at their advertised addresses. */
+  public ClusterSummary {
+    state = state.asOthersReachIt();
+    activities = List.copyOf(activities);
+  }
+
+  /** {@code distfs status --json}. */
+  public Map<String, @Nullable Object> statusJson() {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    ServerInfo leader = leader();
+    json.put("cluster", state.map().cluster().toString());
+    json.put("epoch", state.map().epoch());
+    json.put("replicas", state.map().replicas());
+    json.put("leader", leader == null ? null : leader.id().value());
+    json.put("leaderAddress", leader == null ? null : leader.address().toString());
+    json.put("serversAlive", aliveCount());
+    json.put("servers", state.map().servers().size());
+    json.put("level", state.local().level());
+    json.put("levelOfAllServers", levelOfAll());
+    json.put("rawTotalBytes", totalBytes());
+    json.put("rawUsedBytes", usedBytes());
+    RepairStatus repair = state.local().repair();
+    json.put("repair", repair == null ? null : json(repair));
+    json.put("waiting", state.local().waiting().stream().map(ClusterSummary::json).toList());
+    json.put("awaited", state.local().awaited().stream().map(ClusterSummary::json).toList());
+    json.put("activities", activities.stream().map(ClusterSummary::json).toList());
+    List<String> problems = Health.problems(state, activities);
+    json.put("healthy", problems.isEmpty());
+    json.put("problems", problems);
+    return json;
+  }
+
+  /** {@code distfs servers --json}. */
+  public List<Map<String, @Nullable Object>> serversJson() {
+    List<Map<String, @Nullable Object>> list = new ArrayList<>();
+    for (ServerInfo server : state.map().servers()) {
+      Map<String, @Nullable Object> json = new LinkedHashMap<>();
+      json.put("id", server.id().value());
+      json.put("uuid", server.uuid().toString());
+      json.put("address", server.address().toString());
+      json.put("role", role(server));
+      json.put("weight", server.weight());
+      json.put("failureDomain", server.failureDomain());
+      ClusterState.Member member = member(server.id());
+      json.put("alive", member != null && member.alive());
+      json.put("state", status(server).map(ClusterSummary::word).orElse(null));
+      json.put("voter", status(server).map(ServerStatus::voter).orElse(null));
+      if (member != null) {
+        json.put("lastSeenMillis", member.ageMillis());
+        json.put("totalBytes", member.report().totalBytes());
+        json.put("usedBytes", member.report().usedBytes());
+        json.put("blocks", member.report().blocks());
+        json.put("appliedIndex", member.report().appliedIndex());
+        json.put("diskFull", member.report().diskFull());
+        json.put("opening", member.report().opening());
+        json.put("version", member.report().program().version());
+      }
+      list.add(json);
+    }
+    state.local().waiting().forEach(waiting -> list.add(json(waiting)));
+    return list;
+  }
+
+  /** The highest feature level that all servers support; 0 if one has not reported. */
+  public int levelOfAll() {
+    return state.reports().size() < state.map().servers().size()
+        ? 0
+        : state.reports().stream()
+            .mapToInt(member -> Math.max(0, member.report().program().levelHighest()))
+            .min()
+            .orElse(0);
+  }
+
+  /** The leader's classification of a server. */
+  public Optional<ServerStatus> status(ServerInfo server) {
+    return state.local().servers().stream()
+        .filter(each -> each.server().equals(server.id()))
+        .findFirst();
+  }
+
+  /** The name of a state. */
+  public static String word(ServerStatus status) {
+    return status.state().name().toLowerCase(Locale.ROOT);
+  }
+
+  /** The leader, if one is known. */
+  public @Nullable ServerInfo leader() {
+    ServerId leader = state.leader();
+    return leader == null ? null : state.map().server(leader);
+  }
+
+  /** A server's last report. */
+  public ClusterState.@Nullable Member member(ServerId id) {
+    for (ClusterState.Member member : state.reports()) {
+      if (member.report().server().equals(id)) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  /** Leader or follower. */
+  public String role(ServerInfo server) {
+    return server.id().equals(state.leader()) ? "leader" : "follower";
+  }
+
+  /** The number of servers that have reported recently. */
+  public long aliveCount() {
+    return state.reports().stream().filter(ClusterState.Member::alive).count();
+  }
+
+  /** Raw capacity. */
+  public long totalBytes() {
+    return state.reports().stream().mapToLong(member -> member.report().totalBytes()).sum();
+  }
+
+  /** Raw space in use. */
+  public long usedBytes() {
+    return state.reports().stream().mapToLong(member -> member.report().usedBytes()).sum();
+  }
+
+  private static Map<String, @Nullable Object> json(WaitingServer waiting) {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    ServerId replaces = waiting.replaces();
+    json.put("id", waiting.server().value());
+    json.put("address", waiting.address().toString());
+    json.put("role", "joining");
+    json.put("alive", waiting.reason() != WaitingServer.Reason.START);
+    json.put("replaces", replaces == null ? null : replaces.value());
+    json.put("waitsFor", waiting.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    return json;
+  }
+
+  private static Map<String, @Nullable Object> json(AwaitedMount mount) {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    json.put("session", mount.session().value());
+    json.put("mount", new String(mount.name().toByteArray(), StandardCharsets.UTF_8));
+    json.put("lateMillis", mount.lateMillis());
+    return json;
+  }
+
+  private static Map<String, @Nullable Object> json(Activity activity) {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    json.put("name", activity.name());
+    json.put("detail", activity.detail());
+    json.put("bytesLeft", activity.bytesLeft());
+    json.put("secondsLeft", activity.secondsLeft() < 0 ? null : activity.secondsLeft());
+    return json;
+  }
+
+  private static Map<String, Long> json(RepairStatus status) {
+    Map<String, Long> json = new LinkedHashMap<>();
+    json.put("blocksWithoutCopy", status.withoutCopy());
+    json.put("blocksWithOneCopy", status.withOneCopy());
+    json.put("blocksWithFewerCopies", status.withFewerCopies());
+    json.put("bytesToCopy", status.bytesToCopy());
+    json.put("bytesPerSecond", status.bytesPerSecond());
+    return json;
+  }
+}
