@@ -13,7 +13,9 @@ import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Reply;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -120,7 +122,8 @@ final class LocalBlocks implements AutoCloseable {
           e.what);
       places.forget(question);
       setAside(server, SHORT_TIME);
-    } catch (RejectedExecutionException e) {
+ haveServerCheck(server, new BlockRead(block.block(), offset, length));
+ } catch (RejectedExecutionException e) {
       LOG.debug("block {}: too many local reads are under way, or none any more", block.block());
     } catch (FsException e) {
       places.forget(question);
@@ -131,6 +134,11 @@ final class LocalBlocks implements AutoCloseable {
       setAside(server, AWAY_TIME);
     }
     return null;
+  }
+
+  /** A server finds damage by reading it, and the caller may get the range from another replica. */
+  private void haveServerCheck(ServerInfo server, BlockRead range) {
+    var _ = calls.readBlock(server.address(), range, LIMIT).thenAccept(bytes -> bytes.payload().close());
   }
 
   private void failed(ServerInfo server, FsException why, boolean hadTime) {
