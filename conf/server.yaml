@@ -31,6 +31,9 @@
 # How long a server may be unresponsive before its blocks are copied to others. The leader's value counts. Reloaded on SIGHUP.
 #heal-after: 10m
 
+# Time in which the server reads and verifies every stored byte once; 0 scrubs only on command. Reloaded on SIGHUP.
+#scrub-period: 7d
+
 # Failure domain, such as rack-a. The replicas of a block go to different domains where possible; with none, the server is its own. Reloaded on SIGHUP.
 #domain: none
 

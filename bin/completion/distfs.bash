@@ -15,7 +15,7 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status health servers copies heal rebalance get set info stat verify upgrade token keys generate-completion help
+    _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
       --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
@@ -25,10 +25,12 @@ _distfs() {
     _distfs_words "--wait --timeout --dry-run --cancel --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == remove ]]; then
     _distfs_words "--lost --servers --json --help"
-  elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance ]]; then
+  elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance || ${COMP_WORDS[1]} == compact ]]; then
     _distfs_words "--wait --timeout --servers --json --help"
   elif ((COMP_CWORD > 2)) && [[ ${COMP_WORDS[1]} == [gs]et ]]; then
     _distfs_words "compression dedup snapshots quota quota-files trash --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == scrub ]]; then
+    _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == copies ]]; then
     _distfs_words "auto -y --yes --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then

@@ -8,8 +8,10 @@ import java.time.Duration;
  * @param healAfter how long another server may be unresponsive before this one, as the leader,
  *     marks it out
  * @param domain this server's failure domain; empty for none
+ * @param scrubPeriod in which every stored byte is verified once; zero for on command only
  */
-public record LiveSettings(Duration healAfter, String domain) {
+public record LiveSettings(Duration healAfter, String domain, Duration scrubPeriod) {
   /** Without a configuration. */
-  public static final LiveSettings DEFAULT = new LiveSettings(Duration.ofMinutes(10), "");
+  public static final LiveSettings DEFAULT =
+      new LiveSettings(Duration.ofMinutes(10), "", Duration.ofDays(7));
 }

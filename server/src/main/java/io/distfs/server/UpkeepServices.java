@@ -85,7 +85,7 @@ final class UpkeepServices {
                 blocks,
                 ListedReplicas.of(state, core.id()),
                 services.replicas()::assemble,
-                () -> Duration.ofDays(7),
+                () -> core.live().scrubPeriod(),
                 () -> services.idleNanos() < BUSY.toNanos(),
                 System::currentTimeMillis,
                 core.folder().layout().scrub()));

@@ -15,7 +15,6 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Reply;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -122,8 +121,8 @@ final class LocalBlocks implements AutoCloseable {
           e.what);
       places.forget(question);
       setAside(server, SHORT_TIME);
- haveServerCheck(server, new BlockRead(block.block(), offset, length));
- } catch (RejectedExecutionException e) {
+      haveServerCheck(server, new BlockRead(block.block(), offset, length));
+    } catch (RejectedExecutionException e) {
       LOG.debug("block {}: too many local reads are under way, or none any more", block.block());
     } catch (FsException e) {
       places.forget(question);
@@ -138,7 +137,10 @@ final class LocalBlocks implements AutoCloseable {
 
   /** A server finds damage by reading it, and the caller may get the range from another replica. */
   private void haveServerCheck(ServerInfo server, BlockRead range) {
-    var _ = calls.readBlock(server.address(), range, LIMIT).thenAccept(bytes -> bytes.payload().close());
+    var _ =
+        calls
+            .readBlock(server.address(), range, LIMIT)
+            .thenAccept(bytes -> bytes.payload().close());
   }
 
   private void failed(ServerInfo server, FsException why, boolean hadTime) {

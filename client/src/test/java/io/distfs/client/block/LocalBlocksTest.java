@@ -180,7 +180,7 @@ final class LocalBlocksTest {
     BlockInfo block = block(2);
     overwrite(PLACE + 10_000, bytes[10_000] ^ 1);
     assertThat(read(block, 8192, 4096)).isNull();
- await("a read that shows the server its damage").until(() -> cluster.blocks.reads.get() == 1);
+    await("a read that shows the server its damage").until(() -> cluster.blocks.reads.get() == 1);
     assertThat(read(block, 0, 4096)).as("tried anew after a second only").isNull();
     clock.advance(Duration.ofSeconds(2));
     assertThat(read(block, 0, 4096)).as("another unit is good").isEqualTo(part(0, 4096));

@@ -112,7 +112,7 @@ final class RecoverCommand implements Callable<Integer> {
   private void join(Recovery recovery, DataFolder folder, HostPort server) {
     ServerInfo self = folder.self();
     ClusterState state = OtherServers.successor(folder, server);
- warnIfAhead(recovery, state);
+    warnIfAhead(recovery, state);
     requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);
     print(
@@ -122,11 +122,19 @@ final class RecoverCommand implements Callable<Integer> {
 
   /** The recovered cluster's index only grows, so this misses a lead that it has since made up. */
   private void warnIfAhead(Recovery recovery, ClusterState recovered) {
-    long theirs = recovered.reports().stream().mapToLong(member -> member.report().appliedIndex()).max().orElse(Long.MAX_VALUE);
+    long theirs =
+        recovered.reports().stream()
+            .mapToLong(member -> member.report().appliedIndex())
+            .max()
+            .orElse(Long.MAX_VALUE);
     try {
       long own = recovery.reach().index();
       if (own > theirs) {
-        print("Warning: this server's log (entry %,d) is longer than the recovered cluster's (%,d)." + " Joining loses those changes, and older data that compaction moved in them." + " Consider --as-new-cluster on this server instead.", own, theirs);
+        print(
+            "Warning: this server's log (entry %,d) is longer than the recovered cluster's (%,d)."
+                + " Joining loses those changes, and older data that compaction moved in them."
+                + " Consider --as-new-cluster on this server instead.",
+            own, theirs);
       }
     } catch (FsException e) {
       print("This server's log cannot be compared with the recovered cluster's: %s", e.detail());

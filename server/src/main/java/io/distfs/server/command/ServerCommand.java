@@ -82,6 +82,7 @@ final class ServerCommand implements Callable<Integer> {
                 ServerKeys.LOG_LEVEL,
                 ServerKeys.LOG_FILE,
                 ServerKeys.HEAL_AFTER,
+                ServerKeys.SCRUB_PERIOD,
                 ServerKeys.DOMAIN,
                 HttpKeys.TOKEN_FILE,
                 HttpKeys.CERTIFICATE,

@@ -119,6 +119,13 @@ final class ServerKeys {
           "Failure domain, such as rack-a. The replicas of a block go to different domains where"
               + " possible; with none, the server is its own. Reloaded on SIGHUP.");
 
+  static final ConfigKey<Duration> SCRUB_PERIOD =
+      ConfigKey.of(
+          "scrub-period",
+          ConfigType.duration(Duration.ZERO, Duration.ofDays(365)),
+          TimeSpan.text(LiveSettings.DEFAULT.scrubPeriod()),
+          "Time in which the server reads and verifies every stored byte once; 0 scrubs only on command. Reloaded on SIGHUP.");
+
   static final ConfigKey<Optional<Path>> LOG_FILE =
       ConfigKey.of(
           "log-file",
@@ -150,6 +157,7 @@ final class ServerKeys {
           METADATA_BUFFER,
           SESSION_TIMEOUT,
           HEAL_AFTER,
+          SCRUB_PERIOD,
           DOMAIN,
           HTTP,
           HttpKeys.TOKEN_FILE,
@@ -192,7 +200,7 @@ final class ServerKeys {
 
   /** The part of a configuration that a running server takes over. */
   static LiveSettings live(Config config) {
-    return new LiveSettings(config.get(HEAL_AFTER), config.get(DOMAIN));
+    return new LiveSettings(config.get(HEAL_AFTER), config.get(DOMAIN), config.get(SCRUB_PERIOD));
   }
 
   /** The settings with {@code address: auto} resolved, as the server would announce it now. */
