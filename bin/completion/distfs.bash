@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      --help --version"
+      snapshot --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -33,6 +33,12 @@ _distfs() {
     _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == copies ]]; then
     _distfs_words "auto -y --yes --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
+    _distfs_words "create list delete --help"
+  elif [[ ${COMP_WORDS[1]} == snapshot && ${COMP_WORDS[COMP_CWORD]} == -* ]]; then
+    _distfs_words "--recursive --servers --json --help"
+  elif ((COMP_CWORD == 3)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
+    compopt -o dirnames
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then
     _distfs_words "remove --servers --json --help"
   else

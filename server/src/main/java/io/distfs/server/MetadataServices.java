@@ -8,10 +8,14 @@ import io.distfs.server.metadata.MetadataService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
@@ -45,6 +49,16 @@ final class MetadataServices {
     verify = new VerifyService(parts, core.pools().verifier());
     commands = new SystemCommands(metadata);
     duties = new LeaderDuties(parts, metadata, core.id());
+    core.maintenance().addActivities(() -> snapshotActivities(core.state()));
+  }
+
+  private static List<Activity> snapshotActivities(MetadataState state) {
+    try (MetaStore.Snapshot view = state.snapshot()) {
+      String backlog = new StoredSnapshots(view).backlog();
+      return backlog == null
+          ? List.of()
+          : List.of(new Activity("snapshots", backlog, 0, -1, false));
+    }
   }
 
   MetadataService service() {

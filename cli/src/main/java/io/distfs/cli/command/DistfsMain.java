@@ -36,6 +36,7 @@ import picocli.CommandLine.HelpCommand;
       VerifyCommand.class,
       ScrubCommand.class,
       CompactCommand.class,
+      SnapshotCommand.class,
       UpgradeCommand.class,
       TokenCommand.class,
       KeysCommand.class,

@@ -23,7 +23,8 @@ final class StatCommand implements Callable<Integer> {
           new SpaceView(
               client.statistics(),
               new MaintenanceClient(client).status().reclaimableBytes(),
-              client.savings());
+              client.savings(),
+              client.snapshotsDeleting());
       options.print(view::json, view::text);
       return ExitCodes.OK;
     }

@@ -29,7 +29,7 @@ final class AwaitedView {
     return json;
   }
 
-  private static String name(AwaitedMount mount) {
+  static String name(AwaitedMount mount) {
     return new String(mount.name().toByteArray(), StandardCharsets.UTF_8);
   }
 }

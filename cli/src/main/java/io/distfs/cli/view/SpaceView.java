@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param reclaimableBytes what compaction could free; negative if unknown
  */
 public record SpaceView(
-    FilesystemStatistics statistics, long reclaimableBytes, Answer.Savings savings) {
+    FilesystemStatistics statistics,
+    long reclaimableBytes,
+    Answer.Savings savings,
+    int snapshotsDeleting) {
   /** {@code distfs stat} for people. */
   public String text() {
     long used = statistics.totalBytes() - statistics.freeBytes();
@@ -55,6 +58,7 @@ public record SpaceView(
     json.put("compressionSavedBytes", savings.compressionBytes());
     json.put("dedupSavedBytes", savings.dedupBytes());
     json.put("dedupPendingBlocks", savings.dedupPendingBlocks());
+    json.put("snapshotsDeleting", snapshotsDeleting);
     json.put("inodesUsed", statistics.inodesUsed());
     json.put("inodesFree", statistics.inodesFree());
     return json;

@@ -251,6 +251,20 @@ public final class AdminClient implements AutoCloseable {
     return (Answer.Savings) query(new Query.GetSavings());
   }
 
+  /** How many deleted snapshots still hold space. */
+  public int snapshotsDeleting() {
+    try {
+      return ((Answer.Snapshots)
+              query(new Query.ListSnapshots(InodeId.ROOT, false, Long.MAX_VALUE)))
+          .deleting();
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      return 0; // the leader is older than snapshots
+    }
+  }
+
   /** The settings in effect for a directory. */
   public List<DirectoryAttribute.Line> settings(InodeId directory) {
     return DirectoryAttribute.describe(directory, this::query);

@@ -44,6 +44,15 @@ public final class StoredSnapshots {
     return SnapshotCounters.read(reader).deleting() > 0 ? new Mutation.PurgeSnapshots() : null;
   }
 
+  /** What is left of that work, for people; null if nothing. */
+  public @Nullable String backlog() {
+    if (!LinkIndex.isComplete(reader)) {
+      return "indexing hard links after the upgrade, " + LinkIndex.percent(reader) + " % done";
+    }
+    int deleting = SnapshotCounters.read(reader).deleting();
+    return deleting == 0 ? null : "freeing the space of " + deleting + " deleted";
+  }
+
   Answer.Snapshots list(Query.ListSnapshots query) {
     InodeId top = query.directory();
     Refusal.when(!NamespaceReader.inode(new Records(reader), top).isDirectory(), Errno.ENOTDIR);

@@ -1,0 +1,130 @@
+package io.distfs.client.admin;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.SnapshotInfo;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Internal: takes, lists and deletes snapshots, with errors worded for people. Thread-safe. */
+public final class SnapshotClient {
+  private static final Duration INDEX_POLL = Duration.ofSeconds(1);
+  private static final String NOT_ENABLED =
+      "snapshots are not enabled; upgrade all servers, then run 'distfs upgrade --now'";
+
+  private final AdminSession session;
+
+  /**
+   * A new snapshot.
+   *
+   * @param unflushed mounts whose latest changes may be missing from it
+   */
+  public record Taken(InodeId root, List<AwaitedMount> unflushed) {}
+
+  /** In a session that stays the caller's. */
+  public SnapshotClient(AdminSession session) {
+    this.session = session;
+  }
+
+  /**
+   * Takes a snapshot with everything that any responsive mount has acknowledged.
+   *
+   * @param name null for a temporary one, which ends with the session
+   * @param onIndexing receives the percentage while an upgraded filesystem indexes its hard links
+   */
+  public Taken take(InodeId directory, @Nullable FileName name, IntConsumer onIndexing) {
+    int reported = -1;
+    for (int percent = indexedPercent(directory);
+        percent < 100;
+        percent = indexedPercent(directory)) {
+      if (percent != reported) {
+        onIndexing.accept(percent);
+        reported = percent;
+      }
+      Waiting.pause(INDEX_POLL);
+    }
+    List<AwaitedMount> unflushed = session.flushMounts();
+    long number = mutate(new Mutation.TakeSnapshot(directory, name));
+    return new Taken(SnapshotIds.of(number, directory), unflushed);
+  }
+
+  /** Deletes a snapshot; its space is freed in the background. */
+  public void delete(InodeId directory, FileName name) {
+    long _ = mutate(new Mutation.DeleteSnapshot(directory, name));
+  }
+
+  /** The snapshots of a directory, or also of all below it, oldest first. */
+  public List<SnapshotInfo> list(InodeId directory, boolean recursive) {
+    List<SnapshotInfo> all = new ArrayList<>();
+    List<SnapshotInfo> page;
+    do {
+      page =
+          query(
+                  new Query.ListSnapshots(
+                      directory, recursive, all.isEmpty() ? 0 : all.getLast().number()))
+              .page();
+      all.addAll(page);
+    } while (page.size() == Query.PAGE_MAX);
+    return all;
+  }
+
+  /** The path of a directory, from the root of the filesystem. */
+  public String path(InodeId directory) {
+    return new String(
+        session.metadata().queryBytes(new Query.GetPath(directory)).toByteArray(),
+        StandardCharsets.UTF_8);
+  }
+
+  private int indexedPercent(InodeId directory) {
+    return query(new Query.ListSnapshots(directory, false, Long.MAX_VALUE)).indexedPercent();
+  }
+
+  private Answer.Snapshots query(Query.ListSnapshots query) {
+    if (explained(() -> session.metadata().query(query)) instanceof Answer.Snapshots snapshots) {
+      return snapshots;
+    }
+    throw new FsException(Errno.EPROTO, "unexpected response to " + query);
+  }
+
+  private long mutate(Mutation mutation) {
+    if (explained(() -> session.metadata().mutate(mutation)) instanceof Result.Granted snapshot) {
+      return snapshot.first();
+    }
+    throw new FsException(Errno.EPROTO, "unexpected result of " + mutation);
+  }
+
+  private static <T> T explained(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (FsException e) {
+      String reason =
+          switch (e.errno()) {
+            case EBADMSG, EOPNOTSUPP -> NOT_ENABLED;
+            case EEXIST -> "a snapshot with that name exists";
+            case ENOENT -> "no such snapshot; see 'distfs snapshot list'";
+            case ENOTEMPTY -> "the directory has an entry named .snapshots; rename it first";
+            case EMLINK ->
+                "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some first";
+            case ENOSPC -> "the servers have no space left for metadata";
+            case EROFS -> "the directory is itself in a snapshot";
+            case ESTALE -> "the directory was removed";
+            default -> throw e;
+          };
+      throw new FsException(e.errno(), reason, e);
+    }
+  }
+}
