@@ -29,12 +29,16 @@ final class SegmentMap {
   /** What a segment or a block takes of the heap, about. */
   private static final int ENTRY_BYTES = 128;
 
+  /** The same for each frame length of a compressed block. */
+  private static final int FRAME_BYTES = 20;
+
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
   private final TreeMap<Long, InlineSegment> inline = new TreeMap<>();
   private final Map<BlockId, BlockInfo> blocks = new HashMap<>();
   private final Ranges known = new Ranges();
   private long version;
   private long inlineBytes;
+  private int framesMax;
   private boolean inlineComplete;
 
   /** Nothing known of content of that version. */
@@ -134,7 +138,9 @@ final class SegmentMap {
 
   /** About how much of the heap it takes. */
   long heapBytes() {
-    return inlineBytes + (long) ENTRY_BYTES * (segments.size() + blocks.size());
+    return inlineBytes
+        + (long) ENTRY_BYTES * (segments.size() + blocks.size())
+        + (long) FRAME_BYTES * framesMax * blocks.size();
   }
 
   /** Inline segments, in order. */
@@ -145,6 +151,7 @@ final class SegmentMap {
   private void put(List<Segment> written, List<BlockInfo> infos) {
     for (BlockInfo info : infos) {
       blocks.put(info.block(), info);
+      framesMax = Math.max(framesMax, info.encoding().frameBytes().size());
     }
     for (Segment segment : written) {
       clear(segment.offset(), segment.end());
