@@ -63,7 +63,8 @@ public final class StoredSettings {
                   values.putIfAbsent(setting, new EffectiveSettings.Value(value, from));
                 }
               });
-      at = from.equals(InodeId.ROOT) ? null : records.inode(new InodeId(at.parent));
+      // The root, and that of a temporary snapshot, is its own parent.
+      at = at.parent == from.value() ? null : records.inode(new InodeId(at.parent));
     }
     return new EffectiveSettings(values);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SettingsRulesTest {
   private final Scenario fs = new Scenario();
@@ -58,6 +60,15 @@ class SettingsRulesTest {
 
     fs.ok(fs.rename(top, "sub", InodeId.ROOT, "moved", 0));
     assertThat(get(file)).isEmpty();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void walkEndsAtTheRootOfATemporarySnapshot() {
+    assertThat(fs.system(new Mutation.IndexLinks()).errno()).isEqualTo(Errno.OK);
+    long number = Scenario.granted(fs.ok(new Mutation.TakeSnapshot(top, null)));
+
+    assertThat(get(SnapshotIds.of(number, file))).isEmpty();
   }
 
   @Test
