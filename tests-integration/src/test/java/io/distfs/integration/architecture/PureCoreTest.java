@@ -40,6 +40,7 @@ class PureCoreTest {
               "io.distfs.shared.id..",
               "io.distfs.shared.key..",
               "io.distfs.shared.message..",
+              "io.distfs.shared.setting..",
               "io.distfs.shared.rules..",
               "org.jspecify..",
               "com.google.errorprone.annotations..");
