@@ -28,7 +28,7 @@ import picocli.CommandLine.HelpCommand;
       ServersCommand.class,
       CopiesCommand.class,
       HealCommand.class,
-      RebalanceCommand.class,
+      RebalanceCommand.class, TrashCommand.class,
       GetCommand.class,
       SetCommand.class,
       InfoCommand.class,

@@ -154,7 +154,7 @@ final class Orphans {
     return free;
   }
 
-  private static void remove(Transition transition, OrphanRecord orphan, Inode inode) {
+  static void remove(Transition transition, OrphanRecord orphan, Inode inode) {
     MetaTransaction transaction = transition.transaction();
     List<byte[]> xattrs = new ArrayList<>();
     if (inode.xattrBytes > 0) {
@@ -169,6 +169,7 @@ final class Orphans {
       transaction.delete(Table.XATTR, key);
     }
     LockRule.removeInode(transition, inode.id);
+TrashTable.delete(transaction, inode.id);
     transaction.delete(Table.ORPHAN, Keys.of(orphan.sequence()));
     transition.remove(inode);
   }
@@ -194,7 +195,8 @@ final class Orphans {
     transition.transaction().put(Table.SESSION, Keys.held(session, id), NumberCodec.presence());
   }
 
-  private static void count(Transition transition, InodeId id, int change) {
+  /** Changes the number of holders. */
+static void count(Transition transition, InodeId id, int change) {
     put(transition, record(transition, transition.linked(id)).held(change));
   }
 

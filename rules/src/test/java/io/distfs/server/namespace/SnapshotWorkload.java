@@ -1,5 +1,8 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockEncoding;
@@ -54,7 +57,7 @@ final class SnapshotWorkload {
     if (new DedupTable(state).pending() > 0 && random.nextInt(6) == 0) {
       return merge();
     }
-    return switch (random.nextInt(44)) {
+    return switch (random.nextInt(46)) {
       case 0, 1, 2, 3 -> scenario.make(directory(), name(), FileType.REGULAR, 0644);
       case 4, 5, 6 -> scenario.make(directory(), name(), FileType.DIRECTORY, 0755);
       case 7, 8, 9 -> scenario.link(file(), directory(), name());
@@ -85,7 +88,8 @@ final class SnapshotWorkload {
               random.nextInt(4) == 0 ? InodeId.ROOT : directory(), FileName.of(name()));
       case 36, 37 -> delete(snapshot());
       case 38, 39, 40, 41 -> repack();
-      default -> new Mutation.PurgeSnapshots();
+      case 44, 45 -> trash();
+default -> new Mutation.PurgeSnapshots();
     };
   }
 
@@ -93,7 +97,14 @@ final class SnapshotWorkload {
     return new Mutation.DeleteSnapshot(snapshot.directory(), snapshot.name());
   }
 
-  private Mutation rare() {
+  private Mutation trash() {
+TrashChange move = new TrashIntake().next(state);
+if (move != null) { return new Mutation.Trash(move); }
+return random.nextBoolean() ? new Mutation.ChangeSettings(SettingsOwner.of(directory()), Map.of(Setting.TRASH, random.nextLong(3)))
+: new Mutation.Trash(new TrashSweep(state, 0, Long.MAX_VALUE).next(state));
+}
+
+private Mutation rare() {
     return switch (random.nextInt(5)) {
       case 0 -> scenario.removeXattr(file(), "user." + name());
       case 1 -> new Mutation.PunchHole(file(), offset(), length(), Timestamp.EPOCH);

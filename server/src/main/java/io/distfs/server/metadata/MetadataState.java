@@ -256,7 +256,10 @@ public final class MetadataState implements ReplicatedState {
     return store.snapshot();
   }
 
-  /** What there is to free now. */
+  /** Whether a removed file waits to be freed. */
+public boolean hasFreeOrphan() { return position.freeOrphan() > 0; }
+
+/** What there is to free now. */
   ToFree toFree() {
     Position now = position;
     return new ToFree(now.index(), now.freeOrphan());

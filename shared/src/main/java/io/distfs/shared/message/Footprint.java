@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import java.util.stream.Stream;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
@@ -175,7 +176,8 @@ public record Footprint(
           Mutation.ReclaimDone _,
           Mutation.RaiseLevel _ ->
           noInodes(MutationKind.MAINTENANCE);
-      case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
+      case Mutation.Trash trash -> ofTrash(trash.change());
+case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
       case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
       case Mutation.Repack _ ->
           noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
@@ -194,7 +196,19 @@ public record Footprint(
     };
   }
 
-  private static MutationKind kindOf(AccessChange change) {
+  private static Footprint ofTrash(TrashChange change) {
+return switch (change) {
+// Its new names are chosen at the commit, and were free: the directories' leases cover them.
+case TrashChange.Move move -> inTrash(Stream.concat(move.removed().stream(), move.directories().stream()).toList(), List.of());
+case TrashChange.Purge purge -> inTrash(purge.directories(), purge.items().stream().map(item -> new Entry(item.directory(), item.name())).toList());
+case TrashChange.Empty _ -> noInodes(MutationKind.EMPTY_TRASH);
+case TrashChange.Emptied _ -> noInodes(MutationKind.TRASH);
+};
+}
+
+private static Footprint inTrash(List<InodeId> inodes, List<Entry> removed) { return new Footprint(MutationKind.TRASH, inodes, List.of(), removed, removed, List.of(), Cost.NONE); }
+
+private static MutationKind kindOf(AccessChange change) {
     return switch (change) {
       case AccessChange.MakeToken _,
           AccessChange.RevokeToken _,

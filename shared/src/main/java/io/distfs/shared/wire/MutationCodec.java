@@ -54,6 +54,7 @@ public final class MutationCodec {
   private static final int ACCESS = 54;
   private static final int MEMBERS = 55;
   private static final int HEAL = 56;
+private static final int TRASH = 57;
   private static final int TAKE_LEASES = 60;
   private static final int TOGETHER = 61;
   private static final int CLAIM = 62;
@@ -105,7 +106,8 @@ public final class MutationCodec {
       case Mutation.NoteReads note -> InodeMutationCodec.write(writer, note);
       case Mutation.NoRoom _, Mutation.NotYet _ -> {}
       case Mutation.RaiseLevel raise -> writer.u8(raise.level());
-      case Mutation.Heal heal -> HealingCodec.write(writer, heal.change());
+      case Mutation.Trash trash -> TrashCodec.write(writer, trash.change());
+case Mutation.Heal heal -> HealingCodec.write(writer, heal.change());
       case Mutation.PlaceBlocks place -> CopyCodec.write(writer, place);
       case Mutation.AdmitServer admit -> MemberCodec.write(writer, admit);
       case Mutation.SeatServer seat -> IdCodec.write(writer, seat.server());
@@ -177,7 +179,8 @@ public final class MutationCodec {
       case CHANGE_SETTINGS -> SettingsCodec.readChange(reader);
       case SET_FLAGS -> InodeMutationCodec.readSetFlags(reader);
       case RAISE_LEVEL -> new Mutation.RaiseLevel(reader.u8());
-      case HEAL -> new Mutation.Heal(HealingCodec.readChange(reader));
+      case TRASH -> new Mutation.Trash(TrashCodec.read(reader));
+case HEAL -> new Mutation.Heal(HealingCodec.readChange(reader));
       case PLACE_BLOCKS -> CopyCodec.readPlaceBlocks(reader);
       case ADMIT_SERVER -> MemberCodec.readAdmitServer(reader);
       case SEAT_SERVER -> new Mutation.SeatServer(IdCodec.readServer(reader));
@@ -234,7 +237,8 @@ public final class MutationCodec {
       case Mutation.NoRoom _ -> NO_ROOM;
       case Mutation.NotYet _ -> NOT_YET;
       case Mutation.RaiseLevel _ -> RAISE_LEVEL;
-      case Mutation.Heal _ -> HEAL;
+      case Mutation.Trash _ -> TRASH;
+case Mutation.Heal _ -> HEAL;
       case Mutation.PlaceBlocks _ -> PLACE_BLOCKS;
       case Mutation.AdmitServer _ -> ADMIT_SERVER;
       case Mutation.SeatServer _ -> SEAT_SERVER;

@@ -1,5 +1,7 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.message.TrashChange;
 import static io.distfs.shared.wire.Values.BLOCK;
 import static io.distfs.shared.wire.Values.DIRECTORY_ID;
 import static io.distfs.shared.wire.Values.EXTENT;
@@ -170,7 +172,13 @@ final class MutationSamples {
         "merge-blocks",
         new Mutation.MergeBlocks(
             List.of(new BlockMerge(new BlockId(9), new BlockId(8), 2, List.of(new ServerId(3))))));
-    all.put("raise-level", new Mutation.RaiseLevel(3));
+    List<InodeId> trash = List.of(new InodeId(9));
+all.put("trash-move", new Mutation.Trash(new TrashChange.Move(List.of(new InodeId(34)), trash)));
+TrashChange.Item purged = new TrashChange.Item(new InodeId(9), FileName.of("a"), new InodeId(34));
+all.put("trash-purge", new Mutation.Trash(new TrashChange.Purge(List.of(purged), trash)));
+all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
+all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));
+all.put("raise-level", new Mutation.RaiseLevel(3));
     all.put(
         "place-blocks",
         new Mutation.PlaceBlocks(

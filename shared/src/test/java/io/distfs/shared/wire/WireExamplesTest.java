@@ -25,7 +25,7 @@ class WireExamplesTest {
           "lock",
           "maintenance",
           "access",
-          "healing",
+          "healing", "trash",
           "lease");
 
   @Test
