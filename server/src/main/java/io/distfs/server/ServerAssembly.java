@@ -329,7 +329,7 @@ public final class ServerAssembly implements AutoCloseable {
     blockServices.schedule(closing, chores);
     upkeep.schedule(closing, chores);
     repairs.schedule(closing);
-new TrashServices(core, commands).schedule(closing);
+    new TrashServices(core, commands).schedule(closing);
 
     MonitoringServices monitoring =
         new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);

@@ -198,8 +198,10 @@ final class HotRecords implements MetaReader {
     switch (change.table()) {
       case ORPHAN -> {
         orphans.written(change.key(), value);
-        if (value != null) { // else each move to the trash would have all pending orphans read again
-freeFrom = Math.min(freeFrom, Keys.numberAt(change.key(), 0)); }
+        if (value
+            != null) { // else each move to the trash would have all pending orphans read again
+          freeFrom = Math.min(freeFrom, Keys.numberAt(change.key(), 0));
+        }
         firstFree = -1;
       }
       case LOCK -> locks.written(change.key(), value);

@@ -43,8 +43,8 @@ final class Keys {
   static final byte[] META_SESSION_TERM = {META_SESSION_TERM_TAG};
   static final int META_SERVER_STATES_TAG = 17;
   static final byte[] META_SERVER_STATES = {META_SERVER_STATES_TAG};
-static final int META_TRASH_TAG = 18;
-static final byte[] META_TRASH = {META_TRASH_TAG};
+  static final int META_TRASH_TAG = 18;
+  static final byte[] META_TRASH = {META_TRASH_TAG};
   static final int META_REPACK_GRANT_TAG = 40;
   static final byte[] META_REPACK_GRANT = {META_REPACK_GRANT_TAG};
   static final int META_RECLAIM_TAG = 5;

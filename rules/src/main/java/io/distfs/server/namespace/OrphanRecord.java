@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A row of {@link Table#ORPHAN}: an inode without a name. Immutable. Format version 2 is that of an
  * inode that never had a name, version 1 that of all others.
  *
- * @param holders how many sessions have said that they hold it open, plus one while it is pending for the trash
+ * @param holders how many sessions have said that they hold it open, plus one while it is pending
+ *     for the trash
  * @param maker the session that made it without a name, which alone may hold it; null for an inode
  *     that lost its last name; {@link SessionId#SYSTEM} once nobody may
  * @param linkable whether its maker may give it a name

@@ -169,7 +169,7 @@ final class Orphans {
       transaction.delete(Table.XATTR, key);
     }
     LockRule.removeInode(transition, inode.id);
-TrashTable.delete(transaction, inode.id);
+    TrashTable.delete(transaction, inode.id);
     transaction.delete(Table.ORPHAN, Keys.of(orphan.sequence()));
     transition.remove(inode);
   }
@@ -196,7 +196,7 @@ TrashTable.delete(transaction, inode.id);
   }
 
   /** Changes the number of holders. */
-static void count(Transition transition, InodeId id, int change) {
+  static void count(Transition transition, InodeId id, int change) {
     put(transition, record(transition, transition.linked(id)).held(change));
   }
 

@@ -31,7 +31,9 @@ final class RemoveRule {
   private static Result removed(Transition transition, Inode parent, Dentry entry, Inode victim) {
     Directories.remove(transition, parent, entry);
     long orphanSequence = Directories.unlinked(transition, parent, entry, victim);
-    if (orphanSequence > 0) { TrashRule.removed(transition, parent, entry.name(), victim); }
-return new Result.Removed(victim.attributes(), parent.attributes(), orphanSequence);
+    if (orphanSequence > 0) {
+      TrashRule.removed(transition, parent, entry.name(), victim);
+    }
+    return new Result.Removed(victim.attributes(), parent.attributes(), orphanSequence);
   }
 }

@@ -61,7 +61,7 @@ final class Rules {
       case Mutation.NotYet _ -> throw new Refusal(Errno.EAGAIN);
       case Mutation.RaiseLevel wish -> LevelRule.raise(transition, wish);
       case Mutation.Trash wish -> TrashRule.change(transition, wish.change());
-case Mutation.Heal wish -> HealingRule.change(transition, wish.change());
+      case Mutation.Heal wish -> HealingRule.change(transition, wish.change());
       case Mutation.MergeBlocks wish -> MergeRule.merge(transition, wish);
       case Mutation.PlaceBlocks wish -> PlaceRule.place(transition, wish);
       case Mutation.AdmitServer wish -> MemberRule.admit(transition, wish);

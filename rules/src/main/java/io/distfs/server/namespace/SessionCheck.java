@@ -208,8 +208,10 @@ final class SessionCheck {
     if (inode == null || inode.nlink != 0 || inode.orphanSequence != orphan.sequence()) {
       inspection.problem(what + " is inode " + orphan.inode() + ", which is no such orphan");
     }
-    int trash = TrashTable.pending(records.reader(), orphan.inode(), orphan.sequence()) == null ? 0 : 1;
-inspection.compare(what + "'s holders", orphan.holders(), trash + holders.of(orphan.inode().value()));
+    int trash =
+        TrashTable.pending(records.reader(), orphan.inode(), orphan.sequence()) == null ? 0 : 1;
+    inspection.compare(
+        what + "'s holders", orphan.holders(), trash + holders.of(orphan.inode().value()));
   }
 
   private void members(Members members) {
@@ -238,7 +240,7 @@ inspection.compare(what + "'s holders", orphan.holders(), trash + holders.of(orp
         ServerStates _ = ServerStates.decode(value);
       }
       case Keys.META_TRASH_TAG -> Inspection.checkLength(key, 1);
-case Keys.META_LOG_ENDS_TAG -> {
+      case Keys.META_LOG_ENDS_TAG -> {
         Inspection.checkLength(key, 1);
         LogEnds _ = LogEnds.decode(value);
       }

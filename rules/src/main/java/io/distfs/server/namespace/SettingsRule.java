@@ -35,9 +35,10 @@ final class SettingsRule {
                 values.put(setting, value);
               }
             });
-    if (values.getOrDefault(Setting.TRASH, Setting.OFF) != Setting.OFF) { TrashState.update(transaction, state -> state); // removals look for the setting from now on
-}
-if (values.isEmpty()) {
+    if (values.getOrDefault(Setting.TRASH, Setting.OFF) != Setting.OFF) {
+      TrashState.update(transaction, state -> state); // removals look for the setting from now on
+    }
+    if (values.isEmpty()) {
       transaction.delete(Table.SETTINGS, StoredSettings.key(owner));
     } else {
       transaction.put(Table.SETTINGS, StoredSettings.key(owner), StoredSettings.encode(values));

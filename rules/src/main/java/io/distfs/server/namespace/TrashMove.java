@@ -1,138 +1,179 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.rules.NewNode;
-import io.distfs.shared.id.SnapshotIds;
-import java.util.HashMap;
-import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.setting.SettingsOwner;
-import java.util.Map;
-import io.distfs.shared.fs.FileName;
-import java.util.List;
-import io.distfs.shared.id.InodeId;
-import io.distfs.shared.setting.Setting;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
-import java.util.Set;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.rules.NewNode;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.HashMap;
 import java.util.HashSet;
-/** Links pending inodes into the trash, creating the directories of their former paths. Confined to one command. */
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Links pending inodes into the trash, creating the directories of their former paths. Confined to
+ * one command.
+ */
 final class TrashMove {
-/** The command takes no further inode once its new directories take this much. */
-private static final int BYTES_MAX = 1 << 20;
+  /** The command takes no further inode once its new directories take this much. */
+  private static final int BYTES_MAX = 1 << 20;
 
-/** About what the rows of a directory without xattrs take in memory. */
-private static final int DIRECTORY_BYTES = 1 << 10;
+  /** About what the rows of a directory without xattrs take in memory. */
+  private static final int DIRECTORY_BYTES = 1 << 10;
 
-private final Transition transition;
-private final MetaTransaction transaction;
-private final Records records;
-private final TrashState.EmptyRequest emptied;
-private final long reportedByAll;
+  private final Transition transition;
+  private final MetaTransaction transaction;
+  private final Records records;
+  private final TrashState.EmptyRequest emptied;
+  private final long reportedByAll;
 
-/** The directories on which no session has a lease: recalled by the leader, or new. */
-private final Set<InodeId> unleased;
+  /** The directories on which no session has a lease: recalled by the leader, or new. */
+  private final Set<InodeId> unleased;
 
-private final Map<TrashPath.Source, InodeId> resolved = new HashMap<>();
-private long bytes;
+  private final Map<TrashPath.Source, InodeId> resolved = new HashMap<>();
+  private long bytes;
 
-TrashMove(Transition transition, List<InodeId> recalled) {
-this.transition = transition;
-this.transaction = transition.transaction();
-this.records = transition.records();
-this.emptied = TrashState.of(transaction).request();
-this.reportedByAll = Sessions.orphansReportedByAll(transaction, transition.counters().orphanSequence);
-this.unleased = new HashSet<>(recalled);
-}
+  TrashMove(Transition transition, List<InodeId> recalled) {
+    this.transition = transition;
+    this.transaction = transition.transaction();
+    this.records = transition.records();
+    this.emptied = TrashState.of(transaction).request();
+    this.reportedByAll =
+        Sessions.orphansReportedByAll(transaction, transition.counters().orphanSequence);
+    this.unleased = new HashSet<>(recalled);
+  }
 
-/** Refuses an inode that is not pending, is open somewhere, or needs a directory that may be leased. */
-void move(InodeId id) {
-Inode inode = transition.named(id);
-TrashRecord record = TrashTable.pending(transaction, id, inode.orphanSequence);
-OrphanRecord orphan = records.orphan(inode.orphanSequence);
-if (record == null || orphan == null) { throw new Refusal(Errno.ESTALE); }
-Refusal.when(orphan.holders() > 1 || orphan.sequence() > reportedByAll || TrashTable.pendingChildren(transaction, id) > 0 || bytes > BYTES_MAX, Errno.EBUSY);
-TrashTable.countPending(transaction, record, -1);
-if (record.days() == 0 || emptied.covers(record)) {
-TrashTable.delete(transaction, id);
-Orphans.count(transition, id, -1);
-return;
-}
-TrashPath.Source source = TrashPath.Source.of(inode, record);
-Inode target = directoryFor(source, record);
-if (inode.isDirectory()) {
-keepAtLeastAsLong(target, record);
-Orphans.remove(transition, orphan, inode);
-} else {
-relink(inode, target, record.name());
-}
-resolved.put(source, target.id); // last: a refusal undoes the new directories
-}
+  /**
+   * Refuses an inode that is not pending, is open somewhere, or needs a directory that may be
+   * leased.
+   */
+  void move(InodeId id) {
+    Inode inode = transition.named(id);
+    TrashRecord record = TrashTable.pending(transaction, id, inode.orphanSequence);
+    OrphanRecord orphan = records.orphan(inode.orphanSequence);
+    if (record == null || orphan == null) {
+      throw new Refusal(Errno.ESTALE);
+    }
+    Refusal.when(
+        orphan.holders() > 1
+            || orphan.sequence() > reportedByAll
+            || TrashTable.pendingChildren(transaction, id) > 0
+            || bytes > BYTES_MAX,
+        Errno.EBUSY);
+    TrashTable.countPending(transaction, record, -1);
+    if (record.days() == 0 || emptied.covers(record)) {
+      TrashTable.delete(transaction, id);
+      Orphans.count(transition, id, -1);
+      return;
+    }
+    TrashPath.Source source = TrashPath.Source.of(inode, record);
+    Inode target = directoryFor(source, record);
+    if (inode.isDirectory()) {
+      keepAtLeastAsLong(target, record);
+      Orphans.remove(transition, orphan, inode);
+    } else {
+      relink(inode, target, record.name());
+    }
+    resolved.put(source, target.id); // last: a refusal undoes the new directories
+  }
 
-private void relink(Inode file, Inode directory, FileName name) {
-transaction.delete(Table.ORPHAN, Keys.of(file.orphanSequence));
-file.orphanSequence = 0;
-file.nlink = 1;
-file.ctime = transition.now();
-Directories.add(transition, directory, TrashPath.freeName(records, directory.id, name, file.id), file);
-}
+  private void relink(Inode file, Inode directory, FileName name) {
+    transaction.delete(Table.ORPHAN, Keys.of(file.orphanSequence));
+    file.orphanSequence = 0;
+    file.nlink = 1;
+    file.ctime = transition.now();
+    Directories.add(
+        transition, directory, TrashPath.freeName(records, directory.id, name, file.id), file);
+  }
 
-private void keepAtLeastAsLong(Inode directory, TrashRecord record) {
-TrashRecord own = TrashTable.record(transaction, directory.id);
-if (own == null || own.lastDay() <= record.lastDay()) { TrashTable.put(transaction, directory.id, record); }
-}
+  private void keepAtLeastAsLong(Inode directory, TrashRecord record) {
+    TrashRecord own = TrashTable.record(transaction, directory.id);
+    if (own == null || own.lastDay() <= record.lastDay()) {
+      TrashTable.put(transaction, directory.id, record);
+    }
+  }
 
-private Inode directoryFor(TrashPath.Source source, TrashRecord record) {
-InodeId known = resolved.get(source);
-if (known != null) { return transition.linked(known); }
-TrashPath path = TrashPath.resolve(records, source);
-Refusal.when(!unleased.contains(path.existing()), Errno.EAGAIN);
-Inode at = transition.linked(path.existing());
-for (TrashPath.Step step : path.missing()) {
-Inode created = create(at, step);
-if (at.id.equals(InodeId.ROOT)) {
-TrashState.update(transaction, state -> state.withRoot(created));
-} else {
-TrashTable.put(transaction, created.id, record);
-}
-at = created;
-}
-return at;
-}
+  private Inode directoryFor(TrashPath.Source source, TrashRecord record) {
+    InodeId known = resolved.get(source);
+    if (known != null) {
+      return transition.linked(known);
+    }
+    TrashPath path = TrashPath.resolve(records, source);
+    Refusal.when(!unleased.contains(path.existing()), Errno.EAGAIN);
+    Inode at = transition.linked(path.existing());
+    for (TrashPath.Step step : path.missing()) {
+      Inode created = create(at, step);
+      if (at.id.equals(InodeId.ROOT)) {
+        TrashState.update(transaction, state -> state.withRoot(created));
+      } else {
+        TrashTable.put(transaction, created.id, record);
+      }
+      at = created;
+    }
+    return at;
+  }
 
-private Inode create(Inode parent, TrashPath.Step step) {
-Inode original = step.original();
-Refusal.when(transition.counters().nextInode >= SnapshotIds.INODE_MAX, Errno.ENOSPC);
-Inode directory = new Inode(new InodeId(transition.counters().nextInode++));
-directory.mode = original.mode;
-directory.uid = original.uid;
-directory.gid = original.gid;
-directory.atime = transition.now();
-directory.mtime = transition.now();
-directory.ctime = transition.now();
-directory.btime = transition.now();
-directory.nlink = NewNode.EMPTY_DIRECTORY_LINKS;
-directory.size = NewNode.DIRECTORY_BYTES;
-directory.nextCookie = DirectoryEntry.FIRST_COOKIE;
-transition.add(directory);
-copyXattrs(original, directory);
-copySettings(original, directory);
-parent.nlink++;
-Directories.add(transition, parent, TrashPath.freeName(records, parent.id, step.name(), original.id), directory);
-unleased.add(directory.id);
-bytes += DIRECTORY_BYTES + directory.xattrBytes;
-return directory;
-}
+  private Inode create(Inode parent, TrashPath.Step step) {
+    Inode original = step.original();
+    Refusal.when(transition.counters().nextInode >= SnapshotIds.INODE_MAX, Errno.ENOSPC);
+    Inode directory = new Inode(new InodeId(transition.counters().nextInode++));
+    directory.mode = original.mode;
+    directory.uid = original.uid;
+    directory.gid = original.gid;
+    directory.atime = transition.now();
+    directory.mtime = transition.now();
+    directory.ctime = transition.now();
+    directory.btime = transition.now();
+    directory.nlink = NewNode.EMPTY_DIRECTORY_LINKS;
+    directory.size = NewNode.DIRECTORY_BYTES;
+    directory.nextCookie = DirectoryEntry.FIRST_COOKIE;
+    transition.add(directory);
+    copyXattrs(original, directory);
+    copySettings(original, directory);
+    parent.nlink++;
+    Directories.add(
+        transition,
+        parent,
+        TrashPath.freeName(records, parent.id, step.name(), original.id),
+        directory);
+    unleased.add(directory.id);
+    bytes += DIRECTORY_BYTES + directory.xattrBytes;
+    return directory;
+  }
 
-private void copyXattrs(Inode from, Inode to) {
-if (from.xattrBytes == 0) { return; }
-try (MetaReader.Cursor cursor = transaction.scan(Table.XATTR, Keys.of(from.id), Keys.after(from.id))) {
-while (cursor.next()) { Xattrs.put(transition, to, ByteString.wrap(Keys.tail(cursor.key())), Xattrs.decodeValue(cursor.value())); }
-}
-}
+  private void copyXattrs(Inode from, Inode to) {
+    if (from.xattrBytes == 0) {
+      return;
+    }
+    try (MetaReader.Cursor cursor =
+        transaction.scan(Table.XATTR, Keys.of(from.id), Keys.after(from.id))) {
+      while (cursor.next()) {
+        Xattrs.put(
+            transition,
+            to,
+            ByteString.wrap(Keys.tail(cursor.key())),
+            Xattrs.decodeValue(cursor.value()));
+      }
+    }
+  }
 
-/** So that a restored tree is protected as before. A schedule or a quota would act within the trash. */
-private void copySettings(Inode from, Inode to) {
-Map<Setting, Long> settings = new StoredSettings(transaction).own(SettingsOwner.of(from.id));
-settings.keySet().removeIf(setting -> !setting.isInherited());
-if (!settings.isEmpty()) { transaction.put(Table.SETTINGS, StoredSettings.key(SettingsOwner.of(to.id)), StoredSettings.encode(settings)); }
-}
+  /**
+   * So that a restored tree is protected as before. A schedule or a quota would act within the
+   * trash.
+   */
+  private void copySettings(Inode from, Inode to) {
+    Map<Setting, Long> settings = new StoredSettings(transaction).own(SettingsOwner.of(from.id));
+    settings.keySet().removeIf(setting -> !setting.isInherited());
+    if (!settings.isEmpty()) {
+      transaction.put(
+          Table.SETTINGS,
+          StoredSettings.key(SettingsOwner.of(to.id)),
+          StoredSettings.encode(settings));
+    }
+  }
 }

@@ -1,11 +1,13 @@
 package io.distfs.server.namespace;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
 import io.distfs.shared.id.InodeId;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
 /**
- * The trash's row in {@link Table#META}. Absent until {@code trash} is first set, so that other filesystems pay nothing. Immutable.
+ * The trash's row in {@link Table#META}. Absent until {@code trash} is first set, so that other
+ * filesystems pay nothing. Immutable.
  *
  * @param root the inode number of {@code /.trash}; 0 before it is created
  * @param rootCookie that of its entry in the root directory
@@ -13,50 +15,83 @@ import io.distfs.shared.id.InodeId;
  * @param request the latest request to empty it
  */
 public record TrashState(long root, long rootCookie, long pending, EmptyRequest request) {
-static final TrashState INITIAL = new TrashState(0, 0, 0, new EmptyRequest(0, 0, 0, false));
+  static final TrashState INITIAL = new TrashState(0, 0, 0, new EmptyRequest(0, 0, 0, false));
 
-private static final int VERSION = 1;
-private static final int BYTES = 6 * Long.BYTES + 1;
+  private static final int VERSION = 1;
+  private static final int BYTES = 6 * Long.BYTES + 1;
 
-/**
- * What {@code distfs trash empty} asked for.
- *
- * @param sequence the newest orphan at the time: whatever a mount's clock says, later removals are kept
- * @param untilSeconds the latest time of removal that it covers
- * @param open whether the leader has yet to finish it
- */
-public record EmptyRequest(long number, long sequence, long untilSeconds, boolean open) {
-boolean covers(TrashRecord removal) { return removal.sequence() <= sequence && removal.removedSeconds() <= untilSeconds; }
-}
+  /**
+   * What {@code distfs trash empty} asked for.
+   *
+   * @param sequence the newest orphan at the time: whatever a mount's clock says, later removals
+   *     are kept
+   * @param untilSeconds the latest time of removal that it covers
+   * @param open whether the leader has yet to finish it
+   */
+  public record EmptyRequest(long number, long sequence, long untilSeconds, boolean open) {
+    boolean covers(TrashRecord removal) {
+      return removal.sequence() <= sequence && removal.removedSeconds() <= untilSeconds;
+    }
+  }
 
-/** Null if the trash was never enabled. */
-public static @Nullable TrashState read(MetaReader reader) {
-byte[] value = reader.get(Table.META, Keys.META_TRASH);
-return value == null ? null : decode(value);
-}
+  /** Null if the trash was never enabled. */
+  public static @Nullable TrashState read(MetaReader reader) {
+    byte[] value = reader.get(Table.META, Keys.META_TRASH);
+    return value == null ? null : decode(value);
+  }
 
-static TrashState of(MetaReader reader) { return Objects.requireNonNullElse(read(reader), INITIAL); }
+  static TrashState of(MetaReader reader) {
+    return Objects.requireNonNullElse(read(reader), INITIAL);
+  }
 
-static void update(MetaTransaction transaction, UnaryOperator<TrashState> change) { transaction.put(Table.META, Keys.META_TRASH, change.apply(of(transaction)).encode()); }
+  static void update(MetaTransaction transaction, UnaryOperator<TrashState> change) {
+    transaction.put(Table.META, Keys.META_TRASH, change.apply(of(transaction)).encode());
+  }
 
-/** The trash's root directory; null if there is none. Once renamed, it is an ordinary directory, where nothing expires. */
-@Nullable InodeId rootIn(Records records) {
-Inode inode = root == 0 ? null : records.inode(new InodeId(root));
-return inode != null && inode.parent == InodeId.ROOT.value() && inode.parentCookie == rootCookie ? inode.id : null;
-}
+  /**
+   * The trash's root directory; null if there is none. Once renamed, it is an ordinary directory,
+   * where nothing expires.
+   */
+  @Nullable InodeId rootIn(Records records) {
+    Inode inode = root == 0 ? null : records.inode(new InodeId(root));
+    return inode != null && inode.parent == InodeId.ROOT.value() && inode.parentCookie == rootCookie
+        ? inode.id
+        : null;
+  }
 
-TrashState withRoot(Inode directory) { return new TrashState(directory.id.value(), directory.parentCookie, pending, request); }
+  TrashState withRoot(Inode directory) {
+    return new TrashState(directory.id.value(), directory.parentCookie, pending, request);
+  }
 
-TrashState plusPending(int change) { return new TrashState(root, rootCookie, pending + change, request); }
+  TrashState plusPending(int change) {
+    return new TrashState(root, rootCookie, pending + change, request);
+  }
 
-TrashState withRequest(EmptyRequest next) { return new TrashState(root, rootCookie, pending, next); }
+  TrashState withRequest(EmptyRequest next) {
+    return new TrashState(root, rootCookie, pending, next);
+  }
 
-byte[] encode() { return new ValueWriter(VERSION, BYTES).i64(root).i64(rootCookie).i64(pending).i64(request.number()).i64(request.sequence()).i64(request.untilSeconds()).u8(request.open() ? 1 : 0).toBytes(); }
+  byte[] encode() {
+    return new ValueWriter(VERSION, BYTES)
+        .i64(root)
+        .i64(rootCookie)
+        .i64(pending)
+        .i64(request.number())
+        .i64(request.sequence())
+        .i64(request.untilSeconds())
+        .u8(request.open() ? 1 : 0)
+        .toBytes();
+  }
 
-static TrashState decode(byte[] value) {
-ValueReader in = new ValueReader("trash state", VERSION, value);
-TrashState state = new TrashState(in.i64(), in.i64(), in.i64(), new EmptyRequest(in.i64(), in.i64(), in.i64(), in.u8() != 0));
-in.end();
-return state;
-}
+  static TrashState decode(byte[] value) {
+    ValueReader in = new ValueReader("trash state", VERSION, value);
+    TrashState state =
+        new TrashState(
+            in.i64(),
+            in.i64(),
+            in.i64(),
+            new EmptyRequest(in.i64(), in.i64(), in.i64(), in.u8() != 0));
+    in.end();
+    return state;
+  }
 }

@@ -27,7 +27,7 @@ public final class Verifier {
       new SnapshotCheck(inspection).run();
       new SessionCheck(inspection).run();
       new LockCheck(inspection).run();
-TrashTable.check(inspection);
+      TrashTable.check(inspection);
       SettingsRule.check(inspection);
       new AccessCheck(inspection).run();
       return List.copyOf(inspection.problems());

@@ -53,7 +53,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.RaiseLevel.class); // changes no file
       kinds.remove(Mutation.PlaceBlocks.class); // neither do these
       kinds.remove(Mutation.Heal.class);
-kinds.remove(Mutation.Trash.class); // see TrashModelTest
+      kinds.remove(Mutation.Trash.class); // see TrashModelTest
 
       kinds.remove(Mutation.ChangeSettings.class);
       kinds.remove(Mutation.MergeBlocks.class);

@@ -1,8 +1,5 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.setting.Setting;
-import io.distfs.shared.message.TrashChange;
-import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockEncoding;
@@ -19,6 +16,9 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -89,7 +89,7 @@ final class SnapshotWorkload {
       case 36, 37 -> delete(snapshot());
       case 38, 39, 40, 41 -> repack();
       case 44, 45 -> trash();
-default -> new Mutation.PurgeSnapshots();
+      default -> new Mutation.PurgeSnapshots();
     };
   }
 
@@ -98,13 +98,17 @@ default -> new Mutation.PurgeSnapshots();
   }
 
   private Mutation trash() {
-TrashChange move = new TrashIntake().next(state);
-if (move != null) { return new Mutation.Trash(move); }
-return random.nextBoolean() ? new Mutation.ChangeSettings(SettingsOwner.of(directory()), Map.of(Setting.TRASH, random.nextLong(3)))
-: new Mutation.Trash(new TrashSweep(state, 0, Long.MAX_VALUE).next(state));
-}
+    TrashChange move = new TrashIntake().next(state);
+    if (move != null) {
+      return new Mutation.Trash(move);
+    }
+    return random.nextBoolean()
+        ? new Mutation.ChangeSettings(
+            SettingsOwner.of(directory()), Map.of(Setting.TRASH, random.nextLong(3)))
+        : new Mutation.Trash(new TrashSweep(state, 0, Long.MAX_VALUE).next(state));
+  }
 
-private Mutation rare() {
+  private Mutation rare() {
     return switch (random.nextInt(5)) {
       case 0 -> scenario.removeXattr(file(), "user." + name());
       case 1 -> new Mutation.PunchHole(file(), offset(), length(), Timestamp.EPOCH);

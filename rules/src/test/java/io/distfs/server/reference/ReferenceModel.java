@@ -205,7 +205,8 @@ public final class ReferenceModel {
       case Mutation.NoRoom _ -> throw new ModelFailure(Errno.ENOSPC);
       case Mutation.NotYet _ -> throw new ModelFailure(Errno.EAGAIN);
       case Mutation.PlaceBlocks _,
-          Mutation.Heal _, Mutation.Trash _,
+          Mutation.Heal _,
+          Mutation.Trash _,
           Mutation.AdmitServer _,
           Mutation.SeatServer _,
           Mutation.Access _,

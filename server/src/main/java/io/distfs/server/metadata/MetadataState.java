@@ -257,9 +257,11 @@ public final class MetadataState implements ReplicatedState {
   }
 
   /** Whether a removed file waits to be freed. */
-public boolean hasFreeOrphan() { return position.freeOrphan() > 0; }
+  public boolean hasFreeOrphan() {
+    return position.freeOrphan() > 0;
+  }
 
-/** What there is to free now. */
+  /** What there is to free now. */
   ToFree toFree() {
     Position now = position;
     return new ToFree(now.index(), now.freeOrphan());

@@ -1,6 +1,5 @@
 package io.distfs.shared.message;
 
-import java.util.stream.Stream;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
@@ -9,6 +8,7 @@ import io.distfs.shared.id.SnapshotIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What a mutation may change, what it costs, and its {@link MutationKind}. Leases, client caches,
@@ -177,7 +177,7 @@ public record Footprint(
           Mutation.RaiseLevel _ ->
           noInodes(MutationKind.MAINTENANCE);
       case Mutation.Trash trash -> ofTrash(trash.change());
-case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
+      case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
       case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
       case Mutation.Repack _ ->
           noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
@@ -197,18 +197,29 @@ case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
   }
 
   private static Footprint ofTrash(TrashChange change) {
-return switch (change) {
-// Its new names are chosen at the commit, and were free: the directories' leases cover them.
-case TrashChange.Move move -> inTrash(Stream.concat(move.removed().stream(), move.directories().stream()).toList(), List.of());
-case TrashChange.Purge purge -> inTrash(purge.directories(), purge.items().stream().map(item -> new Entry(item.directory(), item.name())).toList());
-case TrashChange.Empty _ -> noInodes(MutationKind.EMPTY_TRASH);
-case TrashChange.Emptied _ -> noInodes(MutationKind.TRASH);
-};
-}
+    return switch (change) {
+      // Its new names are chosen at the commit, and were free: the directories' leases cover them.
+      case TrashChange.Move move ->
+          inTrash(
+              Stream.concat(move.removed().stream(), move.directories().stream()).toList(),
+              List.of());
+      case TrashChange.Purge purge ->
+          inTrash(
+              purge.directories(),
+              purge.items().stream()
+                  .map(item -> new Entry(item.directory(), item.name()))
+                  .toList());
+      case TrashChange.Empty _ -> noInodes(MutationKind.EMPTY_TRASH);
+      case TrashChange.Emptied _ -> noInodes(MutationKind.TRASH);
+    };
+  }
 
-private static Footprint inTrash(List<InodeId> inodes, List<Entry> removed) { return new Footprint(MutationKind.TRASH, inodes, List.of(), removed, removed, List.of(), Cost.NONE); }
+  private static Footprint inTrash(List<InodeId> inodes, List<Entry> removed) {
+    return new Footprint(
+        MutationKind.TRASH, inodes, List.of(), removed, removed, List.of(), Cost.NONE);
+  }
 
-private static MutationKind kindOf(AccessChange change) {
+  private static MutationKind kindOf(AccessChange change) {
     return switch (change) {
       case AccessChange.MakeToken _,
           AccessChange.RevokeToken _,

@@ -485,8 +485,8 @@ public sealed interface Mutation {
   /** By the leader: a change to replicas, or to the state of a server. None. */
   record Heal(HealingChange change) implements Mutation {}
 
-/** A change to the trash. None. */
-record Trash(TrashChange change) implements Mutation {}
+  /** A change to the trash. None. */
+  record Trash(TrashChange change) implements Mutation {}
 
   /** close(2): all record locks of an owner of the session on an inode are given up. None. */
   record UnlockOwner(InodeId inode, long owner) implements Mutation {}

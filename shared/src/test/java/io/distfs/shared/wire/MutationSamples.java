@@ -1,7 +1,5 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.fs.FileName;
-import io.distfs.shared.message.TrashChange;
 import static io.distfs.shared.wire.Values.BLOCK;
 import static io.distfs.shared.wire.Values.DIRECTORY_ID;
 import static io.distfs.shared.wire.Values.EXTENT;
@@ -24,6 +22,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -36,6 +35,7 @@ import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashMap;
@@ -173,12 +173,14 @@ final class MutationSamples {
         new Mutation.MergeBlocks(
             List.of(new BlockMerge(new BlockId(9), new BlockId(8), 2, List.of(new ServerId(3))))));
     List<InodeId> trash = List.of(new InodeId(9));
-all.put("trash-move", new Mutation.Trash(new TrashChange.Move(List.of(new InodeId(34)), trash)));
-TrashChange.Item purged = new TrashChange.Item(new InodeId(9), FileName.of("a"), new InodeId(34));
-all.put("trash-purge", new Mutation.Trash(new TrashChange.Purge(List.of(purged), trash)));
-all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
-all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));
-all.put("raise-level", new Mutation.RaiseLevel(3));
+    all.put(
+        "trash-move", new Mutation.Trash(new TrashChange.Move(List.of(new InodeId(34)), trash)));
+    TrashChange.Item purged =
+        new TrashChange.Item(new InodeId(9), FileName.of("a"), new InodeId(34));
+    all.put("trash-purge", new Mutation.Trash(new TrashChange.Purge(List.of(purged), trash)));
+    all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
+    all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));
+    all.put("raise-level", new Mutation.RaiseLevel(3));
     all.put(
         "place-blocks",
         new Mutation.PlaceBlocks(

@@ -25,7 +25,8 @@ class WireExamplesTest {
           "lock",
           "maintenance",
           "access",
-          "healing", "trash",
+          "healing",
+          "trash",
           "lease");
 
   @Test

@@ -121,7 +121,9 @@ final class SelfHealingIT {
         blocks, Duration.ofNanos(System.nanoTime() - began));
     await().atMost(LIMIT).until(() -> replicas() == 3L * blocks);
 
-    assertThat(distfs("copies 2")).contains("deletes replicas");
+    assertThat(cluster.distfsAtTerminal(servers.getFirst(), "n", "copies", "1").text())
+        .contains("Continue?", "nothing was changed");
+    assertThat(distfs("copies 2")).contains("from 3 to 2 deletes replicas");
     await().atMost(LIMIT).until(() -> replicas() == 2L * blocks);
     assertFilesAreIntact();
   }

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Servers on machines of their own, made as an administrator makes them: one begins, the others
@@ -128,6 +130,16 @@ public final class JoinedCluster implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--servers", HERE));
     return Shell.ok(command(server, all.toArray(String[]::new)));
+  }
+
+  /** Runs {@code distfs} on a server's machine at a terminal, where this line is typed. */
+  public Shell.Output distfsAtTerminal(Server server, String typed, String... words) {
+    String line =
+        Stream.concat(command(server, words).stream(), Stream.of("--servers", HERE))
+            .map(word -> "'" + word.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" "));
+    return Shell.run(
+        LIMIT, List.of("bash", "-c", "script -qec \"$0\" /dev/null <<<\"$1\"", line, typed));
   }
 
   /** What {@code distfs status} says there, whether all is well or not. */

@@ -1,27 +1,30 @@
 package io.distfs.integration.mount;
 
-import io.distfs.integration.faults.ClusterCheck;
-import java.time.Duration;
-import io.distfs.integration.harness.Shell;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import io.distfs.integration.harness.TwoMounts;
-import io.distfs.integration.harness.Checkout;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.integration.faults.ClusterCheck;
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TwoMounts;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The trash through two mounts that write behind. */
 final class TrashIT {
-private static final Duration LIMIT = Duration.ofMinutes(2);
-private static final int FILES = 301;
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int FILES = 301;
 
-@TempDir private Path folder;
+  @TempDir private Path folder;
 
-@Test
-void oneMvUndoesRmAndEmptyingDeletesTheRest() {
-try (TwoMounts mounts = TwoMounts.start(folder)) {
-run(mounts, """
+  @Test
+  void oneMvUndoesRmAndEmptyingDeletesTheRest() {
+    try (TwoMounts mounts = TwoMounts.start(folder)) {
+      run(
+          mounts,
+          """
     mkdir -p original/{sub,empty} "$one/home"
     for i in {1..300}; do echo $i >original/sub/$i; done
     head -c 1M /dev/urandom >original/large
@@ -30,32 +33,52 @@ run(mounts, """
     cp -a original "$one/home/project"
     rm -r "$one/home/project"
     """);
-awaitInTrash(mounts);
-run(mounts, """
+      awaitInTrash(mounts);
+      run(
+          mounts,
+          """
     mv "$one"/.trash/*/home/project "$one/home"
     diff -r original "$one/home/project"
     diff -r original "$other/home/project"
     rm -r "$other/home/project"
     """);
-awaitInTrash(mounts);
-assertThat(run(mounts, "! \"$distfs\" trash empty \"$one/home\"")).contains("not the mount point");
-run(mounts, """
+      awaitInTrash(mounts);
+      assertThat(run(mounts, "! \"$distfs\" trash empty \"$one/home\""))
+          .contains("not the mount point");
+      run(
+          mounts,
+          """
     mv "$other"/.trash/*/home/project/sub "$other/home"
     "$distfs" trash empty "$one"
     diff -r original/sub "$one/home/sub"
     """);
-assertThat(mounts.other().path(".trash")).isEmptyDirectory();
-ClusterCheck.assertClean(mounts.cluster().addresses());
-}
-}
+      assertThat(mounts.other().path(".trash")).isEmptyDirectory();
+      ClusterCheck.assertClean(mounts.cluster().addresses());
+    }
+  }
 
-/** The files, the link and the three directories. Polling holds leases on them, which each move must recall. */
-private void awaitInTrash(TwoMounts mounts) {
-await().atMost(LIMIT).pollInterval(Duration.ofMillis(300)).untilAsserted(() ->
-assertThat(run(mounts, "find \"$other/.trash\" -path '*/project*'").lines()).hasSize(FILES + 4));
-}
+  /**
+   * The files, the link and the three directories. Polling holds leases on them, which each move
+   * must recall.
+   */
+  private void awaitInTrash(TwoMounts mounts) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(300))
+        .untilAsserted(
+            () ->
+                assertThat(run(mounts, "find \"$other/.trash\" -path '*/project*'").lines())
+                    .hasSize(FILES + 4));
+  }
 
-private String run(TwoMounts mounts, String script) {
-return Shell.bash("cd '%s'; one='%s' other='%s' distfs='%s'%n%s".formatted(folder, mounts.one().point(), mounts.other().point(), Checkout.bin("distfs"), script));
-}
+  private String run(TwoMounts mounts, String script) {
+    return Shell.bash(
+        "cd '%s'; one='%s' other='%s' distfs='%s'%n%s"
+            .formatted(
+                folder,
+                mounts.one().point(),
+                mounts.other().point(),
+                Checkout.bin("distfs"),
+                script));
+  }
 }
