@@ -67,7 +67,7 @@ public record BlockEncoding(
     }
     if (!valid) {
       throw new IllegalArgumentException(
-          "%d bytes as %s frames of %s".formatted(logicalLength, codec, frameBytes));
+          logicalLength + " bytes as " + codec + " frames of " + frameBytes);
     }
   }
 

@@ -31,7 +31,8 @@ public record BlockInfo(
       throw new IllegalArgumentException("block length out of range: " + length);
     }
     if (encoding.isCompressed() && encoding.frameOffset(encoding.frameBytes().size()) != length) {
-      throw new IllegalArgumentException("block of " + length + " bytes with " + encoding);
+      throw new IllegalArgumentException(
+          "block of " + length + " bytes with frames of " + encoding.frameBytes());
     }
     if (servers.isEmpty() || servers.size() > REPLICAS_MAX) {
       throw new IllegalArgumentException("block with " + servers.size() + " servers");
