@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      snapshot trash --help --version"
+      snapshot trash du quota --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -31,6 +31,10 @@ _distfs() {
     _distfs_words "--wait --timeout --servers --json --help"
   elif ((COMP_CWORD > 2)) && [[ ${COMP_WORDS[1]} == [gs]et ]]; then
     _distfs_words "compression dedup snapshots quota quota-files trash --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == quota ]]; then
+    _distfs_words "set list --help"
+  elif [[ ${COMP_WORDS[1]} == quota && ${COMP_WORDS[2]} == set ]]; then
+    _distfs_words "--user --group --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == scrub ]]; then
     _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == copies ]]; then

@@ -11,6 +11,8 @@ import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StoredUsage;
 import io.distfs.server.scrub.ClusterScrub;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.scrub.Scrubber;
@@ -18,6 +20,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
@@ -95,6 +98,7 @@ final class UpkeepServices {
     maintenance.register(Operation.COMPACT, onceEnabled(compactor::start));
     maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
     maintenance.addActivities(compactor::activities);
+maintenance.addActivities(() -> usageCount(state));
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
@@ -197,5 +201,12 @@ final class UpkeepServices {
         ? CompletableFuture.failedFuture(
             new FsException(Errno.EHOSTDOWN, "server " + server + " is not in the cluster"))
         : core.rpc().question(address, kind, header, limit);
+  }
+
+  private static List<Activity> usageCount(MetadataState state) {
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      long left = new StoredUsage(snapshot).inodesToCount();
+      return left == 0 ? List.of() : List.of(new Activity("usage", "counting, about " + left + " inodes left", 0, -1, false));
+    }
   }
 }

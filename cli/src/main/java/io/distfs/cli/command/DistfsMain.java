@@ -32,6 +32,8 @@ import picocli.CommandLine.HelpCommand;
       TrashCommand.class,
       GetCommand.class,
       SetCommand.class,
+DuCommand.class,
+QuotaCommand.class,
       InfoCommand.class,
       StatCommand.class,
       VerifyCommand.class,

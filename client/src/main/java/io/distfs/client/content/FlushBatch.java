@@ -49,6 +49,7 @@ public final class FlushBatch {
   volatile List<Stored> stored = List.of();
 
   private volatile boolean patient;
+private volatile boolean leased;
 
   /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
   boolean surrendered;
@@ -102,6 +103,16 @@ public final class FlushBatch {
   /** It goes on until it is committed or its session is over, however long the servers are away. */
   public void bePatient() {
     patient = true;
+  }
+
+  /** It left the buffer under a write lease, so its writers have not waited for it. */
+  public void noteLeased() {
+    leased = true;
+  }
+
+  /** See {@link #noteLeased}. */
+  public boolean wasLeased() {
+    return leased;
   }
 
   /** Whether it has no deadline. */

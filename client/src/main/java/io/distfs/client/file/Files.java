@@ -164,7 +164,10 @@ public final class Files {
           });
       taken.run();
       file.publish(errorsBefore);
-    } finally {
+} catch (FsException e) {
+descriptor.refused(e, errorsBefore);
+throw e;
+} finally {
       shared.unlock();
       opens.flushForgotten(file);
     }

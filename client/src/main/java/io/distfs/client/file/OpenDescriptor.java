@@ -117,6 +117,26 @@ public final class OpenDescriptor {
     throw earlier(error);
   }
 
+  /**
+   * A write has failed. If a quota refused it, no acknowledged byte is lost, so close(2) and fsync(2)
+   * have nothing to report.
+   *
+   * @param before the point in the file's errors at which the write began
+   */
+  void refused(FsException failure, long before) {
+    lock.lock();
+    try {
+      if (failure.errno() == Errno.EDQUOT && errorsSeen == before && file.errors().now() == before + 1) {
+        errorsSeen = file.errors().tell(before, true).now();
+        errorsTold = errorsSeen;
+        errorsBefore = errorsSeen;
+        errorsWriteTold = errorsSeen;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** A gap that nobody is to be told of any more is one that was wanted. */
   private boolean isBehindLoss(long offset) {
     return offset > file.content().size() && !file.errors().areReported();

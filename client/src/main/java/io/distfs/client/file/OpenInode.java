@@ -200,7 +200,7 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Not what the servers refuse while the file is open: its writer hears of that, as on NFS. */
   private void rescue(FlushBatch batch, long size) {
     boolean sessionEnded = !batch.session().alive();
-    if (outlastsOutages() && (sessionEnded || closedAhead)) {
+    if (outlastsOutages() && (sessionEnded || (closedAhead && batch.wasLeased()))) {
       rescued = true;
       rescue.add(
           new Rescue.Unsent(
@@ -337,6 +337,9 @@ final class OpenInode implements WriteBehind.Gathering {
     if (outlastsOutages()) {
       batch.bePatient();
     }
+if (parts.behind().leases().has(inode())) {
+batch.noteLeased();
+}
     if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
       try {
         if (committer.commitAtOnce(content, batch)) {

@@ -43,6 +43,8 @@ final class Told {
       case Query.GetFileMap get -> told.add(get.inode());
       case Query.RoomFor _,
           Query.ListSnapshots _,
+Query.GetUsage _,
+Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
           Query.OrphansAfter _,
@@ -70,6 +72,7 @@ final class Told {
           Answer.Names _,
           Answer.Map _,
           Answer.Snapshots _,
+Answer.Usage _,
           Answer.Room _,
           Answer.Savings _,
           Answer.Statistics _,

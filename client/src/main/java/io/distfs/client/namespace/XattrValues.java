@@ -45,7 +45,7 @@ public final class XattrValues {
     if (name.equals(DirectoryAttribute.NAME)) {
       Answer _ = metadata.query(new Query.GetAttributes(inode)); // commits a pending creation
       return Optional.of(
-          DirectoryAttribute.encode(DirectoryAttribute.describe(inode, metadata::query)));
+          DirectoryAttribute.encode(DirectoryAttribute.describeWithUsage(inode, metadata::query)));
     }
     ByteString known = cache.xattr(inode, name);
     if (known != null) {

@@ -485,12 +485,12 @@ final class DistfsVfs implements Vfs {
   @Override
   public FilesystemStatistics statistics() {
     files.syncClosed();
-    return statistics.get();
+    return statistics.get(InodeId.ROOT);
   }
 
   @Override
   public FilesystemStatistics statistics(InodeId asked) {
-    return asked.equals(InodeId.ROOT) ? statistics() : statistics.get();
+    return asked.equals(InodeId.ROOT) ? statistics() : statistics.get(asked);
   }
 
   @Override

@@ -1,55 +1,75 @@
 package io.distfs.client.vfs;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Space and inodes, asked for at most once a second. Thread-safe. */
+/**
+ * Space and inodes, limited by the quotas above an inode. A response is used for a second: for all
+ * inodes, unless the filesystem keeps usage. Thread-safe.
+ */
 final class StatisticsCache {
   private static final long AGE_NANOS_MAX = 1_000_000_000L;
 
+  /** Servers that know no quotas may have been upgraded by then. */
+  private static final long UNSUPPORTED_NANOS = 30 * AGE_NANOS_MAX;
+
   private final MetadataClient metadata;
   private final ClientClock clock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable Cached last;
+  private volatile long unsupportedUntilNanos;
 
-  @GuardedBy("lock")
-  private @Nullable FilesystemStatistics last;
-
-  @GuardedBy("lock")
-  private long askedNanos;
+  /** With a null inode it holds for all. */
+  private record Cached(FilesystemStatistics statistics, @Nullable InodeId inode, long askedNanos) {}
 
   StatisticsCache(MetadataClient metadata, ClientClock clock) {
     this.metadata = metadata;
     this.clock = clock;
+    this.unsupportedUntilNanos = clock.nanos();
   }
 
-  FilesystemStatistics get() {
+  FilesystemStatistics get(InodeId inode) {
     long now = clock.nanos();
-    lock.lock();
-    try {
-      if (last != null && now - askedNanos < AGE_NANOS_MAX) {
-        return last;
+    Cached known = last;
+    if (known == null || now - known.askedNanos >= AGE_NANOS_MAX || (known.inode != null && !known.inode.equals(inode))) {
+      known =
+          switch (ask(inode, now)) {
+            case Answer.Usage usage -> new Cached(usage.statistics(), usage.isEnabled() ? inode : null, now);
+            case Answer.Statistics whole -> new Cached(whole.statistics(), null, now);
+            default -> throw new FsException(Errno.EPROTO, "unexpected response to statfs");
+          };
+      last = known;
+    }
+    return known.statistics;
+  }
+
+  private Answer ask(InodeId inode, long nowNanos) {
+    if (nowNanos - unsupportedUntilNanos >= 0) {
+      try {
+        return askUsage(inode);
+      } catch (FsException e) {
+        if (e.errno() != Errno.EBADMSG) {
+          throw e;
+        }
+        unsupportedUntilNanos = nowNanos + UNSUPPORTED_NANOS;
       }
-    } finally {
-      lock.unlock();
     }
-    if (!(metadata.query(new Query.StatFilesystem()) instanceof Answer.Statistics answer)) {
-      throw new FsException(Errno.EPROTO, "unexpected response to statfs");
+    return metadata.query(new Query.StatFilesystem());
+  }
+
+  private Answer askUsage(InodeId inode) {
+    Answer answer = metadata.query(new Query.GetUsage(inode));
+    if (answer instanceof Answer.Usage usage && usage.isEnabled() && usage.quotas().isEmpty() && !SnapshotIds.isVirtual(inode)) {
+      metadata.awaitDirty(metadata.session().dirty().push(), "creation of inode " + inode);
+      return metadata.query(new Query.GetUsage(inode));
     }
-    lock.lock();
-    try {
-      last = answer.statistics();
-      askedNanos = now;
-    } finally {
-      lock.unlock();
-    }
-    return answer.statistics();
+    return answer;
   }
 }

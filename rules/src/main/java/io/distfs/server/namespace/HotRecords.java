@@ -252,7 +252,7 @@ final class HotRecords implements MetaReader {
   /** Tables of short records that one command after the other reads. */
   private static boolean isHot(Table table) {
     return switch (table) {
-      case META, INODE, SESSION -> true;
+      case META, INODE, USAGE, SESSION -> true;
       case DENTRY,
           COOKIE,
           EXTENT,
@@ -269,7 +269,6 @@ final class HotRecords implements MetaReader {
           LINK,
           DEDUP,
           ALIAS,
-          USAGE,
           TRASH ->
           false;
       case RESERVED, LOCK, LOCK_COUNT -> false;

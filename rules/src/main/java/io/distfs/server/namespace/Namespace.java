@@ -28,6 +28,8 @@ public final class Namespace {
 
   private final MetaStore store;
   private final HotRecords hot;
+private final QuotaIndex quotaIndex = new QuotaIndex();
+private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
   private Containment containment;
   private volatile ClusterMap cluster;
   private volatile ServerStates serverStates;
@@ -99,7 +101,7 @@ public final class Namespace {
     }
     Timestamp now = timeAfter(before.time(), time);
     containment = containment.refreshed();
-    Transition transition = new Transition(transaction, now, cluster, containment);
+    Transition transition = new Transition(transaction, now, cluster, containment, quotaIndex);
     // Births are needed until the last purge: without them, former and new entries could form
     // cycles.
     if (containment.counters().stored() > 0) {
@@ -110,6 +112,7 @@ public final class Namespace {
     for (Command command : commands) {
       outcomes.add(Pipeline.run(transition, command));
       repeated.set(outcomes.size() - 1, transition.isRepetition());
+transition.usage().settle();
     }
     transaction.mark();
     transaction.put(Table.META, Keys.META_COUNTERS, transition.counters().encode());
@@ -124,6 +127,7 @@ public final class Namespace {
     }
     cluster = transition.cluster();
     repetitions = repeated;
+quotaRecalls = transition.quotas().recalls();
     churn = transition.churn();
     return outcomes;
   }
@@ -141,7 +145,12 @@ public final class Namespace {
     return churn;
   }
 
-  private static Timestamp timeAfter(Timestamp last, Timestamp clock) {
+  /** The write leases to recall after the last entry. */
+public QuotaRecalls quotaRecalls() {
+return quotaRecalls;
+}
+
+private static Timestamp timeAfter(Timestamp last, Timestamp clock) {
     Timestamp earliest = last.plusOneNano();
     boolean wasWrong = last.seconds() - clock.seconds() > AHEAD_SECONDS_MAX;
     return wasWrong || clock.compareTo(earliest) > 0 ? clock : earliest;

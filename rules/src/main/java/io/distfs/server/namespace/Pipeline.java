@@ -76,7 +76,7 @@ final class Pipeline {
   static Outcome outcome(Transition transition, Command command) {
     try {
       Result result = Rules.carryOut(transition, command);
-      transition.commit();
+      transition.commit(() -> QuotaRule.isExempt(transition, command));
       // A denied lock is a refusal that may have changed something: a conversion gives up first.
       return result instanceof Result.LockDenied
           ? new Outcome(Errno.EAGAIN, result)

@@ -230,7 +230,8 @@ final class SessionCheck {
         Inspection.checkLength(key, 1);
         members(MembersCodec.decode(value));
       }
-      case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Inspection.checkLength(key, 1);
+      case Keys.META_USAGE_TAG -> Inspection.checkLength(key, 1);
+case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Inspection.checkLength(key, 1);
       case Keys.META_FORMER_TAG -> {
         Inspection.checkLength(key, 1);
         FormerClustersCodec.decode(value);

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.Map;
@@ -42,6 +43,12 @@ final class SettingsRule {
       transaction.delete(Table.SETTINGS, StoredSettings.key(owner));
     } else {
       transaction.put(Table.SETTINGS, StoredSettings.key(owner), StoredSettings.encode(values));
+    }
+    if (change.values().containsKey(Setting.QUOTA) || change.values().containsKey(Setting.QUOTA_FILES)) {
+      transition.quotas().limitsChanged();
+    }
+    if (Quota.isSetBy(values)) {
+      UsageCount _ = UsageCount.start(transaction);
     }
     return new Result.None();
   }

@@ -27,6 +27,9 @@ final class TogetherRule {
         wish.parts().isEmpty() || (!wish.flush() && wish.parts().size() > 1), Errno.EINVAL);
     SessionId by = command.session();
     List<Outcome> outcomes = new ArrayList<>(wish.parts().size());
+    if (transition.usageCount() != null) { // first: released leases exempt no part from a quota
+      wish.over().forEach(sequence -> Written.forget(transition, by, sequence));
+    }
     transition.noteWritten();
     for (Mutation.Together.Part part : wish.parts()) {
       SessionState before = transition.session();
@@ -57,7 +60,7 @@ final class TogetherRule {
   static Result claim(Transition transition, Mutation.Claim wish) {
     for (InodeVersion one : wish.inodes()) {
       Inode inode = transition.records().inode(one.inode());
-      if (inode != null && inode.version == one.version()) {
+      if (inode != null && inode.version == one.version() && (transition.usageCount() == null || !transition.quotas().isTight(inode))) {
         transition.countAsWritten(inode.id);
       }
     }

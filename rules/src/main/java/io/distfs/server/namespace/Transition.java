@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class Transition {
   private final MetaTransaction transaction;
   private final Records records;
+private final UsageLedger usage;
+private final QuotaRule quotas;
   private final Containment containment;
   private final Timestamp now;
   private ClusterMap cluster;
@@ -44,10 +47,12 @@ final class Transition {
   private @Nullable Set<InodeId> written;
 
   Transition(
-      MetaTransaction transaction, Timestamp now, ClusterMap cluster, Containment containment) {
+      MetaTransaction transaction, Timestamp now, ClusterMap cluster, Containment containment, QuotaIndex quotaIndex) {
     this.containment = containment;
     this.transaction = transaction;
     this.records = new Records(transaction);
+this.usage = new UsageLedger(transaction);
+this.quotas = new QuotaRule(records, quotaIndex);
     this.now = now;
     this.cluster = cluster;
     this.level = records.level();
@@ -57,6 +62,19 @@ final class Transition {
 
   MetaTransaction transaction() {
     return transaction;
+  }
+
+  UsageLedger usage() {
+    return usage;
+  }
+
+  QuotaRule quotas() {
+    return quotas;
+  }
+
+  /** Null as long as usage is not kept. */
+  @Nullable UsageCount usageCount() {
+    return level < Level.DATA_SERVICES ? null : UsageCount.read(transaction);
   }
 
   Records records() {
@@ -212,11 +230,20 @@ final class Transition {
     return repetition;
   }
 
-  /** The command succeeded: its inodes are written back. */
+  /** The command succeeded: its inodes are written back, whatever quotas say. */
   void commit() {
+    commit(() -> true);
+  }
+
+  /** As {@link #commit()}, but EDQUOT unless the command is exempt from quotas. */
+  void commit(BooleanSupplier isExempt) {
+// The leader grants write leases only on what is noted as written. A flush has them already.
+boolean isLeasable = !account(isExempt) || promised;
     cutsBefore += cuts;
     for (Inode inode : dirty) {
-      countAsWritten(inode.id);
+      if (isLeasable) {
+countAsWritten(inode.id);
+}
       byte[] key = Keys.of(inode.id);
       if (inode.inPlace) {
         transaction.putInPlace(
@@ -226,6 +253,18 @@ final class Transition {
       }
     }
     forget();
+  }
+
+  /** Books the usage of the changed inodes; whether they lie under a tight quota. */
+  private boolean account(BooleanSupplier isExempt) {
+    UsageCount count = dirty.isEmpty() ? null : usageCount();
+    if (count == null) {
+      return false;
+    }
+    List<InodeChange> changes = dirty.stream().map(inode -> new InodeChange(records.inode(inode.id), inode)).toList();
+    boolean isTight = quotas.admit(changes, isExempt);
+    changes.forEach(change -> usage.record(change, count));
+    return isTight;
   }
 
   /** The command was refused: nothing of it stays. */

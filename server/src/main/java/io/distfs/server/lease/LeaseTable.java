@@ -1,5 +1,6 @@
 package io.distfs.server.lease;
 
+import io.distfs.server.namespace.QuotaRecalls;
 import io.distfs.server.namespace.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -481,6 +482,16 @@ public final class LeaseTable {
     for (Wanted one : entrant.touched()) {
       recent.changed(one.inode(), entrant.by(), index);
       wishes.fulfil(one.inode(), entrant.by());
+    }
+  }
+
+  /** Downgrades write leases. Nothing waits for that, so it never ends a stale session. */
+  public void recallWriters(QuotaRecalls recalls, long nowNanos) {
+    for (InodeId inode : recalls.all() ? writers.inodes() : recalls.inodes()) {
+      SessionId writer = writers.other(SessionId.SYSTEM, inode);
+      if (writer != null) {
+        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
+      }
     }
   }
 

@@ -3,6 +3,8 @@ package io.distfs.server.lease;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,12 @@ final class Writers {
     return Set.copyOf(bySession.keySet());
   }
 
-  /** A command of a session touched inodes, and it may go on changing them. */
+  /** The inodes that any session may be changing. */
+Collection<InodeId> inodes() {
+return Collections.unmodifiableSet(last.keySet());
+}
+
+/** A command of a session touched inodes, and it may go on changing them. */
   void touched(SessionId by, long sequence, List<InodeId> inodes) {
     if (inodes.isEmpty()) {
       return;

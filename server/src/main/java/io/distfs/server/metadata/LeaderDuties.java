@@ -4,6 +4,8 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.server.namespace.StoredUsage;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
@@ -45,7 +47,8 @@ public final class LeaderDuties {
   private final MetadataState state;
   private final MetadataService service;
   private final SystemCommands commands;
-  private final SnapshotUpkeep snapshots;
+  private final StepwiseUpkeep snapshots;
+private final StepwiseUpkeep usage;
   private final CollectionPace pace;
   private final ReportBoard board;
   private final LongSupplier nanoClock;
@@ -73,7 +76,8 @@ public final class LeaderDuties {
     this.state = parts.state();
     this.service = service;
     this.commands = new SystemCommands(service);
-    this.snapshots = new SnapshotUpkeep(commands);
+    this.snapshots = new StepwiseUpkeep(commands, view -> new StoredSnapshots(view).upkeep());
+this.usage = new StepwiseUpkeep(commands, view -> new StoredUsage(view).upkeep());
     this.pace = service.collectionPace();
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
@@ -114,6 +118,7 @@ public final class LeaderDuties {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       snapshots.run(snapshot);
+usage.run(snapshot);
       if (idle) {
         dropReclaimed(facts);
       }

@@ -4,6 +4,7 @@ import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.LeaseTimes;
 import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.QuotaRecalls;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
@@ -59,6 +60,7 @@ final class LeaseDesk {
     this.questions = new QuestionLine(leases, this::lookSoon);
     this.barrier = new FlushBarrier(leases, watch::isStale);
     state.onApplied(this::applied);
+state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
   }
 
   Leases leases() {
@@ -157,6 +159,16 @@ final class LeaseDesk {
             table.snapshotDeleted(snapshot.first());
             return null;
           });
+    }
+  }
+
+  private void recallForQuotas(QuotaRecalls recalls) {
+    if (recalls.all() || !recalls.inodes().isEmpty()) {
+      leases.with(table -> {
+        table.recallWriters(recalls, nanoClock.getAsLong());
+        return null;
+      });
+      lookSoon();
     }
   }
 

@@ -327,7 +327,7 @@ public final class MetadataService {
     }
     Space space =
         switch (query) {
-          case Query.StatFilesystem _ -> space(snapshot);
+          case Query.StatFilesystem _, Query.GetUsage _, Query.ListQuotas _ -> space(snapshot);
           case Query.RoomFor _ -> knownSpace(snapshot);
           default -> NO_SPACE;
         };

@@ -7,6 +7,7 @@ import io.distfs.server.namespace.LogEnds;
 import io.distfs.server.namespace.Members;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Namespace;
+import io.distfs.server.namespace.QuotaRecalls;
 import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
@@ -251,7 +252,12 @@ public final class MetadataState implements ReplicatedState {
     return new StateFacts(store).takesLeases(session);
   }
 
-  /** A consistent view of the state as applied here. */
+  /** Of the entry just applied; only for listeners of {@link #onApplied}. */
+QuotaRecalls quotaRecalls() {
+return position.namespace().quotaRecalls();
+}
+
+/** A consistent view of the state as applied here. */
   public MetaStore.Snapshot snapshot() {
     return store.snapshot();
   }

@@ -34,6 +34,8 @@ final class ToldInodes {
           Query.ReadDirectories _,
           Query.RoomFor _,
           Query.ListSnapshots _,
+Query.GetUsage _,
+Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
           Query.OrphansAfter _,

@@ -46,7 +46,8 @@ public enum Errno {
   EOPNOTSUPP(95, "operation not supported"),
   ETIMEDOUT(110, "connection timed out"),
   EHOSTDOWN(112, "host is down"),
-  ESTALE(116, "stale file handle");
+  ESTALE(116, "stale file handle"),
+  EDQUOT(122, "disk quota exceeded");
 
   private static final int NUMBER_LIMIT = 134;
   private static final Errno[] BY_NUMBER = index();

@@ -9,6 +9,7 @@ import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.EffectiveSettings;
+import io.distfs.shared.setting.Quota;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,4 +122,18 @@ public sealed interface Answer {
 
   /** The response to {@link Query.GetSettings}. */
   record Settings(EffectiveSettings settings) implements Answer {}
+
+  /**
+   * Usage and quotas.
+   *
+   * @param inodesToCount about how many are missing from the totals; 0 only when these are exact
+   */
+  record Usage(FilesystemStatistics statistics, boolean isEnabled, long inodesToCount, List<Quota> quotas) implements Answer {
+    /** Greatest number of quotas in one response. */
+    public static final int QUOTAS_MAX = 1024;
+
+    public Usage {
+      quotas = List.copyOf(quotas);
+    }
+  }
 }

@@ -539,6 +539,9 @@ public sealed interface Mutation {
    */
   record MarkStale(SessionId session, long clean) implements Mutation {}
 
+  /** Starts to count usage, or does the next bounded part of it: {@link Result.Collected}. */
+  record CountUsage() implements Mutation {}
+
   /**
    * As the only part of a {@link Together}: touches those that are unchanged, and no more. None.
    */

@@ -6,6 +6,7 @@ import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.List;
 
 /**
@@ -125,6 +126,15 @@ public sealed interface Query {
    * @param after only snapshots with a higher number
    */
   record ListSnapshots(InodeId directory, boolean recursive, long after) implements Query {}
+
+  /**
+   * {@link Answer.Usage} with the inode's own usage, and statistics limited by the quotas above it.
+   * An unknown inode has neither. Takes no lease and waits for no flush.
+   */
+  record GetUsage(InodeId inode) implements Query {}
+
+  /** {@link Answer.Usage} with the next page of quotas, in key order; empty after the last. */
+  record ListQuotas(SettingsOwner after) implements Query {}
 
   /** What compression and deduplication save: {@link Answer.Savings}. */
   record GetSavings() implements Query {}

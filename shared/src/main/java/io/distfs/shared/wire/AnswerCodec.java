@@ -15,6 +15,7 @@ public final class AnswerCodec {
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
   private static final int SETTINGS = 18;
+private static final int USAGE = 60;
   private static final int ROOM_WITH_SETTINGS = 19;
   private static final int SAVINGS = 20;
   private static final int LOCK = 16;
@@ -61,7 +62,8 @@ public final class AnswerCodec {
         writer.u63("new bytes", room.newBytes());
       }
       case Answer.Statistics statistics -> AnswerFields.write(writer, statistics.statistics());
-      case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
+      case Answer.Usage usage -> UsageCodec.write(writer, usage);
+case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
       case Answer.Orphans orphans -> AnswerFields.write(writer, orphans);
       case Answer.Snapshots snapshots -> SnapshotCodec.write(writer, snapshots);
       case Answer.Lock lock -> LockCodec.writeOrNull(writer, lock.holder());
@@ -85,7 +87,8 @@ public final class AnswerCodec {
           new Answer.Room(
               reader.u63("spare bytes"), reader.u63("new bytes"), tag == ROOM_WITH_SETTINGS);
       case STATISTICS -> new Answer.Statistics(AnswerFields.readStatistics(reader));
-      case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
+      case USAGE -> UsageCodec.read(reader);
+case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
       case ORPHANS -> AnswerFields.readOrphans(reader);
       case SNAPSHOTS -> SnapshotCodec.readSnapshots(reader);
       case LOCK -> new Answer.Lock(LockCodec.readOrNull(reader));
@@ -106,7 +109,8 @@ public final class AnswerCodec {
       case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
       case Answer.Savings _ -> SAVINGS;
       case Answer.Statistics _ -> STATISTICS;
-      case Answer.Settings _ -> SETTINGS;
+      case Answer.Usage _ -> USAGE;
+case Answer.Settings _ -> SETTINGS;
       case Answer.Orphans _ -> ORPHANS;
       case Answer.Snapshots _ -> SNAPSHOTS;
       case Answer.Lock _ -> LOCK;

@@ -5,6 +5,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.EffectiveSettings;
+import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingText;
 import java.nio.ByteBuffer;
@@ -25,6 +26,12 @@ public final class DirectoryAttribute {
 
   /** The attribute's name. */
   public static final ByteString NAME = ByteString.of("user." + SHORT_NAME);
+
+  /** The keys of the usage below the directory; present once it is counted. */
+  public static final String BYTES = "bytes";
+
+  /** See {@link #BYTES}. */
+  public static final String FILES = "files";
 
   private DirectoryAttribute() {}
 
@@ -55,7 +62,20 @@ public final class DirectoryAttribute {
     return lines;
   }
 
-  private static String path(InodeId directory, Function<Query, Answer> leader) {
+  /** As {@link #describe}, followed by the usage. */
+  public static List<Line> describeWithUsage(InodeId directory, Function<Query, Answer> leader) {
+    List<Line> lines = describe(directory, leader);
+    if (leader.apply(new Query.GetUsage(directory)) instanceof Answer.Usage usage && usage.inodesToCount() == 0) {
+      for (Quota own : usage.quotas()) {
+        lines.add(new Line(BYTES, Long.toString(own.bytes()), null));
+        lines.add(new Line(FILES, Long.toString(own.files()), null));
+      }
+    }
+    return lines;
+  }
+
+  /** The path of a directory from the filesystem's root, as one line of text. */
+  public static String path(InodeId directory, Function<Query, Answer> leader) {
     ByteString path = ((Answer.Bytes) leader.apply(new Query.GetPath(directory))).bytes();
     return new String(path.toByteArray(), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?");
   }

@@ -199,7 +199,8 @@ final class MutationSamples {
             List.of(new Extent(65_536, 4096, new BlockId(7), 8192))));
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
-    all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
+    all.put("count-usage", new Mutation.CountUsage());
+all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",
         new Mutation.Together(

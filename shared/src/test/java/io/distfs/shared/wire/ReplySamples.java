@@ -30,7 +30,9 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.EffectiveSettings;
+import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,9 @@ final class ReplySamples {
     all.put("get-savings", new Query.GetSavings());
     all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
-    all.put("get-settings", new Query.GetSettings(FILE_ID));
+    all.put("get-usage", new Query.GetUsage(FILE_ID));
+all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
+all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
@@ -97,7 +101,8 @@ final class ReplySamples {
     DirectoryEntry full =
         new DirectoryEntry(ODD_NAME, 17, DIRECTORY_ID, FileType.DIRECTORY, DIRECTORY);
     Map<String, Answer> all = new LinkedHashMap<>();
-    all.put(
+    all.put("usage", new Answer.Usage(new FilesystemStatistics(9, 8, 7, 6), true, 5, List.of(new Quota(SettingsOwner.of(FILE_ID), 1, 2, 3, 4))));
+all.put(
         "settings",
         new Answer.Settings(
             new EffectiveSettings(

@@ -1,31 +1,33 @@
 package io.distfs.server.metadata;
 
 import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the background work on snapshots, one bounded command at a time: purging deleted ones,
- * and indexing the hard links of an upgraded filesystem. The state records what is left, so any
+ * Proposes one kind of background work, one bounded command at a time. The state records what is left, so any
  * leader can continue. Thread-safe.
  */
-final class SnapshotUpkeep {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotUpkeep.class);
+final class StepwiseUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(StepwiseUpkeep.class);
 
   private final SystemCommands commands;
+private final Function<MetaReader, @Nullable Mutation> nextStep;
   private final AtomicBoolean isInFlight = new AtomicBoolean();
 
-  SnapshotUpkeep(SystemCommands commands) {
+  StepwiseUpkeep(SystemCommands commands, Function<MetaReader, @Nullable Mutation> nextStep) {
+this.nextStep = nextStep;
     this.commands = commands;
   }
 
   /** Starts on the work that the state shows, unless some is in progress. */
   void run(MetaReader state) {
-    Mutation next = new StoredSnapshots(state).upkeep();
+    Mutation next = nextStep.apply(state);
     if (next != null && isInFlight.compareAndSet(false, true)) {
       propose(next);
     }

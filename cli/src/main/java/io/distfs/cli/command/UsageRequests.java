@@ -1,0 +1,104 @@
+package io.distfs.cli.command;
+
+import io.distfs.cli.view.Units;
+import io.distfs.client.admin.AdminSession;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** What the commands for usage and quotas request of the servers. */
+final class UsageRequests {
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final int POLLS_PER_MESSAGE = 25;
+
+  /** Mounts cache statfs for a second, and note released leases with their next keep-alive. */
+  private static final Duration SETTLED = Duration.ofMillis(1200);
+
+  private final AdminSession session;
+  private final ClusterOptions options;
+
+  UsageRequests(AdminSession session, ClusterOptions options) {
+    this.session = session;
+    this.options = options;
+  }
+
+  /** Has all mounts flush, and names those that do not. Returns the exit status. */
+  int flushMounts() {
+    List<AwaitedMount> unflushed = session.flushMounts();
+    for (AwaitedMount mount : unflushed) {
+      options.tell("distfs: warning: mount " + FileName.printable(mount.name().toByteArray()) + " is unresponsive; its latest changes are not counted");
+    }
+    return unflushed.isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
+  }
+
+  /** Starts counting if need be, and waits for exact totals. */
+  Answer.Usage counted(InodeId directory) throws InterruptedException {
+    for (int polls = 1; ; polls++) {
+      Answer.Usage usage = ask(new Query.GetUsage(directory));
+      if (!usage.isEnabled()) {
+        change(new Mutation.CountUsage());
+      } else if (usage.inodesToCount() == 0) {
+        return usage;
+      } else {
+        if (polls % POLLS_PER_MESSAGE == 0) {
+          options.tell("Counting usage: about " + Units.count(usage.inodesToCount()) + " inodes left.");
+        }
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  /** Returns when the limits among these changes hold on all responsive mounts. */
+  void awaitEnforced(Map<Setting, Long> changes) throws InterruptedException {
+    if (Quota.isSetBy(changes)) {
+      Answer.Usage _ = counted(InodeId.ROOT);
+      int _ = flushMounts(); // the limit is set all the same
+    }
+    if (changes.containsKey(Setting.QUOTA) || changes.containsKey(Setting.QUOTA_FILES)) {
+      Thread.sleep(SETTLED);
+    }
+  }
+
+  List<Quota> quotas() {
+    List<Quota> all = new ArrayList<>();
+    List<Quota> page;
+    do {
+      page = ask(new Query.ListQuotas(all.isEmpty() ? SettingsOwner.of(new InodeId(0)) : all.getLast().owner())).quotas();
+      all.addAll(page);
+    } while (page.size() == Answer.Usage.QUOTAS_MAX);
+    return all;
+  }
+
+  void change(Mutation mutation) {
+    Result _ = explained(() -> session.metadata().mutate(mutation));
+  }
+
+  private Answer.Usage ask(Query query) {
+    return (Answer.Usage) explained(() -> session.metadata().query(query));
+  }
+
+  private static <T> T explained(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (FsException e) {
+      if (e.errno() == Errno.EBADMSG || e.errno() == Errno.EOPNOTSUPP) {
+        throw new FsException(Errno.EOPNOTSUPP, "the feature level for quotas is not enabled; upgrade all servers, then run 'distfs upgrade --now'", e);
+      }
+      throw e;
+    }
+  }
+}

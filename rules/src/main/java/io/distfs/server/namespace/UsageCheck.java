@@ -1,0 +1,78 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Recounts {@link Table#USAGE}, one directory at a time to bound memory. One run. */
+final class UsageCheck {
+  private final Inspection inspection;
+  private final Records records;
+  private final MetaReader reader;
+  private final Map<SettingsOwner, UsageAmount> accounts = new LinkedHashMap<>();
+
+  UsageCheck(Inspection inspection) {
+    this.inspection = inspection;
+    this.records = inspection.records();
+    this.reader = records.reader();
+  }
+
+  void run() {
+    UsageCount count = UsageCount.read(reader);
+    if (count != null) {
+      inspection.each(Table.INODE, (key, value) -> inode(InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value), count));
+    }
+    inspection.each(Table.USAGE, this::row);
+    accounts.forEach(this::compare);
+  }
+
+  private void inode(Inode inode, UsageCount count) {
+    UsageRow.accounts(inode).forEach(account -> accounts.merge(account, count.charge(inode), UsageAmount::plus));
+    if (inode.isDirectory()) {
+      compare(SettingsOwner.of(inode.id), children(inode.id, count));
+    }
+  }
+
+  private UsageAmount children(InodeId directory, UsageCount count) {
+    UsageAmount sum = UsageAmount.ZERO;
+    try (MetaReader.Cursor cursor = reader.scan(Table.COOKIE, Keys.of(directory), Keys.after(directory))) {
+      while (cursor.next()) {
+        long cookie = Keys.numberAt(cursor.key(), Long.BYTES);
+        Inode child = records.inode(DentryCodec.decodeCookie(cookie, cursor.value()).inode());
+        if (child != null && Links.isPrimary(child, directory, cookie)) {
+          sum = sum.plus(count.charge(child));
+          if (child.isDirectory()) {
+            sum = sum.plus(UsageRow.read(reader, SettingsOwner.of(child.id)).passedUp());
+          }
+        }
+      }
+    }
+    return sum;
+  }
+
+  private void row(byte[] key, byte[] value) {
+    Inspection.checkLength(key, 1 + Long.BYTES);
+    if (key[0] == UsageRow.BACKLOG_TAG) {
+      NumberCodec.checkPresence(value);
+      return;
+    }
+    SettingsOwner owner = StoredSettings.owner(key);
+    InodeId id = new InodeId(owner.id());
+    if (!UsageRow.decode(value).pending().isZero() && reader.get(Table.USAGE, UsageRow.backlogKey(id)) == null) {
+      inspection.problem("pending usage of " + owner + " is not in the backlog");
+    }
+    if (owner.kind() != SettingsOwner.Kind.DIRECTORY) {
+      accounts.putIfAbsent(owner, UsageAmount.ZERO);
+    } else if (records.inode(id) == null) {
+      compare(owner, UsageAmount.ZERO);
+    }
+  }
+
+  private void compare(SettingsOwner owner, UsageAmount counted) {
+    UsageAmount kept = UsageRow.read(reader, owner).total();
+    if (!kept.equals(counted)) {
+      inspection.problem("usage of " + owner + " is kept as " + kept + ", counted " + counted);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps {@link Table#USAGE} up to date during one log entry. A change is booked at the inode's user,
+ * group and directory, and passed up to the ancestors after the command. No inode is written, so no
+ * lease is affected. Confined to one thread.
+ */
+final class UsageLedger {
+  /** Bounds the work of an entry in very deep trees; the leader has the rest done later. */
+  static final int ANCESTORS_PER_ENTRY = 4096;
+
+  private static final int BACKLOG_PER_COMMAND = 256;
+
+  private final MetaTransaction transaction;
+
+  /** Directories that may have a pending part. Newer ones tend to be deeper, and go first. */
+  private final TreeSet<InodeId> unsettled = new TreeSet<>();
+
+  private int budget = ANCESTORS_PER_ENTRY;
+
+  UsageLedger(MetaTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  /** The initial count has reached an inode. */
+  void count(Inode inode) {
+    if (inode.nlink > 0) {
+      book(inode, UsageAmount.of(inode), UsageAmount.ZERO);
+    }
+  }
+
+  void record(InodeChange change, UsageCount count) {
+    if (!change.affectsUsage()) {
+      return;
+    }
+    Inode before = change.before();
+    Inode after = change.after();
+    UsageAmount below = after.isDirectory() ? UsageRow.read(transaction, SettingsOwner.of(after.id)).passedUp() : UsageAmount.ZERO;
+    if (before != null) {
+      book(before, count.charge(before).negated(), below.negated());
+    }
+    book(after, count.charge(after), below);
+  }
+
+  private void book(Inode inode, UsageAmount own, UsageAmount below) {
+    if (!own.isZero()) {
+      for (SettingsOwner account : UsageRow.accounts(inode)) {
+        new UsageRow(UsageRow.read(transaction, account).total().plus(own), UsageAmount.ZERO).write(transaction, account);
+      }
+    }
+    add(UsageRow.parent(inode), own.plus(below));
+  }
+
+  private void add(@Nullable InodeId directory, UsageAmount amount) {
+    if (directory != null && !amount.isZero()) {
+      SettingsOwner owner = SettingsOwner.of(directory);
+      UsageRow row = UsageRow.read(transaction, owner);
+      new UsageRow(row.total().plus(amount), row.pending().plus(amount)).write(transaction, owner);
+      unsettled.add(directory);
+    }
+  }
+
+  /** Passes pending parts up. Only between commands, where no refusal can undo it. */
+  void settle() {
+    while (!unsettled.isEmpty()) {
+      InodeId directory = unsettled.removeLast();
+      SettingsOwner owner = SettingsOwner.of(directory);
+      UsageRow row = UsageRow.read(transaction, owner);
+      if (row.pending().isZero()) {
+        continue;
+      }
+      if (budget == 0) {
+        transaction.put(Table.USAGE, UsageRow.backlogKey(directory), NumberCodec.presence());
+        continue;
+      }
+      budget--;
+      new UsageRow(row.total(), UsageAmount.ZERO).write(transaction, owner);
+      add(UsageRow.parent(new Records(transaction).inode(directory)), row.pending());
+    }
+  }
+
+  /** Takes over directories that earlier entries left unsettled; whether there were any. */
+  boolean resumeBacklog() {
+    int taken = 0;
+    try (MetaReader.Cursor cursor = UsageRow.backlog(transaction)) {
+      for (; taken < BACKLOG_PER_COMMAND && cursor.next(); taken++) {
+        unsettled.add(new InodeId(Keys.numberAt(cursor.key(), 1)));
+        transaction.delete(Table.USAGE, cursor.key());
+      }
+    }
+    return taken > 0;
+  }
+}

@@ -1,0 +1,120 @@
+package io.distfs.integration.mount;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.admin.AdminSession;
+import io.distfs.integration.faults.ClusterCheck;
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TwoMounts;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Usage and quotas as an administrator and programs on two mounts see them. */
+final class QuotasIT {
+  private static final int MIB = 1 << 20;
+
+  @TempDir private static Path folder;
+  private static TwoMounts mounts;
+
+  @BeforeAll
+  static void start() {
+    mounts = TwoMounts.start(folder);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    try (TwoMounts all = mounts) {
+      ClusterCheck.assertClean(all.cluster());
+      assertThat(all.other().log()).noneMatch(line -> line.contains("not saved"));
+    }
+  }
+
+  private static String distfs(String arguments) {
+    return Shell.bash(Checkout.bin("distfs") + " " + arguments);
+  }
+
+  private static void assertOverQuota(String script) {
+    Shell.Output output = Shell.run(Shell.LIMIT, List.of("env", "LC_ALL=C", "bash", "-c", script));
+    assertThat(output.text()).as(script).containsOnlyOnce("Disk quota exceeded");
+  }
+
+  @Test
+  void directoryQuotaFailsExactlyTheCallThatExceedsIt() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    Path there = tree.byOther();
+    distfs("set " + tree.byOne() + " quota=2MiB quota-files=2");
+    assertOverQuota("dd if=/dev/zero bs=128K count=40 of=" + there.resolve("a"));
+    assertThat(tree.byOne().resolve("a")).hasSize(2 * MIB);
+    assertOverQuota("fallocate -l 1M " + there.resolve("b"));
+    assertOverQuota("mkdir " + there.resolve("c"));
+    assertThat(Shell.bash("df -B1 --output=size,avail,itotal " + tree.byOne())).containsPattern("2097152 +0 +2\n");
+    assertThat(distfs("du --json " + tree.byOne())).isEqualToIgnoringWhitespace("{\"bytes\": 2097152, \"files\": 2}");
+    Shell.bash("cd " + there + "; mv a b; rm b; echo text >c; sync c");
+    assertThat((byte[]) Files.getAttribute(there, "user:distfs.directory")).asString(StandardCharsets.UTF_8).endsWith("bytes\t5\nfiles\t1\n");
+  }
+
+  @Test
+  void quotaSetDuringWriteBehindStopsTheWriterAndLosesNothing() throws Exception {
+    TwoMounts.Seen tree = mounts.newFolder();
+    Path log = Files.createFile(tree.byOther().resolve("log"));
+    Files.setAttribute(log, "unix:uid", 54321);
+    CompletableFuture<Long> acknowledged = CompletableFuture.supplyAsync(() -> appendUntilRefused(log), Thread.ofPlatform().daemon()::start);
+    distfs("quota set " + mounts.one().point() + " --user 54321 quota=1KiB");
+    long bytes = acknowledged.get(2, TimeUnit.MINUTES);
+    assertThat(tree.byOne().resolve("log")).hasSize(bytes);
+    assertThat(distfs("quota list --json " + mounts.one().point())).containsIgnoringWhitespaces(
+        """
+        {"kind": "user", "name": "54321", "bytes": %d, "files": 1, "bytesLimit": 1024, "filesLimit": null}
+        """.formatted(bytes));
+  }
+
+  private static long appendUntilRefused(Path file) {
+    byte[] record = new byte[1000];
+    long bytes = 0;
+    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+      while (true) {
+        out.write(record);
+        bytes += record.length;
+        LockSupport.parkNanos(Duration.ofMillis(5).toNanos()); // bounds the file
+      }
+    } catch (IOException e) {
+      assertThat(e).hasMessageContaining("quota").hasNoSuppressedExceptions();
+      return bytes;
+    }
+  }
+
+  /** The file stays open: otherwise its mount would flush by itself within moments. */
+  @Test
+  void totalsIncludeWhatAnotherMountHasOnlyBuffered() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    InodeId directory = new InodeId((long) Files.getAttribute(tree.byOther(), "unix:ino"));
+    try (AdminSession admin = new AdminSession(HostPort.parseAll(mounts.cluster().addresses()), "test")) {
+      var _ = admin.metadata().mutate(new Mutation.CountUsage());
+      try (OutputStream out = Files.newOutputStream(tree.byOther().resolve("open"))) {
+        out.write(new byte[MIB]);
+        assertThat(admin.flushMounts()).isEmpty();
+        var usage = (Answer.Usage) admin.metadata().query(new Query.GetUsage(directory));
+        assertThat(usage.quotas().getFirst().bytes()).isEqualTo(MIB);
+      }
+    }
+  }
+}
