@@ -98,7 +98,7 @@ final class UpkeepServices {
     maintenance.register(Operation.COMPACT, onceEnabled(compactor::start));
     maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
     maintenance.addActivities(compactor::activities);
-maintenance.addActivities(() -> usageCount(state));
+    maintenance.addActivities(() -> usageCount(state));
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
@@ -206,7 +206,10 @@ maintenance.addActivities(() -> usageCount(state));
   private static List<Activity> usageCount(MetadataState state) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       long left = new StoredUsage(snapshot).inodesToCount();
-      return left == 0 ? List.of() : List.of(new Activity("usage", "counting, about " + left + " inodes left", 0, -1, false));
+      return left == 0
+          ? List.of()
+          : List.of(
+              new Activity("usage", "counting, about " + left + " inodes left", 0, -1, false));
     }
   }
 }

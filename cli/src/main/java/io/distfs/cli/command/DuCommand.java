@@ -21,9 +21,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs du DIR}: the usage below a directory, from the servers' totals. */
-@Command(name = "du", mixinStandardHelpOptions = true, description = "Show the allocated bytes and the inodes below a directory.")
+@Command(
+    name = "du",
+    mixinStandardHelpOptions = true,
+    description = "Show the allocated bytes and the inodes below a directory.")
 final class DuCommand implements Callable<Integer> {
-  @Parameters(arity = "0..1", paramLabel = "DIR", description = "A directory on a DistFS mount (default: the current one).")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "A directory on a DistFS mount (default: the current one).")
   private Path path = Path.of(".");
 
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -41,7 +47,10 @@ final class DuCommand implements Callable<Integer> {
       UsageRequests requests = new UsageRequests(session, options);
       Answer.Usage _ = requests.counted(directory.inode());
       int status = requests.flushMounts();
-      Quota own = requests.counted(directory.inode()).quotas().stream().findAny().orElseThrow(() -> new IOException(path + " was removed"));
+      Quota own =
+          requests.counted(directory.inode()).quotas().stream()
+              .findAny()
+              .orElseThrow(() -> new IOException(path + " was removed"));
       print(own.bytes(), own.files());
       return status;
     }
@@ -52,7 +61,8 @@ final class DuCommand implements Callable<Integer> {
       return new AdminSession(options.servers(directory.path()), "distfs du");
     } catch (FsException e) {
       if (Accounts.own() != Accounts.ROOT) {
-        options.tell("distfs: other users can see usage once root has run 'distfs du' or set a quota");
+        options.tell(
+            "distfs: other users can see usage once root has run 'distfs du' or set a quota");
       }
       throw e;
     }

@@ -27,14 +27,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs quota}: limits of users and groups, and the list of all quotas. */
-@Command(name = "quota", mixinStandardHelpOptions = true, description = "Set and list quotas.", subcommands = {QuotaCommand.Change.class, QuotaCommand.Listing.class})
+@Command(
+    name = "quota",
+    mixinStandardHelpOptions = true,
+    description = "Set and list quotas.",
+    subcommands = {QuotaCommand.Change.class, QuotaCommand.Listing.class})
 final class QuotaCommand {
-  @Command(name = "set", mixinStandardHelpOptions = true, description = "Limit a user or group in the whole filesystem. For a directory, use 'distfs set'.")
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description =
+          "Limit a user or group in the whole filesystem. For a directory, use 'distfs set'.")
   static final class Change implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "MOUNTPOINT", description = "A DistFS mount.")
     private Path path = Path.of(".");
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE", description = "quota=SIZE or quota-files=COUNT; off removes a limit.")
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "KEY=VALUE",
+        description = "quota=SIZE or quota-files=COUNT; off removes a limit.")
     private List<String> assignments = new ArrayList<>();
 
     @Option(names = "--user", paramLabel = "USER", description = "Name or ID of a user.")
@@ -57,11 +69,17 @@ final class QuotaCommand {
         options.tell("distfs: " + e.detail());
         return ExitCodes.USAGE;
       }
-      try (AdminSession session = new AdminSession(options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
+      try (AdminSession session =
+          new AdminSession(options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
         UsageRequests requests = new UsageRequests(session, options);
         requests.change(change);
         requests.awaitEnforced(change.values());
-        QuotaView view = view(session, requests.quotas().stream().filter(quota -> quota.owner().equals(change.owner())).toList());
+        QuotaView view =
+            view(
+                session,
+                requests.quotas().stream()
+                    .filter(quota -> quota.owner().equals(change.owner()))
+                    .toList());
         options.print(view::json, () -> "");
       }
       return ExitCodes.OK;
@@ -74,11 +92,16 @@ final class QuotaCommand {
       if (group != null && user == null) {
         return AccountNames.parse(SettingsOwner.Kind.GROUP, group);
       }
-      throw new FsException(Errno.EINVAL, "give either --user or --group; for a directory, run 'distfs set DIR quota=SIZE'");
+      throw new FsException(
+          Errno.EINVAL,
+          "give either --user or --group; for a directory, run 'distfs set DIR quota=SIZE'");
     }
   }
 
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "Show all quotas of directories, users and groups, with their usage.")
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "Show all quotas of directories, users and groups, with their usage.")
   static final class Listing implements Callable<Integer> {
     @Parameters(paramLabel = "MOUNTPOINT", description = "A DistFS mount.")
     private Path path = Path.of(".");
@@ -87,7 +110,9 @@ final class QuotaCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      try (AdminSession session = new AdminSession(options.servers(MountedDirectory.of(path).path()), "distfs quota list")) {
+      try (AdminSession session =
+          new AdminSession(
+              options.servers(MountedDirectory.of(path).path()), "distfs quota list")) {
         UsageRequests requests = new UsageRequests(session, options);
         int status = ExitCodes.OK;
         if (!requests.quotas().isEmpty()) { // listing alone must not start the count
@@ -105,7 +130,10 @@ final class QuotaCommand {
     Map<Quota, String> names = new LinkedHashMap<>();
     for (Quota quota : quotas) {
       SettingsOwner owner = quota.owner();
-      String name = owner.kind() == SettingsOwner.Kind.DIRECTORY ? path(session, new InodeId(owner.id())) : AccountNames.name(owner);
+      String name =
+          owner.kind() == SettingsOwner.Kind.DIRECTORY
+              ? path(session, new InodeId(owner.id()))
+              : AccountNames.name(owner);
       if (name != null) {
         names.put(quota, name);
       }

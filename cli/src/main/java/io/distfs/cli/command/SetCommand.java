@@ -60,7 +60,7 @@ final class SetCommand implements Callable<Integer> {
     SettingsView view;
     try (AdminSession session = new AdminSession(options.servers(directory.path()), "distfs set")) {
       change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
-new UsageRequests(session, options).awaitEnforced(values);
+      new UsageRequests(session, options).awaitEnforced(values);
       view =
           new SettingsView(
               DirectoryAttribute.describe(directory.inode(), session.metadata()::query));

@@ -40,7 +40,10 @@ final class UsageRequests {
   int flushMounts() {
     List<AwaitedMount> unflushed = session.flushMounts();
     for (AwaitedMount mount : unflushed) {
-      options.tell("distfs: warning: mount " + FileName.printable(mount.name().toByteArray()) + " is unresponsive; its latest changes are not counted");
+      options.tell(
+          "distfs: warning: mount "
+              + FileName.printable(mount.name().toByteArray())
+              + " is unresponsive; its latest changes are not counted");
     }
     return unflushed.isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
   }
@@ -55,7 +58,8 @@ final class UsageRequests {
         return usage;
       } else {
         if (polls % POLLS_PER_MESSAGE == 0) {
-          options.tell("Counting usage: about " + Units.count(usage.inodesToCount()) + " inodes left.");
+          options.tell(
+              "Counting usage: about " + Units.count(usage.inodesToCount()) + " inodes left.");
         }
         Thread.sleep(POLL);
       }
@@ -77,7 +81,10 @@ final class UsageRequests {
     List<Quota> all = new ArrayList<>();
     List<Quota> page;
     do {
-      page = ask(new Query.ListQuotas(all.isEmpty() ? SettingsOwner.of(new InodeId(0)) : all.getLast().owner())).quotas();
+      page =
+          ask(new Query.ListQuotas(
+                  all.isEmpty() ? SettingsOwner.of(new InodeId(0)) : all.getLast().owner()))
+              .quotas();
       all.addAll(page);
     } while (page.size() == Answer.Usage.QUOTAS_MAX);
     return all;
@@ -96,7 +103,10 @@ final class UsageRequests {
       return request.get();
     } catch (FsException e) {
       if (e.errno() == Errno.EBADMSG || e.errno() == Errno.EOPNOTSUPP) {
-        throw new FsException(Errno.EOPNOTSUPP, "the feature level for quotas is not enabled; upgrade all servers, then run 'distfs upgrade --now'", e);
+        throw new FsException(
+            Errno.EOPNOTSUPP,
+            "the feature level for quotas is not enabled; upgrade all servers, then run 'distfs upgrade --now'",
+            e);
       }
       throw e;
     }

@@ -26,7 +26,10 @@ public final class AccountNames {
     // getent would read these as numbers, modulo 2^32.
     List<String> fields = text.matches("\\s*[-+]?[0-9]*") ? List.of() : lookUp(kind, text);
     if (fields.size() <= ID_FIELD) {
-      throw new FsException(Errno.EINVAL, "no %s '%s' on this machine; give a name or a numeric ID".formatted(kind.name().toLowerCase(Locale.ROOT), text));
+      throw new FsException(
+          Errno.EINVAL,
+          "no %s '%s' on this machine; give a name or a numeric ID"
+              .formatted(kind.name().toLowerCase(Locale.ROOT), text));
     }
     return new SettingsOwner(kind, Long.parseLong(fields.get(ID_FIELD)));
   }
@@ -40,7 +43,10 @@ public final class AccountNames {
 
   private static List<String> lookUp(SettingsOwner.Kind kind, String key) throws IOException {
     String database = kind == SettingsOwner.Kind.USER ? "passwd" : "group";
-    Process getent = new ProcessBuilder("getent", database, "--", key).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    Process getent =
+        new ProcessBuilder("getent", database, "--", key)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
     try (InputStream out = getent.getInputStream()) {
       return List.of(new String(out.readAllBytes(), StandardCharsets.UTF_8).split(":", -1));
     }

@@ -19,9 +19,15 @@ public record QuotaView(Map<Quota, String> names) {
       return "No quotas are set.\n";
     }
     TextTable table = new TextTable("KIND", "NAME", "SIZE", "LIMIT", "FILES", "LIMIT");
-    names.forEach((quota, name) -> table.row(kind(quota), name,
-        Units.bytes(quota.bytes()), quota.bytesLimit() == Setting.OFF ? "-" : Units.bytes(quota.bytesLimit()),
-        Units.count(quota.files()), quota.filesLimit() == Setting.OFF ? "-" : Units.count(quota.filesLimit())));
+    names.forEach(
+        (quota, name) ->
+            table.row(
+                kind(quota),
+                name,
+                Units.bytes(quota.bytes()),
+                quota.bytesLimit() == Setting.OFF ? "-" : Units.bytes(quota.bytesLimit()),
+                Units.count(quota.files()),
+                quota.filesLimit() == Setting.OFF ? "-" : Units.count(quota.filesLimit())));
     return table.render();
   }
 

@@ -19,7 +19,10 @@ class QuotaCommandTest {
   })
   void badArgumentsAreRefusedBeforeAnyServerIsContacted(String arguments, String message) {
     StringWriter errors = new StringWriter();
-    int status = DistfsMain.commandLine().setErr(new PrintWriter(errors)).execute(("quota set /nowhere " + arguments).split(" ", -1));
+    int status =
+        DistfsMain.commandLine()
+            .setErr(new PrintWriter(errors))
+            .execute(("quota set /nowhere " + arguments).split(" ", -1));
     assertThat(status).isEqualTo(ExitCodes.USAGE);
     assertThat(errors.toString()).contains(message);
   }

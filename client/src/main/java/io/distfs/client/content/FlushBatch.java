@@ -49,7 +49,7 @@ public final class FlushBatch {
   volatile List<Stored> stored = List.of();
 
   private volatile boolean patient;
-private volatile boolean leased;
+  private volatile boolean leased;
 
   /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
   boolean surrendered;

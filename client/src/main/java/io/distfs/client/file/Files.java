@@ -164,10 +164,10 @@ public final class Files {
           });
       taken.run();
       file.publish(errorsBefore);
-} catch (FsException e) {
-descriptor.refused(e, errorsBefore);
-throw e;
-} finally {
+    } catch (FsException e) {
+      descriptor.refused(e, errorsBefore);
+      throw e;
+    } finally {
       shared.unlock();
       opens.flushForgotten(file);
     }

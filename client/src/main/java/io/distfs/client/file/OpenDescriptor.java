@@ -118,15 +118,17 @@ public final class OpenDescriptor {
   }
 
   /**
-   * A write has failed. If a quota refused it, no acknowledged byte is lost, so close(2) and fsync(2)
-   * have nothing to report.
+   * A write has failed. If a quota refused it, no acknowledged byte is lost, so close(2) and
+   * fsync(2) have nothing to report.
    *
    * @param before the point in the file's errors at which the write began
    */
   void refused(FsException failure, long before) {
     lock.lock();
     try {
-      if (failure.errno() == Errno.EDQUOT && errorsSeen == before && file.errors().now() == before + 1) {
+      if (failure.errno() == Errno.EDQUOT
+          && errorsSeen == before
+          && file.errors().now() == before + 1) {
         errorsSeen = file.errors().tell(before, true).now();
         errorsTold = errorsSeen;
         errorsBefore = errorsSeen;

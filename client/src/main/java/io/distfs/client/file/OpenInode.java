@@ -337,9 +337,9 @@ final class OpenInode implements WriteBehind.Gathering {
     if (outlastsOutages()) {
       batch.bePatient();
     }
-if (parts.behind().leases().has(inode())) {
-batch.noteLeased();
-}
+    if (parts.behind().leases().has(inode())) {
+      batch.noteLeased();
+    }
     if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
       try {
         if (committer.commitAtOnce(content, batch)) {

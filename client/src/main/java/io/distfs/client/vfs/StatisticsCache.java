@@ -27,7 +27,8 @@ final class StatisticsCache {
   private volatile long unsupportedUntilNanos;
 
   /** With a null inode it holds for all. */
-  private record Cached(FilesystemStatistics statistics, @Nullable InodeId inode, long askedNanos) {}
+  private record Cached(
+      FilesystemStatistics statistics, @Nullable InodeId inode, long askedNanos) {}
 
   StatisticsCache(MetadataClient metadata, ClientClock clock) {
     this.metadata = metadata;
@@ -38,10 +39,13 @@ final class StatisticsCache {
   FilesystemStatistics get(InodeId inode) {
     long now = clock.nanos();
     Cached known = last;
-    if (known == null || now - known.askedNanos >= AGE_NANOS_MAX || (known.inode != null && !known.inode.equals(inode))) {
+    if (known == null
+        || now - known.askedNanos >= AGE_NANOS_MAX
+        || (known.inode != null && !known.inode.equals(inode))) {
       known =
           switch (ask(inode, now)) {
-            case Answer.Usage usage -> new Cached(usage.statistics(), usage.isEnabled() ? inode : null, now);
+            case Answer.Usage usage ->
+                new Cached(usage.statistics(), usage.isEnabled() ? inode : null, now);
             case Answer.Statistics whole -> new Cached(whole.statistics(), null, now);
             default -> throw new FsException(Errno.EPROTO, "unexpected response to statfs");
           };
@@ -66,7 +70,10 @@ final class StatisticsCache {
 
   private Answer askUsage(InodeId inode) {
     Answer answer = metadata.query(new Query.GetUsage(inode));
-    if (answer instanceof Answer.Usage usage && usage.isEnabled() && usage.quotas().isEmpty() && !SnapshotIds.isVirtual(inode)) {
+    if (answer instanceof Answer.Usage usage
+        && usage.isEnabled()
+        && usage.quotas().isEmpty()
+        && !SnapshotIds.isVirtual(inode)) {
       metadata.awaitDirty(metadata.session().dirty().push(), "creation of inode " + inode);
       return metadata.query(new Query.GetUsage(inode));
     }

@@ -45,6 +45,7 @@ class WriteBehindTest {
     cluster.spareBytes(1L << 40);
     client.takeLeases(_ -> {});
     InodeId _ = put("old", LARGE);
+    commit(); // the next change would wait for this upload
     assertThat(names()).containsExactly("old");
   }
 

@@ -51,9 +51,9 @@ final class Keys {
   static final int META_SNAPSHOTS_TAG = 30;
   static final byte[] META_SNAPSHOTS = {META_SNAPSHOTS_TAG};
   static final int META_USAGE_TAG = 50;
-static final byte[] META_USAGE = {META_USAGE_TAG};
+  static final byte[] META_USAGE = {META_USAGE_TAG};
 
-static final int META_LINK_INDEX_TAG = 31;
+  static final int META_LINK_INDEX_TAG = 31;
   static final byte[] META_LINK_INDEX = {META_LINK_INDEX_TAG};
   static final int META_SAVINGS_TAG = 20;
   static final int META_NONCE_TAG = 6;

@@ -28,8 +28,8 @@ public final class Namespace {
 
   private final MetaStore store;
   private final HotRecords hot;
-private final QuotaIndex quotaIndex = new QuotaIndex();
-private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
+  private final QuotaIndex quotaIndex = new QuotaIndex();
+  private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
   private Containment containment;
   private volatile ClusterMap cluster;
   private volatile ServerStates serverStates;
@@ -112,7 +112,7 @@ private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
     for (Command command : commands) {
       outcomes.add(Pipeline.run(transition, command));
       repeated.set(outcomes.size() - 1, transition.isRepetition());
-transition.usage().settle();
+      transition.usage().settle();
     }
     transaction.mark();
     transaction.put(Table.META, Keys.META_COUNTERS, transition.counters().encode());
@@ -127,7 +127,7 @@ transition.usage().settle();
     }
     cluster = transition.cluster();
     repetitions = repeated;
-quotaRecalls = transition.quotas().recalls();
+    quotaRecalls = transition.quotas().recalls();
     churn = transition.churn();
     return outcomes;
   }
@@ -146,11 +146,11 @@ quotaRecalls = transition.quotas().recalls();
   }
 
   /** The write leases to recall after the last entry. */
-public QuotaRecalls quotaRecalls() {
-return quotaRecalls;
-}
+  public QuotaRecalls quotaRecalls() {
+    return quotaRecalls;
+  }
 
-private static Timestamp timeAfter(Timestamp last, Timestamp clock) {
+  private static Timestamp timeAfter(Timestamp last, Timestamp clock) {
     Timestamp earliest = last.plusOneNano();
     boolean wasWrong = last.seconds() - clock.seconds() > AHEAD_SECONDS_MAX;
     return wasWrong || clock.compareTo(earliest) > 0 ? clock : earliest;

@@ -52,9 +52,11 @@ public final class NamespaceReader {
         case Query.GetFileMap get -> FileMapReader.read(records, get);
         case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
         case Query.RoomFor room -> withSettings(room, rooms.apply(RoomReader.read(records, room)));
-        case Query.GetUsage get -> new StoredUsage(records.reader()).get(get.inode(), statistics(space).statistics());
-case Query.ListQuotas list -> new StoredUsage(records.reader()).list(list.after(), statistics(space).statistics());
-case Query.GetSavings _ -> SavingsRow.read(records.reader());
+        case Query.GetUsage get ->
+            new StoredUsage(records.reader()).get(get.inode(), statistics(space).statistics());
+        case Query.ListQuotas list ->
+            new StoredUsage(records.reader()).list(list.after(), statistics(space).statistics());
+        case Query.GetSavings _ -> SavingsRow.read(records.reader());
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);
         case Query.GetSettings get ->

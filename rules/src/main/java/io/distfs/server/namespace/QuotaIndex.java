@@ -42,7 +42,12 @@ final class QuotaIndex {
   Quota quota(MetaReader reader, SettingsOwner owner) {
     Map<Setting, Long> limits = settings(reader, owner);
     UsageAmount used = UsageRow.read(reader, owner).total();
-    return new Quota(owner, used.bytes(), used.files(), limits.getOrDefault(Setting.QUOTA, Setting.OFF), limits.getOrDefault(Setting.QUOTA_FILES, Setting.OFF));
+    return new Quota(
+        owner,
+        used.bytes(),
+        used.files(),
+        limits.getOrDefault(Setting.QUOTA, Setting.OFF),
+        limits.getOrDefault(Setting.QUOTA_FILES, Setting.OFF));
   }
 
   private Map<Setting, Long> settings(MetaReader reader, SettingsOwner owner) {
@@ -55,7 +60,9 @@ final class QuotaIndex {
   /** The directories with a quota at or above this one, innermost first. */
   List<SettingsOwner> covering(Records records, @Nullable InodeId directory) {
     List<SettingsOwner> owners = new ArrayList<>();
-    for (InodeId at = nearest(records, directory); at != null; at = nearest(records, UsageRow.parent(records.inode(at)))) {
+    for (InodeId at = nearest(records, directory);
+        at != null;
+        at = nearest(records, UsageRow.parent(records.inode(at)))) {
       owners.add(SettingsOwner.of(at));
     }
     return owners;

@@ -54,7 +54,9 @@ final class QuotaRule {
    */
   boolean admit(List<InodeChange> changes, BooleanSupplier isExempt) {
     Map<InodeId, Inode> created = new HashMap<>();
-    changes.stream().filter(change -> change.before() == null).forEach(change -> created.put(change.after().id, change.after()));
+    changes.stream()
+        .filter(change -> change.before() == null)
+        .forEach(change -> created.put(change.after().id, change.after()));
     Map<SettingsOwner, UsageAmount> growth = new HashMap<>();
     changes.forEach(change -> addGrowth(change, created, growth));
     boolean isExceeded = false;
@@ -62,7 +64,9 @@ final class QuotaRule {
     for (Map.Entry<SettingsOwner, UsageAmount> entry : growth.entrySet()) {
       Quota quota = index.quota(records.reader(), entry.getKey());
       UsageAmount more = entry.getValue();
-      isExceeded |= more.bytes() > Math.max(0, quota.bytesLeft()) || more.files() > Math.max(0, quota.filesLeft());
+      isExceeded |=
+          more.bytes() > Math.max(0, quota.bytesLeft())
+              || more.files() > Math.max(0, quota.filesLeft());
       isTight |= isTight(quota, more);
     }
     Refusal.when(isExceeded && !isExempt.getAsBoolean(), Errno.EDQUOT);
@@ -79,15 +83,18 @@ final class QuotaRule {
   boolean isTight(Inode inode) {
     Map<SettingsOwner, UsageAmount> owners = new HashMap<>();
     addGrowth(new InodeChange(inode, inode), Map.of(), owners);
-    return owners.keySet().stream().anyMatch(owner -> isTight(index.quota(records.reader(), owner), UsageAmount.ZERO));
+    return owners.keySet().stream()
+        .anyMatch(owner -> isTight(index.quota(records.reader(), owner), UsageAmount.ZERO));
   }
 
   private static boolean isTight(Quota quota, UsageAmount more) {
-    return quota.bytesLeft() - TIGHT_BYTES < more.bytes() || quota.filesLeft() - TIGHT_FILES < more.files();
+    return quota.bytesLeft() - TIGHT_BYTES < more.bytes()
+        || quota.filesLeft() - TIGHT_FILES < more.files();
   }
 
   /** Enters every quota that covers the inode, with a growth of zero if that is all. */
-  private void addGrowth(InodeChange change, Map<InodeId, Inode> created, Map<SettingsOwner, UsageAmount> growth) {
+  private void addGrowth(
+      InodeChange change, Map<InodeId, Inode> created, Map<SettingsOwner, UsageAmount> growth) {
     Inode before = change.before();
     Inode after = change.after();
     UsageAmount below = UsageAmount.ZERO;
@@ -100,23 +107,42 @@ final class QuotaRule {
       return; // a removal makes another hard link the primary one, and must not fail for that
     }
     if (before != null && before.nlink > 0) {
-      charge(before, UsageRow.parent(before), UsageAmount.of(before).negated(), below.negated(), growth);
+      charge(
+          before,
+          UsageRow.parent(before),
+          UsageAmount.of(before).negated(),
+          below.negated(),
+          growth);
     }
     InodeId parent = UsageRow.parent(after);
     while (parent != null && created.containsKey(parent)) {
       parent = UsageRow.parent(created.get(parent));
     }
     // An unlinked file is in no total, but must still fit its user's and group's quotas to grow.
-    boolean counts = after.nlink > 0 || (before != null && after.allocatedBytes > before.allocatedBytes);
-    charge(after, parent, counts ? new UsageAmount(after.allocatedBytes, Math.min(1, after.nlink)) : UsageAmount.ZERO, below, growth);
+    boolean counts =
+        after.nlink > 0 || (before != null && after.allocatedBytes > before.allocatedBytes);
+    charge(
+        after,
+        parent,
+        counts ? new UsageAmount(after.allocatedBytes, Math.min(1, after.nlink)) : UsageAmount.ZERO,
+        below,
+        growth);
   }
 
-  private void charge(Inode inode, @Nullable InodeId parent, UsageAmount own, UsageAmount below, Map<SettingsOwner, UsageAmount> growth) {
+  private void charge(
+      Inode inode,
+      @Nullable InodeId parent,
+      UsageAmount own,
+      UsageAmount below,
+      Map<SettingsOwner, UsageAmount> growth) {
     UsageRow.accounts(inode).forEach(account -> addIfLimited(account, own, growth));
-    index.covering(records, parent).forEach(owner -> growth.merge(owner, own.plus(below), UsageAmount::plus));
+    index
+        .covering(records, parent)
+        .forEach(owner -> growth.merge(owner, own.plus(below), UsageAmount::plus));
   }
 
-  private void addIfLimited(SettingsOwner owner, UsageAmount amount, Map<SettingsOwner, UsageAmount> growth) {
+  private void addIfLimited(
+      SettingsOwner owner, UsageAmount amount, Map<SettingsOwner, UsageAmount> growth) {
     if (index.isLimited(records.reader(), owner)) {
       growth.merge(owner, amount, UsageAmount::plus);
     }
@@ -142,7 +168,9 @@ final class QuotaRule {
       return true;
     }
     Footprint footprint = Footprint.of(command.mutation());
-    return (command.mutation() instanceof Mutation.WriteData || command.mutation() instanceof Mutation.AppendData)
-        && Written.of(transition.transaction(), command.session()).stream().anyMatch(written -> written.inodes().containsAll(footprint.contents()));
+    return (command.mutation() instanceof Mutation.WriteData
+            || command.mutation() instanceof Mutation.AppendData)
+        && Written.of(transition.transaction(), command.session()).stream()
+            .anyMatch(written -> written.inodes().containsAll(footprint.contents()));
   }
 }

@@ -231,7 +231,7 @@ final class SessionCheck {
         members(MembersCodec.decode(value));
       }
       case Keys.META_USAGE_TAG -> Inspection.checkLength(key, 1);
-case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Inspection.checkLength(key, 1);
+      case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Inspection.checkLength(key, 1);
       case Keys.META_FORMER_TAG -> {
         Inspection.checkLength(key, 1);
         FormerClustersCodec.decode(value);

@@ -44,7 +44,8 @@ final class SettingsRule {
     } else {
       transaction.put(Table.SETTINGS, StoredSettings.key(owner), StoredSettings.encode(values));
     }
-    if (change.values().containsKey(Setting.QUOTA) || change.values().containsKey(Setting.QUOTA_FILES)) {
+    if (change.values().containsKey(Setting.QUOTA)
+        || change.values().containsKey(Setting.QUOTA_FILES)) {
       transition.quotas().limitsChanged();
     }
     if (Quota.isSetBy(values)) {

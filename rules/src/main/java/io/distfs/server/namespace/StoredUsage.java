@@ -50,21 +50,38 @@ public final class StoredUsage {
   }
 
   Answer.Usage get(InodeId id, FilesystemStatistics whole) {
-    Inode inode = SnapshotIds.isVirtual(id) || UsageCount.read(reader) == null ? null : records.inode(id);
+    Inode inode =
+        SnapshotIds.isVirtual(id) || UsageCount.read(reader) == null ? null : records.inode(id);
     if (inode == null) {
       return answer(whole, List.of());
     }
-    List<Quota> above = index.covering(records, inode.isDirectory() ? id : UsageRow.parent(inode)).stream().map(owner -> index.quota(reader, owner)).toList();
+    List<Quota> above =
+        index.covering(records, inode.isDirectory() ? id : UsageRow.parent(inode)).stream()
+            .map(owner -> index.quota(reader, owner))
+            .toList();
     return answer(limited(whole, above), List.of(index.quota(reader, SettingsOwner.of(id))));
   }
 
-  /** The tightest limits stand for the filesystem's size, but never promise more than it has free. */
+  /**
+   * The tightest limits stand for the filesystem's size, but never promise more than it has free.
+   */
   private static FilesystemStatistics limited(FilesystemStatistics whole, List<Quota> quotas) {
-    Quota bytes = quotas.stream().filter(quota -> quota.bytesLimit() != Setting.OFF).min(Comparator.comparingLong(Quota::bytesLeft)).orElse(null);
-    Quota files = quotas.stream().filter(quota -> quota.filesLimit() != Setting.OFF).min(Comparator.comparingLong(Quota::filesLeft)).orElse(null);
-    long freeBytes = bytes == null ? whole.freeBytes() : Math.clamp(bytes.bytesLeft(), 0, whole.freeBytes());
+    Quota bytes =
+        quotas.stream()
+            .filter(quota -> quota.bytesLimit() != Setting.OFF)
+            .min(Comparator.comparingLong(Quota::bytesLeft))
+            .orElse(null);
+    Quota files =
+        quotas.stream()
+            .filter(quota -> quota.filesLimit() != Setting.OFF)
+            .min(Comparator.comparingLong(Quota::filesLeft))
+            .orElse(null);
+    long freeBytes =
+        bytes == null ? whole.freeBytes() : Math.clamp(bytes.bytesLeft(), 0, whole.freeBytes());
     return new FilesystemStatistics(
-        bytes == null ? whole.totalBytes() : Math.min(bytes.bytesLimit(), bytes.bytes() + freeBytes),
+        bytes == null
+            ? whole.totalBytes()
+            : Math.min(bytes.bytesLimit(), bytes.bytes() + freeBytes),
         freeBytes,
         files == null ? whole.inodesUsed() : files.files(),
         files == null ? whole.inodesFree() : Math.clamp(files.filesLeft(), 0, whole.inodesFree()));
@@ -72,7 +89,8 @@ public final class StoredUsage {
 
   Answer.Usage list(SettingsOwner after, FilesystemStatistics whole) {
     List<Quota> quotas = new ArrayList<>();
-    try (MetaReader.Cursor cursor = reader.scan(Table.SETTINGS, Keys.afterPrefix(StoredSettings.key(after)), Keys.END)) {
+    try (MetaReader.Cursor cursor =
+        reader.scan(Table.SETTINGS, Keys.afterPrefix(StoredSettings.key(after)), Keys.END)) {
       while (quotas.size() < Answer.Usage.QUOTAS_MAX && cursor.next()) {
         if (Quota.isSetBy(StoredSettings.decode(cursor.value()))) {
           quotas.add(index.quota(reader, StoredSettings.owner(cursor.key())));

@@ -60,7 +60,9 @@ final class TogetherRule {
   static Result claim(Transition transition, Mutation.Claim wish) {
     for (InodeVersion one : wish.inodes()) {
       Inode inode = transition.records().inode(one.inode());
-      if (inode != null && inode.version == one.version() && (transition.usageCount() == null || !transition.quotas().isTight(inode))) {
+      if (inode != null
+          && inode.version == one.version()
+          && (transition.usageCount() == null || !transition.quotas().isTight(inode))) {
         transition.countAsWritten(inode.id);
       }
     }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class Transition {
   private final MetaTransaction transaction;
   private final Records records;
-private final UsageLedger usage;
-private final QuotaRule quotas;
+  private final UsageLedger usage;
+  private final QuotaRule quotas;
   private final Containment containment;
   private final Timestamp now;
   private ClusterMap cluster;
@@ -47,12 +47,16 @@ private final QuotaRule quotas;
   private @Nullable Set<InodeId> written;
 
   Transition(
-      MetaTransaction transaction, Timestamp now, ClusterMap cluster, Containment containment, QuotaIndex quotaIndex) {
+      MetaTransaction transaction,
+      Timestamp now,
+      ClusterMap cluster,
+      Containment containment,
+      QuotaIndex quotaIndex) {
     this.containment = containment;
     this.transaction = transaction;
     this.records = new Records(transaction);
-this.usage = new UsageLedger(transaction);
-this.quotas = new QuotaRule(records, quotaIndex);
+    this.usage = new UsageLedger(transaction);
+    this.quotas = new QuotaRule(records, quotaIndex);
     this.now = now;
     this.cluster = cluster;
     this.level = records.level();
@@ -237,13 +241,13 @@ this.quotas = new QuotaRule(records, quotaIndex);
 
   /** As {@link #commit()}, but EDQUOT unless the command is exempt from quotas. */
   void commit(BooleanSupplier isExempt) {
-// The leader grants write leases only on what is noted as written. A flush has them already.
-boolean isLeasable = !account(isExempt) || promised;
+    // The leader grants write leases only on what is noted as written. A flush has them already.
+    boolean isLeasable = !account(isExempt) || promised;
     cutsBefore += cuts;
     for (Inode inode : dirty) {
       if (isLeasable) {
-countAsWritten(inode.id);
-}
+        countAsWritten(inode.id);
+      }
       byte[] key = Keys.of(inode.id);
       if (inode.inPlace) {
         transaction.putInPlace(
@@ -261,7 +265,8 @@ countAsWritten(inode.id);
     if (count == null) {
       return false;
     }
-    List<InodeChange> changes = dirty.stream().map(inode -> new InodeChange(records.inode(inode.id), inode)).toList();
+    List<InodeChange> changes =
+        dirty.stream().map(inode -> new InodeChange(records.inode(inode.id), inode)).toList();
     boolean isTight = quotas.admit(changes, isExempt);
     changes.forEach(change -> usage.record(change, count));
     return isTight;

@@ -21,14 +21,18 @@ final class UsageCheck {
   void run() {
     UsageCount count = UsageCount.read(reader);
     if (count != null) {
-      inspection.each(Table.INODE, (key, value) -> inode(InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value), count));
+      inspection.each(
+          Table.INODE,
+          (key, value) ->
+              inode(InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value), count));
     }
     inspection.each(Table.USAGE, this::row);
     accounts.forEach(this::compare);
   }
 
   private void inode(Inode inode, UsageCount count) {
-    UsageRow.accounts(inode).forEach(account -> accounts.merge(account, count.charge(inode), UsageAmount::plus));
+    UsageRow.accounts(inode)
+        .forEach(account -> accounts.merge(account, count.charge(inode), UsageAmount::plus));
     if (inode.isDirectory()) {
       compare(SettingsOwner.of(inode.id), children(inode.id, count));
     }
@@ -36,7 +40,8 @@ final class UsageCheck {
 
   private UsageAmount children(InodeId directory, UsageCount count) {
     UsageAmount sum = UsageAmount.ZERO;
-    try (MetaReader.Cursor cursor = reader.scan(Table.COOKIE, Keys.of(directory), Keys.after(directory))) {
+    try (MetaReader.Cursor cursor =
+        reader.scan(Table.COOKIE, Keys.of(directory), Keys.after(directory))) {
       while (cursor.next()) {
         long cookie = Keys.numberAt(cursor.key(), Long.BYTES);
         Inode child = records.inode(DentryCodec.decodeCookie(cookie, cursor.value()).inode());
@@ -59,7 +64,8 @@ final class UsageCheck {
     }
     SettingsOwner owner = StoredSettings.owner(key);
     InodeId id = new InodeId(owner.id());
-    if (!UsageRow.decode(value).pending().isZero() && reader.get(Table.USAGE, UsageRow.backlogKey(id)) == null) {
+    if (!UsageRow.decode(value).pending().isZero()
+        && reader.get(Table.USAGE, UsageRow.backlogKey(id)) == null) {
       inspection.problem("pending usage of " + owner + " is not in the backlog");
     }
     if (owner.kind() != SettingsOwner.Kind.DIRECTORY) {

@@ -5,8 +5,8 @@ import io.distfs.shared.message.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of the initial count, a row of {@link Table#META}. Only inodes below it contribute to
- * the totals, so changes made during the count stay exact.
+ * The position of the initial count, a row of {@link Table#META}. Only inodes below it contribute
+ * to the totals, so changes made during the count stay exact.
  *
  * @param next first inode that is not counted
  * @param visited inodes passed so far
@@ -54,7 +54,8 @@ record UsageCount(long next, long visited) {
   }
 
   private UsageCount countNext(Transition transition) {
-    try (MetaReader.Cursor cursor = transition.transaction().scan(Table.INODE, Keys.of(next), Keys.END)) {
+    try (MetaReader.Cursor cursor =
+        transition.transaction().scan(Table.INODE, Keys.of(next), Keys.END)) {
       int done = 0;
       for (; cursor.next(); done++) {
         InodeId id = new InodeId(Keys.numberAt(cursor.key(), 0));
@@ -77,6 +78,9 @@ record UsageCount(long next, long visited) {
   }
 
   private void write(MetaTransaction transaction) {
-    transaction.put(Table.META, Keys.META_USAGE, new ValueWriter(VERSION, 2 * Long.BYTES).i64(next).i64(visited).toBytes());
+    transaction.put(
+        Table.META,
+        Keys.META_USAGE,
+        new ValueWriter(VERSION, 2 * Long.BYTES).i64(next).i64(visited).toBytes());
   }
 }

@@ -6,9 +6,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@link Table#USAGE} up to date during one log entry. A change is booked at the inode's user,
- * group and directory, and passed up to the ancestors after the command. No inode is written, so no
- * lease is affected. Confined to one thread.
+ * Keeps {@link Table#USAGE} up to date during one log entry. A change is booked at the inode's
+ * user, group and directory, and passed up to the ancestors after the command. No inode is written,
+ * so no lease is affected. Confined to one thread.
  */
 final class UsageLedger {
   /** Bounds the work of an entry in very deep trees; the leader has the rest done later. */
@@ -40,7 +40,10 @@ final class UsageLedger {
     }
     Inode before = change.before();
     Inode after = change.after();
-    UsageAmount below = after.isDirectory() ? UsageRow.read(transaction, SettingsOwner.of(after.id)).passedUp() : UsageAmount.ZERO;
+    UsageAmount below =
+        after.isDirectory()
+            ? UsageRow.read(transaction, SettingsOwner.of(after.id)).passedUp()
+            : UsageAmount.ZERO;
     if (before != null) {
       book(before, count.charge(before).negated(), below.negated());
     }
@@ -50,7 +53,8 @@ final class UsageLedger {
   private void book(Inode inode, UsageAmount own, UsageAmount below) {
     if (!own.isZero()) {
       for (SettingsOwner account : UsageRow.accounts(inode)) {
-        new UsageRow(UsageRow.read(transaction, account).total().plus(own), UsageAmount.ZERO).write(transaction, account);
+        new UsageRow(UsageRow.read(transaction, account).total().plus(own), UsageAmount.ZERO)
+            .write(transaction, account);
       }
     }
     add(UsageRow.parent(inode), own.plus(below));

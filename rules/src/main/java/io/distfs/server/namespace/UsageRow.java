@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of {@link Table#USAGE}, keyed like the owner's settings. A row of zeros is not stored.
  *
- * @param total of a directory: its children, and what their rows have {@linkplain #passedUp passed up}
+ * @param total of a directory: its children, and what their rows have {@linkplain #passedUp passed
+ *     up}
  * @param pending the part of a directory's total that its parent's does not include yet
  */
 record UsageRow(UsageAmount total, UsageAmount pending) {
@@ -25,7 +26,8 @@ record UsageRow(UsageAmount total, UsageAmount pending) {
 
   static UsageRow decode(byte[] value) {
     ValueReader in = new ValueReader("usage", VERSION, value);
-    UsageRow row = new UsageRow(new UsageAmount(in.i64(), in.i64()), new UsageAmount(in.i64(), in.i64()));
+    UsageRow row =
+        new UsageRow(new UsageAmount(in.i64(), in.i64()), new UsageAmount(in.i64(), in.i64()));
     in.end();
     return row;
   }
@@ -54,7 +56,9 @@ record UsageRow(UsageAmount total, UsageAmount pending) {
 
   /** The directory that an inode is charged to; null for the root and for unlinked inodes. */
   static @Nullable InodeId parent(@Nullable Inode inode) {
-    return inode == null || inode.nlink == 0 || inode.parent == 0 || inode.id.equals(InodeId.ROOT) ? null : new InodeId(inode.parent);
+    return inode == null || inode.nlink == 0 || inode.parent == 0 || inode.id.equals(InodeId.ROOT)
+        ? null
+        : new InodeId(inode.parent);
   }
 
   static byte[] backlogKey(InodeId directory) {

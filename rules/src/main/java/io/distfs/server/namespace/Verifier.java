@@ -29,7 +29,7 @@ public final class Verifier {
       new LockCheck(inspection).run();
       TrashTable.check(inspection);
       SettingsRule.check(inspection);
-new UsageCheck(inspection).run();
+      new UsageCheck(inspection).run();
       new AccessCheck(inspection).run();
       return List.copyOf(inspection.problems());
     } catch (CorruptStateException e) {

@@ -65,7 +65,8 @@ class QuotaRuleTest {
   /** As a mount with leases sends it. */
   private Errno leased(Mutation change, boolean flush, Long... released) {
     var part = new Mutation.Together.Part(scenario.now(), change);
-    var parts = (Result.Parts) scenario.ok(new Mutation.Together(List.of(part), flush, List.of(released)));
+    var parts =
+        (Result.Parts) scenario.ok(new Mutation.Together(List.of(part), flush, List.of(released)));
     return parts.outcomes().getFirst().errno();
   }
 
@@ -74,11 +75,14 @@ class QuotaRuleTest {
     limitBytes(100);
     limit(SettingsOwner.of(inner), Setting.QUOTA, 1000);
     limit(SettingsOwner.of(limited), Setting.QUOTA_FILES, 2);
-    assertThat(scenario.together(List.of(write(0, 60), write(60, 41), write(60, 40)))).extracting(Outcome::errno).containsExactly(Errno.OK, Errno.EDQUOT, Errno.OK);
+    assertThat(scenario.together(List.of(write(0, 60), write(60, 41), write(60, 40))))
+        .extracting(Outcome::errno)
+        .containsExactly(Errno.OK, Errno.EDQUOT, Errno.OK);
     scenario.refused(Errno.EDQUOT, scenario.make(inner, "g", FileType.DIRECTORY, 0755));
     limit(SettingsOwner.of(limited), Setting.QUOTA_FILES, Setting.OFF);
     scenario.refused(Errno.EDQUOT, new Mutation.Allocate(file, 0, 0, 101, 1000, Timestamp.EPOCH));
-    scenario.refused(Errno.EDQUOT, new Mutation.CloneRange(large, 0, file, 0, 500, Timestamp.EPOCH));
+    scenario.refused(
+        Errno.EDQUOT, new Mutation.CloneRange(large, 0, file, 0, 500, Timestamp.EPOCH));
     scenario.refused(Errno.EDQUOT, scenario.rename(InodeId.ROOT, "outside", inner, "moved", 0));
     scenario.ok(scenario.rename(limited, "inner", outside, "inner", 0));
     scenario.ok(write(100, 1));
@@ -113,7 +117,13 @@ class QuotaRuleTest {
     assertThat(leased(write(0, 1), false)).isEqualTo(Errno.OK);
     long granted = scenario.lastSequence();
     scenario.system(new Mutation.MarkStale(scenario.session(), 0));
-    scenario.apply(new Command(scenario.open(2), 1, 1, new Mutation.ChangeSettings(SettingsOwner.of(limited), Map.of(Setting.QUOTA, 10L, Setting.QUOTA_FILES, 1L))));
+    scenario.apply(
+        new Command(
+            scenario.open(2),
+            1,
+            1,
+            new Mutation.ChangeSettings(
+                SettingsOwner.of(limited), Map.of(Setting.QUOTA, 10L, Setting.QUOTA_FILES, 1L))));
     assertThat(scenario.namespace().quotaRecalls().all()).isTrue();
     var _ = scenario.store(); // as under a new leader
     assertThat(leased(write(0, 50), false)).isEqualTo(Errno.OK);
@@ -128,7 +138,11 @@ class QuotaRuleTest {
     assertThat(leased(write(0, 10), false)).isEqualTo(Errno.OK);
     assertThat(facts.written()).hasSize(1);
     assertThat(leased(write(10, 1), false, scenario.lastSequence())).isEqualTo(Errno.OK);
-    var claim = new Mutation.Claim(Stream.of(limited, file, large).map(inode -> new InodeVersion(inode, scenario.stat(inode).version())).toList());
+    var claim =
+        new Mutation.Claim(
+            Stream.of(limited, file, large)
+                .map(inode -> new InodeVersion(inode, scenario.stat(inode).version()))
+                .toList());
     assertThat(leased(claim, false)).isEqualTo(Errno.OK);
     assertThat(facts.written()).flatExtracting(Written::inodes).containsExactly(large);
   }
@@ -139,7 +153,10 @@ class QuotaRuleTest {
     limit(SettingsOwner.of(inner), Setting.QUOTA, 200);
     limit(SettingsOwner.of(inner), Setting.QUOTA_FILES, 5);
     scenario.ok(write(0, 30));
-    assertThat(((Answer.Usage) scenario.ask(new Query.GetUsage(file))).statistics()).isEqualTo(new FilesystemStatistics(100, 70, 1, 4));
-    assertThat(((Answer.Usage) scenario.ask(new Query.ListQuotas(SettingsOwner.of(limited)))).quotas()).containsExactly(new Quota(SettingsOwner.of(inner), 30, 1, 200, 5));
+    assertThat(((Answer.Usage) scenario.ask(new Query.GetUsage(file))).statistics())
+        .isEqualTo(new FilesystemStatistics(100, 70, 1, 4));
+    assertThat(
+            ((Answer.Usage) scenario.ask(new Query.ListQuotas(SettingsOwner.of(limited)))).quotas())
+        .containsExactly(new Quota(SettingsOwner.of(inner), 30, 1, 200, 5));
   }
 }

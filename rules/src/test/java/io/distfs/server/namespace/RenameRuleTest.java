@@ -51,7 +51,11 @@ class RenameRuleTest {
     MetaTransaction transaction = new MetaTransaction(scenario.store());
     Transition transition =
         new Transition(
-            transaction, scenario.now(), Clusters.ofThree(), new Containment(scenario.store()), new QuotaIndex());
+            transaction,
+            scenario.now(),
+            Clusters.ofThree(),
+            new Containment(scenario.store()),
+            new QuotaIndex());
     assertThat(Directories.isWithin(transition.records(), transition.directory(to), ROOT)).isTrue();
 
     transaction.delete(Table.INODE, Keys.of(above));

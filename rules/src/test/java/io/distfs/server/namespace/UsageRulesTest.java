@@ -46,8 +46,13 @@ class UsageRulesTest {
     play(scenario, seed, () -> assertThat(scenario.problems()).isEmpty());
     play(restarting, seed, restarting::store);
     assertThat(StateHash.of(restarting.store())).isEqualTo(StateHash.of(state));
-    List<Attributes> linked = new StateView(state).inodes().values().stream().filter(one -> one.nlink() > 0).toList();
-    assertThat(usage(InodeId.ROOT)).isEqualTo(new UsageAmount(linked.stream().mapToLong(one -> one.content().allocatedBytes()).sum(), linked.size() - 1));
+    List<Attributes> linked =
+        new StateView(state).inodes().values().stream().filter(one -> one.nlink() > 0).toList();
+    assertThat(usage(InodeId.ROOT))
+        .isEqualTo(
+            new UsageAmount(
+                linked.stream().mapToLong(one -> one.content().allocatedBytes()).sum(),
+                linked.size() - 1));
   }
 
   /** Counting starts before hard links are indexed. */
@@ -55,14 +60,30 @@ class UsageRulesTest {
     RandomGenerator random = new SplittableRandom(seed);
     MetaReader state = scenario.store();
     SnapshotWorkload workload = new SnapshotWorkload(scenario, random);
-    Map<Integer, Mutation> steps = Map.of(20, new Mutation.RaiseLevel(Level.HIGHEST), 25, new Mutation.CountUsage(), 30, new Mutation.IndexLinks());
+    Map<Integer, Mutation> steps =
+        Map.of(
+            20,
+            new Mutation.RaiseLevel(Level.HIGHEST),
+            25,
+            new Mutation.CountUsage(),
+            30,
+            new Mutation.IndexLinks());
     for (int entry = 0; entry < 150; entry++) {
       List<InodeId> inodes = new StateView(state).inodes().keySet().stream().sorted().toList();
       InodeId any = inodes.get(random.nextInt(inodes.size()));
-      Mutation extra = random.nextInt(4) == 0
-          ? new Mutation.ChangeSettings(SettingsOwner.of(any), Map.of(Setting.QUOTA, random.nextLong(30), Setting.QUOTA_FILES, random.nextLong(12)))
-          : scenario.change(any, AttributeChange.ofOwner(random.nextInt(3), random.nextInt(3)));
-      var _ = scenario.together(Stream.concat(Stream.of(steps.getOrDefault(entry, extra)), Stream.generate(workload::next).limit(6)).toList());
+      Mutation extra =
+          random.nextInt(4) == 0
+              ? new Mutation.ChangeSettings(
+                  SettingsOwner.of(any),
+                  Map.of(
+                      Setting.QUOTA, random.nextLong(30), Setting.QUOTA_FILES, random.nextLong(12)))
+              : scenario.change(any, AttributeChange.ofOwner(random.nextInt(3), random.nextInt(3)));
+      var _ =
+          scenario.together(
+              Stream.concat(
+                      Stream.of(steps.getOrDefault(entry, extra)),
+                      Stream.generate(workload::next).limit(6))
+                  .toList());
       afterEach.run();
     }
   }
@@ -74,7 +95,7 @@ class UsageRulesTest {
     InodeId top = scenario.mkdir(InodeId.ROOT, "top");
     InodeId deepest = top;
     int depth = UsageLedger.ANCESTORS_PER_ENTRY + 10;
-scenario.ok(new Mutation.GrantInodes(depth));
+    scenario.ok(new Mutation.GrantInodes(depth));
     for (int level = 0; level < depth; level++) {
       deepest = scenario.mkdir(deepest, "d");
     }
@@ -104,8 +125,12 @@ scenario.ok(new Mutation.GrantInodes(depth));
     scenario.writeBlock(scenario.create(InodeId.ROOT, "f"), 0, 9);
     finishCount();
     byte[] key = HexFormat.of().parseHex("010000000000000001");
-    assertThat(state.get(Table.USAGE, key)).asHexString().isEqualTo("01" + "0000000000000009" + "0000000000000001" + "00".repeat(16));
-    assertThat(state.get(Table.META, new byte[] {50})).asHexString().isEqualTo("01" + "7FFFFFFFFFFFFFFF" + "0000000000000002");
+    assertThat(state.get(Table.USAGE, key))
+        .asHexString()
+        .isEqualTo("01" + "0000000000000009" + "0000000000000001" + "00".repeat(16));
+    assertThat(state.get(Table.META, new byte[] {50}))
+        .asHexString()
+        .isEqualTo("01" + "7FFFFFFFFFFFFFFF" + "0000000000000002");
     scenario.store().write(List.of(new MetaStore.Change(Table.USAGE, key, null)));
     assertThat(scenario.problems()).singleElement().asString().startsWith("usage of");
   }

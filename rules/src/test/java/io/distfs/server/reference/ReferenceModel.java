@@ -213,7 +213,7 @@ public final class ReferenceModel {
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
-Mutation.CountUsage _,
+          Mutation.CountUsage _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,
           Mutation.Claim _,

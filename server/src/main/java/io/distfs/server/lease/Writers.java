@@ -36,11 +36,11 @@ final class Writers {
   }
 
   /** The inodes that any session may be changing. */
-Collection<InodeId> inodes() {
-return Collections.unmodifiableSet(last.keySet());
-}
+  Collection<InodeId> inodes() {
+    return Collections.unmodifiableSet(last.keySet());
+  }
 
-/** A command of a session touched inodes, and it may go on changing them. */
+  /** A command of a session touched inodes, and it may go on changing them. */
   void touched(SessionId by, long sequence, List<InodeId> inodes) {
     if (inodes.isEmpty()) {
       return;

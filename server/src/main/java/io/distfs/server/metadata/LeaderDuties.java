@@ -48,7 +48,7 @@ public final class LeaderDuties {
   private final MetadataService service;
   private final SystemCommands commands;
   private final StepwiseUpkeep snapshots;
-private final StepwiseUpkeep usage;
+  private final StepwiseUpkeep usage;
   private final CollectionPace pace;
   private final ReportBoard board;
   private final LongSupplier nanoClock;
@@ -77,7 +77,7 @@ private final StepwiseUpkeep usage;
     this.service = service;
     this.commands = new SystemCommands(service);
     this.snapshots = new StepwiseUpkeep(commands, view -> new StoredSnapshots(view).upkeep());
-this.usage = new StepwiseUpkeep(commands, view -> new StoredUsage(view).upkeep());
+    this.usage = new StepwiseUpkeep(commands, view -> new StoredUsage(view).upkeep());
     this.pace = service.collectionPace();
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
@@ -118,7 +118,7 @@ this.usage = new StepwiseUpkeep(commands, view -> new StoredUsage(view).upkeep()
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       snapshots.run(snapshot);
-usage.run(snapshot);
+      usage.run(snapshot);
       if (idle) {
         dropReclaimed(facts);
       }

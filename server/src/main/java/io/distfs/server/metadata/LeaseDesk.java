@@ -60,7 +60,7 @@ final class LeaseDesk {
     this.questions = new QuestionLine(leases, this::lookSoon);
     this.barrier = new FlushBarrier(leases, watch::isStale);
     state.onApplied(this::applied);
-state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
+    state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
   }
 
   Leases leases() {
@@ -164,10 +164,11 @@ state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
 
   private void recallForQuotas(QuotaRecalls recalls) {
     if (recalls.all() || !recalls.inodes().isEmpty()) {
-      leases.with(table -> {
-        table.recallWriters(recalls, nanoClock.getAsLong());
-        return null;
-      });
+      leases.with(
+          table -> {
+            table.recallWriters(recalls, nanoClock.getAsLong());
+            return null;
+          });
       lookSoon();
     }
   }

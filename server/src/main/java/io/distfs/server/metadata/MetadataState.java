@@ -253,11 +253,11 @@ public final class MetadataState implements ReplicatedState {
   }
 
   /** Of the entry just applied; only for listeners of {@link #onApplied}. */
-QuotaRecalls quotaRecalls() {
-return position.namespace().quotaRecalls();
-}
+  QuotaRecalls quotaRecalls() {
+    return position.namespace().quotaRecalls();
+  }
 
-/** A consistent view of the state as applied here. */
+  /** A consistent view of the state as applied here. */
   public MetaStore.Snapshot snapshot() {
     return store.snapshot();
   }

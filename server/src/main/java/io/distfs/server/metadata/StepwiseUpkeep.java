@@ -10,18 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes one kind of background work, one bounded command at a time. The state records what is left, so any
- * leader can continue. Thread-safe.
+ * Proposes one kind of background work, one bounded command at a time. The state records what is
+ * left, so any leader can continue. Thread-safe.
  */
 final class StepwiseUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(StepwiseUpkeep.class);
 
   private final SystemCommands commands;
-private final Function<MetaReader, @Nullable Mutation> nextStep;
+  private final Function<MetaReader, @Nullable Mutation> nextStep;
   private final AtomicBoolean isInFlight = new AtomicBoolean();
 
   StepwiseUpkeep(SystemCommands commands, Function<MetaReader, @Nullable Mutation> nextStep) {
-this.nextStep = nextStep;
+    this.nextStep = nextStep;
     this.commands = commands;
   }
 

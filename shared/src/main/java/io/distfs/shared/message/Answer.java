@@ -128,7 +128,9 @@ public sealed interface Answer {
    *
    * @param inodesToCount about how many are missing from the totals; 0 only when these are exact
    */
-  record Usage(FilesystemStatistics statistics, boolean isEnabled, long inodesToCount, List<Quota> quotas) implements Answer {
+  record Usage(
+      FilesystemStatistics statistics, boolean isEnabled, long inodesToCount, List<Quota> quotas)
+      implements Answer {
     /** Greatest number of quotas in one response. */
     public static final int QUOTAS_MAX = 1024;
 

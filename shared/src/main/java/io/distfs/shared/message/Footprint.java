@@ -193,7 +193,7 @@ public record Footprint(
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
-case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
+      case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
     };
   }
 

@@ -65,7 +65,8 @@ public final class DirectoryAttribute {
   /** As {@link #describe}, followed by the usage. */
   public static List<Line> describeWithUsage(InodeId directory, Function<Query, Answer> leader) {
     List<Line> lines = describe(directory, leader);
-    if (leader.apply(new Query.GetUsage(directory)) instanceof Answer.Usage usage && usage.inodesToCount() == 0) {
+    if (leader.apply(new Query.GetUsage(directory)) instanceof Answer.Usage usage
+        && usage.inodesToCount() == 0) {
       for (Quota own : usage.quotas()) {
         lines.add(new Line(BYTES, Long.toString(own.bytes()), null));
         lines.add(new Line(FILES, Long.toString(own.files()), null));

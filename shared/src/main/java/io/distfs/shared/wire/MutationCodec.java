@@ -59,7 +59,7 @@ public final class MutationCodec {
   private static final int TOGETHER = 61;
   private static final int CLAIM = 62;
   private static final int MARK_STALE = 63;
-private static final int COUNT_USAGE = 64;
+  private static final int COUNT_USAGE = 64;
   private static final int GRANT_REPACK = 70;
   private static final int REPACK = 71;
 
@@ -115,7 +115,7 @@ private static final int COUNT_USAGE = 64;
       case Mutation.Access access -> AccessCodec.write(writer, access.change());
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
-case Mutation.CountUsage _ -> {}
+      case Mutation.CountUsage _ -> {}
       case Mutation.Together together -> TogetherCodec.write(writer, together);
       case Mutation.Claim claim -> TogetherCodec.write(writer, claim);
       case Mutation.Members members -> MemberCodec.write(writer, members.change());
@@ -191,7 +191,7 @@ case Mutation.CountUsage _ -> {}
       case CLAIM -> TogetherCodec.readClaim(reader);
       case TAKE_LEASES -> new Mutation.TakeLeases(IdCodec.readSession(reader));
       case MARK_STALE -> SessionMutationCodec.readMarkStale(reader);
-case COUNT_USAGE -> new Mutation.CountUsage();
+      case COUNT_USAGE -> new Mutation.CountUsage();
       case MEMBERS -> new Mutation.Members(MemberCodec.readChange(reader));
       default -> throw reader.unknown("mutation", tag);
     };
@@ -248,7 +248,7 @@ case COUNT_USAGE -> new Mutation.CountUsage();
       case Mutation.Access _ -> ACCESS;
       case Mutation.TakeLeases _ -> TAKE_LEASES;
       case Mutation.MarkStale _ -> MARK_STALE;
-case Mutation.CountUsage _ -> COUNT_USAGE;
+      case Mutation.CountUsage _ -> COUNT_USAGE;
       case Mutation.Together _ -> TOGETHER;
       case Mutation.Claim _ -> CLAIM;
       case Mutation.Members _ -> MEMBERS;

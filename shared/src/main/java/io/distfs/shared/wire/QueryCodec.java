@@ -21,8 +21,8 @@ public final class QueryCodec {
   private static final int ORPHANS_AFTER = 9;
   private static final int GET_PATH = 10;
   private static final int GET_SETTINGS = 23;
-private static final int GET_USAGE = 60;
-private static final int LIST_QUOTAS = 61;
+  private static final int GET_USAGE = 60;
+  private static final int LIST_QUOTAS = 61;
   private static final int GET_FILE_MAP_COMPRESSED = 24;
   private static final int ROOM_FOR_SETTINGS = 25;
   private static final int GET_SAVINGS = 26;
@@ -99,11 +99,11 @@ private static final int LIST_QUOTAS = 61;
         writer.u31("orphans", after.countMax(), Mutation.HELD_MAX);
       }
       case Query.GetUsage get -> inode(writer, GET_USAGE, get.inode());
-case Query.ListQuotas list -> {
-writer.u8(LIST_QUOTAS);
-SettingsCodec.write(writer, list.after());
-}
-case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
+      case Query.ListQuotas list -> {
+        writer.u8(LIST_QUOTAS);
+        SettingsCodec.write(writer, list.after());
+      }
+      case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
       case Query.ListSnapshots list -> {
         writer.u8(LIST_SNAPSHOTS);
@@ -146,8 +146,8 @@ case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
           new Query.OrphansAfter(
               reader.u63("orphan sequence"), reader.u31("orphans", Mutation.HELD_MAX));
       case GET_USAGE -> new Query.GetUsage(IdCodec.readInode(reader));
-case LIST_QUOTAS -> new Query.ListQuotas(SettingsCodec.readOwner(reader));
-case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
+      case LIST_QUOTAS -> new Query.ListQuotas(SettingsCodec.readOwner(reader));
+      case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));
       case LIST_SNAPSHOTS -> SnapshotCodec.readList(reader);
       case FIND_LOCK ->

@@ -28,10 +28,18 @@ final class UsageCodec {
         AnswerFields.readStatistics(reader),
         reader.flag("enabled"),
         reader.u63("inodes to count"),
-        Decoding.readAll(reader, reader.count16("quotas", Answer.Usage.QUOTAS_MAX, QUOTA_BYTES), UsageCodec::readQuota));
+        Decoding.readAll(
+            reader,
+            reader.count16("quotas", Answer.Usage.QUOTAS_MAX, QUOTA_BYTES),
+            UsageCodec::readQuota));
   }
 
   private static Quota readQuota(WireReader reader) {
-    return new Quota(SettingsCodec.readOwner(reader), reader.u63("bytes"), reader.u63("files"), reader.u63("limit of bytes"), reader.u63("limit of files"));
+    return new Quota(
+        SettingsCodec.readOwner(reader),
+        reader.u63("bytes"),
+        reader.u63("files"),
+        reader.u63("limit of bytes"),
+        reader.u63("limit of files"));
   }
 }

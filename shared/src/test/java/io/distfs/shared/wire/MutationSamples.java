@@ -200,7 +200,7 @@ final class MutationSamples {
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("count-usage", new Mutation.CountUsage());
-all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
+    all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",
         new Mutation.Together(

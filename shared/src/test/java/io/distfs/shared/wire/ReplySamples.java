@@ -72,8 +72,8 @@ final class ReplySamples {
     all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
     all.put("get-usage", new Query.GetUsage(FILE_ID));
-all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
-all.put("get-settings", new Query.GetSettings(FILE_ID));
+    all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
+    all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
@@ -101,8 +101,14 @@ all.put("get-settings", new Query.GetSettings(FILE_ID));
     DirectoryEntry full =
         new DirectoryEntry(ODD_NAME, 17, DIRECTORY_ID, FileType.DIRECTORY, DIRECTORY);
     Map<String, Answer> all = new LinkedHashMap<>();
-    all.put("usage", new Answer.Usage(new FilesystemStatistics(9, 8, 7, 6), true, 5, List.of(new Quota(SettingsOwner.of(FILE_ID), 1, 2, 3, 4))));
-all.put(
+    all.put(
+        "usage",
+        new Answer.Usage(
+            new FilesystemStatistics(9, 8, 7, 6),
+            true,
+            5,
+            List.of(new Quota(SettingsOwner.of(FILE_ID), 1, 2, 3, 4))));
+    all.put(
         "settings",
         new Answer.Settings(
             new EffectiveSettings(

@@ -66,10 +66,14 @@ final class QuotasIT {
     assertThat(tree.byOne().resolve("a")).hasSize(2 * MIB);
     assertOverQuota("fallocate -l 1M " + there.resolve("b"));
     assertOverQuota("mkdir " + there.resolve("c"));
-    assertThat(Shell.bash("df -B1 --output=size,avail,itotal " + tree.byOne())).containsPattern("2097152 +0 +2\n");
-    assertThat(distfs("du --json " + tree.byOne())).isEqualToIgnoringWhitespace("{\"bytes\": 2097152, \"files\": 2}");
+    assertThat(Shell.bash("df -B1 --output=size,avail,itotal " + tree.byOne()))
+        .containsPattern("2097152 +0 +2\n");
+    assertThat(distfs("du --json " + tree.byOne()))
+        .isEqualToIgnoringWhitespace("{\"bytes\": 2097152, \"files\": 2}");
     Shell.bash("cd " + there + "; mv a b; rm b; echo text >c; sync c");
-    assertThat((byte[]) Files.getAttribute(there, "user:distfs.directory")).asString(StandardCharsets.UTF_8).endsWith("bytes\t5\nfiles\t1\n");
+    assertThat((byte[]) Files.getAttribute(there, "user:distfs.directory"))
+        .asString(StandardCharsets.UTF_8)
+        .endsWith("bytes\t5\nfiles\t1\n");
   }
 
   @Test
@@ -77,14 +81,18 @@ final class QuotasIT {
     TwoMounts.Seen tree = mounts.newFolder();
     Path log = Files.createFile(tree.byOther().resolve("log"));
     Files.setAttribute(log, "unix:uid", 54321);
-    CompletableFuture<Long> acknowledged = CompletableFuture.supplyAsync(() -> appendUntilRefused(log), Thread.ofPlatform().daemon()::start);
+    CompletableFuture<Long> acknowledged =
+        CompletableFuture.supplyAsync(
+            () -> appendUntilRefused(log), Thread.ofPlatform().daemon()::start);
     distfs("quota set " + mounts.one().point() + " --user 54321 quota=1KiB");
     long bytes = acknowledged.get(2, TimeUnit.MINUTES);
     assertThat(tree.byOne().resolve("log")).hasSize(bytes);
-    assertThat(distfs("quota list --json " + mounts.one().point())).containsIgnoringWhitespaces(
-        """
+    assertThat(distfs("quota list --json " + mounts.one().point()))
+        .containsIgnoringWhitespaces(
+            """
         {"kind": "user", "name": "54321", "bytes": %d, "files": 1, "bytesLimit": 1024, "filesLimit": null}
-        """.formatted(bytes));
+        """
+                .formatted(bytes));
   }
 
   private static long appendUntilRefused(Path file) {
@@ -107,7 +115,8 @@ final class QuotasIT {
   void totalsIncludeWhatAnotherMountHasOnlyBuffered() throws IOException {
     TwoMounts.Seen tree = mounts.newFolder();
     InodeId directory = new InodeId((long) Files.getAttribute(tree.byOther(), "unix:ino"));
-    try (AdminSession admin = new AdminSession(HostPort.parseAll(mounts.cluster().addresses()), "test")) {
+    try (AdminSession admin =
+        new AdminSession(HostPort.parseAll(mounts.cluster().addresses()), "test")) {
       var _ = admin.metadata().mutate(new Mutation.CountUsage());
       try (OutputStream out = Files.newOutputStream(tree.byOther().resolve("open"))) {
         out.write(new byte[MIB]);
