@@ -3,11 +3,11 @@ package io.distfs.server.namespace;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.rules.Protection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -53,7 +53,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
     Deque<Step> steps = formerPath(records, source.directory());
     steps.addFirst(
         new Step(
-            FileName.of(LocalDate.ofEpochDay(source.day()).toString()),
+            FileName.of(Timestamp.dateOf(source.day())),
             NamespaceReader.inode(records, InodeId.ROOT)));
     InodeId at = TrashState.of(records.reader()).rootIn(records);
     if (at == null) {

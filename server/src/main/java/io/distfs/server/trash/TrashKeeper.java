@@ -8,11 +8,11 @@ import io.distfs.server.namespace.TrashState;
 import io.distfs.server.namespace.TrashSweep;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.TrashChange;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -146,7 +146,7 @@ public final class TrashKeeper {
     if (early != TrashSweep.NO_DAY) {
       LOG.warn(
           "less than 5 % of the space is free: purging the trash of {} early",
-          LocalDate.ofEpochDay(early));
+          Timestamp.dateOf(early));
     }
     try (MetaStore.Snapshot snapshot = parts.state().get()) {
       sweep = new TrashSweep(snapshot, now, early);

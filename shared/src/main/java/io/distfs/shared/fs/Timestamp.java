@@ -1,5 +1,7 @@
 package io.distfs.shared.fs;
 
+import java.time.LocalDate;
+
 /**
  * Point in time as {@code struct timespec}: seconds since the epoch and 0..999,999,999 nanoseconds.
  */
@@ -42,5 +44,10 @@ public record Timestamp(long seconds, int nanos) implements Comparable<Timestamp
   public int compareTo(Timestamp other) {
     int bySeconds = Long.compare(seconds, other.seconds);
     return bySeconds != 0 ? bySeconds : Integer.compare(nanos, other.nanos);
+  }
+
+  /** A day since the epoch as an ISO 8601 date, such as 2026-12-23. */
+  public static String dateOf(long epochDay) {
+    return LocalDate.ofEpochDay(epochDay).toString();
   }
 }
