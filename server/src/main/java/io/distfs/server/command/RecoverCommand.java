@@ -11,9 +11,11 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.transport.Retry;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -39,7 +41,10 @@ final class RecoverCommand implements Callable<Integer> {
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
           .withZone(ZoneId.systemDefault());
 
-  @Spec private @Nullable CommandSpec spec;
+  /** The recovered server may just be starting. */
+private static final Duration START_WAIT = Duration.ofSeconds(15);
+
+@Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--config",
@@ -109,9 +114,9 @@ final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void join(Recovery recovery, DataFolder folder, HostPort server) {
+  private void join(Recovery recovery, DataFolder folder, HostPort server) throws InterruptedException {
     ServerInfo self = folder.self();
-    ClusterState state = OtherServers.successor(folder, server);
+    ClusterState state = Retry.whileDown(System.nanoTime() + START_WAIT.toNanos(), () -> OtherServers.successor(folder, server));
     warnIfAhead(recovery, state);
     requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);

@@ -31,8 +31,8 @@ public final class PeerClient implements AutoCloseable {
   /** The account of an installed server. */
   public static final String SERVER_USER = "distfs";
 
-  /** Includes loading TLS in a JVM that has just started. */
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
+  /** Includes loading TLS on a busy machine. A dead host fails sooner, when connecting. */
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
 
   private final Map<ServerId, KeyedServer> known = new ConcurrentHashMap<>();
   private final NettyRpcClient rpc;

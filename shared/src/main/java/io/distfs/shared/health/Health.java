@@ -9,6 +9,7 @@ import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.WaitingServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ public final class Health {
       health.noLeader();
     } else {
       state.map().servers().forEach(server -> health.server(server.id()));
-      health.blocks();
+      state.local().waiting().forEach(health::waiting);
+health.blocks();
       health.space();
       health.versions();
       observed.servers().forEach(health::vitals);
@@ -112,7 +114,13 @@ public final class Health {
     }
   }
 
-  private void blocks() {
+  /** After a recovery the lost servers are not in the map, but metadata and blocks still miss them. */
+private void waiting(WaitingServer server) {
+if (server.server().equals(server.replaces()) && server.reason() == WaitingServer.Reason.START) {
+ add(HealthCode.SERVER_DOWN, "server %s at %s has not rejoined since the recovery".formatted(server.server(), server.address()));
+}}
+
+private void blocks() {
     RepairStatus repair = state.local().repair();
     if (repair == null) {
       if (state.local().level() >= ClusterState.Local.REPAIRS) {

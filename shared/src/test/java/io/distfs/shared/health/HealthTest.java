@@ -16,6 +16,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.wire.HealthCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -44,7 +45,8 @@ class HealthTest {
   private long freeBytes = 150;
   private Vitals vitals = new Vitals(12_000, 0, false, false);
   private List<AwaitedMount> awaited = List.of();
-  private Activity activity = new Activity("scrub", "reading", 1, 1, false);
+  private List<WaitingServer> waiting = List.of();
+private Activity activity = new Activity("scrub", "reading", 1, 1, false);
 
   private static ServerReport report(ServerId server, boolean diskFull) {
     return new ServerReport(server, 1000, 0, 0, 1, 0, diskFull).withProgram(PROGRAM, null);
@@ -66,7 +68,7 @@ class HealthTest {
             List.of(
                 new ClusterState.Member(report(ONE, false), 0),
                 new ClusterState.Member(second, ageMillis)),
-            new ClusterState.Local(level, null, "", repair, List.of(), List.of(), awaited));
+            new ClusterState.Local(level, null, "", repair, List.of(), waiting, awaited));
     return Health.evaluate(
         state,
         List.of(activity),
@@ -140,7 +142,13 @@ class HealthTest {
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(sample);
   }
 
-  private static ByteBuffer bytes(String hex) {
+  @Test void serverThatIsMissingSinceARecoveryIsDown() {
+ServerId lost = new ServerId(3);
+waiting = List.of(new WaitingServer(lost, new HostPort("c", 7400), lost, WaitingServer.Reason.START));
+assertThat(evaluate().text()).contains("SERVER_DOWN", "server 3 at c:7400 has not rejoined");
+}
+
+private static ByteBuffer bytes(String hex) {
     return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
   }
 }
