@@ -14,7 +14,9 @@ final class WaitingView {
         + waiting.server()
         + " at "
         + waiting.address()
-        + (replaces == null || replaces.equals(waiting.server()) ? "" : ", in place of server " + replaces + ",")
+        + (replaces == null || replaces.equals(waiting.server())
+            ? ""
+            : ", in place of server " + replaces + ",")
         + " waits for "
         + waiting.reason().words()
         + remedy(waiting);

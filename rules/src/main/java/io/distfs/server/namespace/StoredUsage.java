@@ -88,16 +88,20 @@ public final class StoredUsage {
   }
 
   Answer.Usage list(SettingsOwner after, FilesystemStatistics whole) {
+    return answer(
+        whole, quotasFrom(Keys.afterPrefix(StoredSettings.key(after)), Answer.Usage.QUOTAS_MAX));
+  }
+
+  List<Quota> quotasFrom(byte[] key, int countMax) {
     List<Quota> quotas = new ArrayList<>();
-    try (MetaReader.Cursor cursor =
-        reader.scan(Table.SETTINGS, Keys.afterPrefix(StoredSettings.key(after)), Keys.END)) {
-      while (quotas.size() < Answer.Usage.QUOTAS_MAX && cursor.next()) {
+    try (MetaReader.Cursor cursor = reader.scan(Table.SETTINGS, key, Keys.END)) {
+      while (quotas.size() < countMax && cursor.next()) {
         if (Quota.isSetBy(StoredSettings.decode(cursor.value()))) {
           quotas.add(index.quota(reader, StoredSettings.owner(cursor.key())));
         }
       }
     }
-    return answer(whole, quotas);
+    return quotas;
   }
 
   private Answer.Usage answer(FilesystemStatistics statistics, List<Quota> quotas) {

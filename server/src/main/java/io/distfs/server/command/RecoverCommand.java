@@ -42,9 +42,9 @@ final class RecoverCommand implements Callable<Integer> {
           .withZone(ZoneId.systemDefault());
 
   /** The recovered server may just be starting. */
-private static final Duration START_WAIT = Duration.ofSeconds(15);
+  private static final Duration START_WAIT = Duration.ofSeconds(15);
 
-@Spec private @Nullable CommandSpec spec;
+  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--config",
@@ -114,9 +114,12 @@ private static final Duration START_WAIT = Duration.ofSeconds(15);
     }
   }
 
-  private void join(Recovery recovery, DataFolder folder, HostPort server) throws InterruptedException {
+  private void join(Recovery recovery, DataFolder folder, HostPort server)
+      throws InterruptedException {
     ServerInfo self = folder.self();
-    ClusterState state = Retry.whileDown(System.nanoTime() + START_WAIT.toNanos(), () -> OtherServers.successor(folder, server));
+    ClusterState state =
+        Retry.whileDown(
+            System.nanoTime() + START_WAIT.toNanos(), () -> OtherServers.successor(folder, server));
     warnIfAhead(recovery, state);
     requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.namespace.DataServiceTotals;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Space;
 import io.distfs.server.namespace.StateFacts;
@@ -19,7 +20,8 @@ public record LeaderFigures(
     long staleSessions,
     long locks,
     long leases,
-    long recalls) {
+    long recalls,
+    DataServiceTotals data) {
   /** Reads them; takes a few lookups for each session. */
   public static LeaderFigures of(MetadataService service, MetadataState state) {
     Integer leases = service.leases().leases().with(LeaseTable::leaseCount);
@@ -35,7 +37,8 @@ public record LeaderFigures(
           facts.staleSessions().size(),
           facts.lockCount(),
           leases == null ? 0 : leases,
-          recalls == null ? 0 : recalls);
+          recalls == null ? 0 : recalls,
+          DataServiceTotals.read(snapshot));
     }
   }
 }

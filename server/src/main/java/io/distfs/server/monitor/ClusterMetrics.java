@@ -9,6 +9,8 @@ import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.Setting;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The metrics of the whole cluster. Only the leader exports them, from the monitor's last round.
  */
 public final class ClusterMetrics {
+  private static final double QUOTA_NEAR_SHARE = 0.9;
+
   private final Metrics metrics;
   private final HealthMonitor monitor;
 
@@ -39,6 +43,7 @@ public final class ClusterMetrics {
         cluster::health);
     cluster.filesystem();
     cluster.replicas();
+    cluster.dataServices();
   }
 
   /** A server without a leader can judge nothing else, and exports only that code. */
@@ -118,6 +123,48 @@ public final class ClusterMetrics {
                   .forEach(each -> out.add(0, Metrics.label(each)));
               state.local().servers().forEach(server -> out.add(1, Metrics.label(server.state())));
             }));
+  }
+
+  private void dataServices() {
+    figure("snapshots", "Snapshots that exist.", figures -> figures.data().snapshots());
+    figure(
+        "snapshots_deleting",
+        "Deleted snapshots whose data is still being freed.",
+        figures -> figures.data().snapshotsDeleting());
+    metrics.gauges(
+        "saved_bytes",
+        "Space saved in one replica.",
+        List.of("method"),
+        source(
+            HealthMonitor.Sample::figures,
+            (figures, out) -> {
+              out.add((double) figures.data().savings().compressionBytes(), "compression");
+              out.add((double) figures.data().savings().dedupBytes(), "dedup");
+            }));
+    metrics.gauges(
+        "quotas",
+        "Quotas by use: ok, near (90 % of a limit) or full.",
+        List.of("state"),
+        source(
+            HealthMonitor.Sample::figures,
+            (figures, out) -> {
+              Stream.of("ok", "near", "full").forEach(state -> out.add(0, state));
+              figures.data().quotas().forEach(quota -> out.add(1, state(quota)));
+            }));
+  }
+
+  private static String state(Quota quota) {
+    double share =
+        Math.max(
+            share(quota.bytes(), quota.bytesLimit()), share(quota.files(), quota.filesLimit()));
+    if (share >= 1) {
+      return "full";
+    }
+    return share >= QUOTA_NEAR_SHARE ? "near" : "ok";
+  }
+
+  private static double share(long used, long limit) {
+    return limit == Setting.OFF ? 0 : (double) used / limit;
   }
 
   private void figure(String name, String help, ToLongFunction<LeaderFigures> value) {

@@ -61,7 +61,7 @@ public final class Health {
     } else {
       state.map().servers().forEach(server -> health.server(server.id()));
       state.local().waiting().forEach(health::waiting);
-health.blocks();
+      health.blocks();
       health.space();
       health.versions();
       observed.servers().forEach(health::vitals);
@@ -114,13 +114,20 @@ health.blocks();
     }
   }
 
-  /** After a recovery the lost servers are not in the map, but metadata and blocks still miss them. */
-private void waiting(WaitingServer server) {
-if (server.server().equals(server.replaces()) && server.reason() == WaitingServer.Reason.START) {
- add(HealthCode.SERVER_DOWN, "server %s at %s has not rejoined since the recovery".formatted(server.server(), server.address()));
-}}
+  /**
+   * After a recovery the lost servers are not in the map, but metadata and blocks still miss them.
+   */
+  private void waiting(WaitingServer server) {
+    if (server.server().equals(server.replaces())
+        && server.reason() == WaitingServer.Reason.START) {
+      add(
+          HealthCode.SERVER_DOWN,
+          "server %s at %s has not rejoined since the recovery"
+              .formatted(server.server(), server.address()));
+    }
+  }
 
-private void blocks() {
+  private void blocks() {
     RepairStatus repair = state.local().repair();
     if (repair == null) {
       if (state.local().level() >= ClusterState.Local.REPAIRS) {

@@ -46,7 +46,7 @@ class HealthTest {
   private Vitals vitals = new Vitals(12_000, 0, false, false);
   private List<AwaitedMount> awaited = List.of();
   private List<WaitingServer> waiting = List.of();
-private Activity activity = new Activity("scrub", "reading", 1, 1, false);
+  private Activity activity = new Activity("scrub", "reading", 1, 1, false);
 
   private static ServerReport report(ServerId server, boolean diskFull) {
     return new ServerReport(server, 1000, 0, 0, 1, 0, diskFull).withProgram(PROGRAM, null);
@@ -142,13 +142,15 @@ private Activity activity = new Activity("scrub", "reading", 1, 1, false);
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(sample);
   }
 
-  @Test void serverThatIsMissingSinceARecoveryIsDown() {
-ServerId lost = new ServerId(3);
-waiting = List.of(new WaitingServer(lost, new HostPort("c", 7400), lost, WaitingServer.Reason.START));
-assertThat(evaluate().text()).contains("SERVER_DOWN", "server 3 at c:7400 has not rejoined");
-}
+  @Test
+  void serverThatIsMissingSinceARecoveryIsDown() {
+    ServerId lost = new ServerId(3);
+    waiting =
+        List.of(new WaitingServer(lost, new HostPort("c", 7400), lost, WaitingServer.Reason.START));
+    assertThat(evaluate().text()).contains("SERVER_DOWN", "server 3 at c:7400 has not rejoined");
+  }
 
-private static ByteBuffer bytes(String hex) {
+  private static ByteBuffer bytes(String hex) {
     return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
   }
 }

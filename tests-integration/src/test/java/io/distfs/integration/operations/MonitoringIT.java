@@ -210,7 +210,7 @@ final class MonitoringIT {
 
       cluster.servers().getLast().kill();
       Shell.bash(
-          "(printf marked-block; head -c 1M /dev/urandom) > %1$s; sync %1$s"
+          "(printf marked-block; head -c 1M /dev/urandom) | dd of=%s bs=1M iflag=fullblock conv=fsync"
               .formatted(mount.path("file")));
       awaitHealth(asked, "BLOCKS_DEGRADED", "REPAIR_STALLED");
       cluster.startAll();
@@ -224,13 +224,23 @@ final class MonitoringIT {
       }
       awaitOk(asked);
 
-      cluster
-          .servers()
-          .forEach(
-              server ->
-                  BitRot.behind(
-                      server.data(), "marked-block".getBytes(StandardCharsets.US_ASCII), 100));
-      assertThat(distfs(cluster, "scrub").status()).isOne();
+      for (ServerProcess server : cluster.servers()) {
+        assertThat(
+                BitRot.behind(
+                    server.data(), "marked-block".getBytes(StandardCharsets.US_ASCII), 100))
+            .isPositive();
+      }
+      assertThat(
+              Shell.run(
+                      LIMIT,
+                      List.of(
+                          Checkout.bin("distfs"),
+                          "scrub",
+                          "--wait",
+                          "--servers",
+                          cluster.addresses()))
+                  .status())
+          .isOne();
       awaitHealth(asked, "DISK_ERRORS", "BLOCKS_LOST");
       Files.delete(mount.path("file"));
       mount.unmount();
