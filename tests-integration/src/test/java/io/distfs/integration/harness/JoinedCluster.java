@@ -228,7 +228,10 @@ public final class JoinedCluster implements AutoCloseable {
   @Override
   public void close() {
     for (Path mount : mounts) {
-      Shell.bash("! mountpoint -q '%1$s' || umount '%1$s' || umount -l '%1$s'".formatted(mount));
+      // By the table: mountpoint(1) takes a mount that only returns errors for none.
+      Shell.bash(
+          "! grep -qF ' %1$s ' /proc/self/mounts || umount -c '%1$s' || umount -cl '%1$s'"
+              .formatted(mount));
     }
     all.stream().map(Server::process).filter(ServerProcess::isStarted).forEach(ServerProcess::kill);
     // They would wait for the servers, and write their logs while the folder is removed.
