@@ -6,7 +6,7 @@ package io.distfs.server.membership;
  * that the recovered side lacks. Pure; not thread-safe.
  */
 final class RecoveryConflict {
-  /** About a second each: enough for an election among servers that start together. */
+  /** A second or more each: enough for an election among servers that start together. */
   static final int ROUNDS_WITHOUT_QUORUM_MAX = 8;
 
   private boolean hasSurvived;
