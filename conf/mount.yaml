@@ -63,3 +63,21 @@
 
 # Log level: error, warn, info or debug. Reloaded on SIGHUP.
 #log-level: info
+
+# Log calls that take this long, with what they waited for. Reloaded on SIGHUP.
+#slow-call: 1s
+
+# HOST:PORT for metrics and probes, or off; auto is off, except with --embedded: 127.0.0.1 and the port of --listen plus 1000.
+#http: auto
+
+# File with a secret of at least 16 characters that HTTP requests must present; required beyond loopback. Reloaded on SIGHUP.
+#http-token-file: none
+
+# PEM certificate chain for HTTPS; required beyond loopback unless http-plain is set. Reloaded on SIGHUP.
+#http-certificate: none
+
+# PEM private key (PKCS #8) of http-certificate. Reloaded on SIGHUP.
+#http-key: none
+
+# Allow HTTP without TLS beyond loopback, as behind a proxy; the token then travels unencrypted.
+#http-plain: false

@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      snapshot trash du quota --help --version"
+      snapshot trash du quota mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -45,6 +45,10 @@ _distfs() {
     _distfs_words "--recursive --servers --json --help"
   elif ((COMP_CWORD == 3)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
     compopt -o dirnames
+  elif [[ ${COMP_WORDS[1]} == mounts ]]; then
+    _distfs_words "evict --yes --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == top ]]; then
+    _distfs_words "--once --interval --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then
     _distfs_words "remove --servers --json --help"
   else
@@ -64,7 +68,7 @@ _distfs_server() {
 
 _distfs_mount() {
   if [[ ${COMP_WORDS[COMP_CWORD - 1]} == -o ]]; then
-    _distfs_words "ro noatime strictatime nosuid nodev noexec direct_io nonempty no_allow_other unshared=true"
+    _distfs_words "ro noatime strictatime nosuid nodev noexec direct_io nonempty blkdev no_allow_other unshared=true"
   else
     _distfs_words "--servers --token-file --wait --embedded --listen --config --adapter --source -o -f --foreground
       --pid-file --log-file --access-log --help --version"

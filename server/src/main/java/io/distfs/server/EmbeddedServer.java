@@ -7,7 +7,9 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.metrics.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -170,6 +173,16 @@ public final class EmbeddedServer implements AutoCloseable {
   public HostPort address() {
     return server.self().address();
   }
+
+/** The registry that the mount in this process shares. */
+public Metrics metrics() {
+return server.metrics();
+}
+
+/** What to serve over HTTP. */
+public Map<String, Route> routes() {
+return server.routes();
+}
 
   /** Stops the server; everything acknowledged is on disk. */
   @Override

@@ -1,5 +1,6 @@
 package io.distfs.server;
 
+import io.distfs.server.metadata.InspectService;
 import io.distfs.server.metadata.LeaderDuties;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.metadata.LeaseService;
@@ -11,6 +12,7 @@ import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -29,6 +31,7 @@ final class MetadataServices {
   private final LockService locks;
   private final LeaseService leases;
   private final VerifyService verify;
+private final InspectService inspect;
   private final SystemCommands commands;
   private final LeaderDuties duties;
 
@@ -46,7 +49,8 @@ final class MetadataServices {
     metadata = new MetadataService(parts);
     locks = new LockService(parts, metadata);
     leases = new LeaseService(parts, metadata);
-    verify = new VerifyService(parts, core.pools().verifier());
+    inspect = new InspectService(parts, metadata, locks, core.metrics());
+verify = new VerifyService(parts, core.pools().verifier());
     commands = new SystemCommands(metadata);
     duties = new LeaderDuties(parts, metadata, core.id());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
@@ -77,7 +81,11 @@ final class MetadataServices {
     return leases;
   }
 
-  VerifyService verify() {
+  InspectService inspect() {
+return inspect;
+}
+
+VerifyService verify() {
     return verify;
   }
 
@@ -88,6 +96,7 @@ final class MetadataServices {
   /** Starts the background tasks; short ones share the thread of {@code chores}. */
   void schedule(Closing closing, Chores chores) {
     chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
+chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
     closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
     chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
     chores.every(VERIFY_PERIOD, "comparing the states", verify::markDaily);
@@ -101,6 +110,8 @@ final class MetadataServices {
     handlers.put(MessageKind.VERIFY, verify::verify);
     handlers.put(MessageKind.AWAIT_LOCK, locks::await);
     handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
+handlers.put(MessageKind.INSPECT, inspect::inspect);
+handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
     return handlers;
   }
 }

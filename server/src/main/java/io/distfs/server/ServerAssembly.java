@@ -339,7 +339,9 @@ public final class ServerAssembly implements AutoCloseable {
     Map<MessageKind, RequestHandler> adminHandlers =
         new EnumMap<>(members.adminHandlers(upgrades, maintenance));
     adminHandlers.putAll(repairs.adminHandlers(members.relay()));
-    serveAdmin(folder.layout(), identity, adminHandlers);
+    RequestHandler evict = metadata.inspect()::evict;
+adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
+serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
@@ -349,7 +351,9 @@ public final class ServerAssembly implements AutoCloseable {
     handlers.putAll(repairs.handlers(members.relay()));
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
-    handlers.put(MessageKind.RAFT, raft.requests());
+    handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
+handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
+handlers.put(MessageKind.RAFT, raft.requests());
     handlers.replaceAll(rpcMetrics::measured);
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);

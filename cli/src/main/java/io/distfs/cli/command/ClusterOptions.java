@@ -4,6 +4,7 @@ import io.distfs.cli.place.Mounts;
 import io.distfs.client.machine.Machine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.json.JsonText;
+import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -78,7 +79,12 @@ final class ClusterOptions {
     }
   }
 
-  /** Whether servers were named on the command line. */
+  /** The servers behind a mount, unless told otherwise. */
+List<HostPort> servers(LocalMount mount) throws IOException {
+return servers.isEmpty() ? HostPort.parseAll(mount.source()) : servers();
+}
+
+/** Whether servers were named on the command line. */
   boolean namesServers() {
     return !servers.isEmpty();
   }

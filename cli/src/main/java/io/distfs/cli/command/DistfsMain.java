@@ -35,7 +35,7 @@ import picocli.CommandLine.HelpCommand;
       DuCommand.class,
       QuotaCommand.class,
       InfoCommand.class,
-      StatCommand.class,
+      StatCommand.class, MountsCommand.class, LocksCommand.class, TopCommand.class, WhyCommand.class, MetricsCommand.class,
       VerifyCommand.class,
       ScrubCommand.class,
       CompactCommand.class,

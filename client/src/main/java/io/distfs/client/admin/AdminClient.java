@@ -313,7 +313,7 @@ public final class AdminClient implements AutoCloseable {
     return answer;
   }
 
-  private static ServerInfo leader(ClusterState state) {
+  static ServerInfo leader(ClusterState state) {
     ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
     if (leader == null) {
       throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
@@ -346,11 +346,11 @@ public final class AdminClient implements AutoCloseable {
     return call(server, kind, header, limit(server));
   }
 
-  private static Duration limit(HostPort server) {
+  static Duration limit(HostPort server) {
     return ServersHere.isHere(server) ? HERE_LIMIT : ELSEWHERE_LIMIT;
   }
 
-  private ByteBuffer call(HostPort to, MessageKind kind, ByteBuffer header, Duration limit) {
+  ByteBuffer call(HostPort to, MessageKind kind, ByteBuffer header, Duration limit) {
     prepareFor(List.of(to));
     return rpc.ask(to, kind, header, limit);
   }

@@ -10,10 +10,12 @@ import io.distfs.client.meta.DirtyChange;
 import io.distfs.client.meta.DirtyQueue;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.rules.Prediction;
@@ -315,7 +317,8 @@ public final class WriteBehind {
     if (queue == null) {
       return;
     }
-    pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
+    CallTrace.expect(WaitReason.COMMIT);
+pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
   }
 
   /** What is lost whose callers cannot be told any more. */

@@ -15,6 +15,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -194,8 +195,16 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  /** Gives back files and threads. */
-  @Override
+  
+  /** Registers the gauges of its buffers. */
+public void exportPools(Metrics metrics) {
+if (local != null) {
+local.buffers().exportTo(metrics);
+}
+}
+
+/** Gives back files and threads. */
+@Override
   public void close() {
     if (local != null) {
       local.close();

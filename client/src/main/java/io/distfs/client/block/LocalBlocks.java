@@ -15,6 +15,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Reply;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -333,4 +334,8 @@ final class LocalBlocks implements AutoCloseable {
       this.what = what;
     }
   }
+
+ReadBuffers buffers() {
+return buffers;
+}
 }

@@ -2,9 +2,11 @@ package io.distfs.client.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -21,6 +23,7 @@ final class ReadBuffers {
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private final ClientClock clock;
+private final AtomicLong usedBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -33,8 +36,22 @@ final class ReadBuffers {
     this.clock = clock;
   }
 
-  /** A buffer of whatever content, to be given back. */
+  void exportTo(Metrics metrics) {
+metrics.bufferPool("local-read", usedBytes::get, () -> usedBytes.get() + freeBytes());
+}
+
+private long freeBytes() {
+lock.lock();
+try {
+return (long) free.size() * BYTES;
+} finally {
+lock.unlock();
+}
+}
+
+/** A buffer of whatever content, to be given back. */
   ByteBuffer take() {
+usedBytes.addAndGet(BYTES);
     ByteBuffer buffer;
     lock.lock();
     try {
@@ -51,6 +68,7 @@ final class ReadBuffers {
 
   /** Nobody uses the buffer any more. */
   void giveBack(ByteBuffer buffer) {
+usedBytes.addAndGet(-BYTES);
     lock.lock();
     try {
       if (free.size() < KEPT_MAX) {

@@ -1,5 +1,6 @@
 package io.distfs.client.call;
 
+import io.distfs.client.trace.CallTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,8 @@ public final class BeforeWait {
 
   /** This thread is about to wait. */
   public static void waiting() {
-    Runnable action = ACTION.get();
+    CallTrace.waiting();
+Runnable action = ACTION.get();
     if (action != null) {
       action.run();
     }

@@ -3,8 +3,10 @@ package io.distfs.client.content;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.WaitReason;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -111,7 +113,8 @@ public final class ChunkPool {
   }
 
   private void awaitFreed(int count) {
-    BeforeWait.waiting();
+    CallTrace.expect(WaitReason.BUFFER);
+BeforeWait.waiting();
     boolean interrupted = Thread.interrupted();
     lock.lock();
     try {

@@ -2,7 +2,9 @@ package io.distfs.client.file;
 
 import io.distfs.client.behind.Pace;
 import io.distfs.client.content.FlushBatch;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.WaitReason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,6 +66,7 @@ final class BufferedFiles {
 
   /** Returns when nothing is overdue. ETIMEDOUT. */
   void awaitOverdue() {
+CallTrace.expect(WaitReason.BUFFER);
     overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
   }
 
@@ -82,7 +85,11 @@ final class BufferedFiles {
         .orElse(null);
   }
 
-  /** Begins to flush all of them. */
+  long dirtyBytes() {
+return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+}
+
+/** Begins to flush all of them. */
   void flushSoon() {
     files.forEach(OpenInode::flushSoon);
   }

@@ -4,8 +4,11 @@ import io.distfs.client.block.BlockClient;
 import io.distfs.client.block.BlockRange;
 import io.distfs.client.cache.BlockCache;
 import io.distfs.client.call.Waiting;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +61,8 @@ public final class CachedBlocks implements AutoCloseable {
       int got = cache.copy(block.block(), at, destination);
       long began = System.nanoTime();
       if (got == 0) {
-        got = copyAhead(block, at, destination);
+        CallTrace.expect(WaitReason.BLOCK_READ);
+got = copyAhead(block, at, destination);
       }
       if (got == 0) {
         got = readMissing(block, at, destination, sequential, patienceSince(began));
@@ -67,7 +71,12 @@ public final class CachedBlocks implements AutoCloseable {
     }
   }
 
-  /** As {@link BlockClient#announce}. */
+  void exportPools(Metrics metrics) {
+metrics.bufferPool("block-cache", cache::allocatedBytes, cache::capacityBytes);
+client.exportPools(metrics);
+}
+
+/** As {@link BlockClient#announce}. */
   public void announce(List<BlockInfo> soon, Supplier<List<BlockInfo>> later) {
     client.announce(soon, later);
   }

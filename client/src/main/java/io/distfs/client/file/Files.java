@@ -17,6 +17,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -536,4 +537,25 @@ public final class Files {
   public long writeBufferBytes() {
     return pool.allocatedBytes();
   }
+
+/** Written bytes that are still in the write buffers. */
+public long dirtyBytes() {
+return buffered.dirtyBytes();
+}
+
+/** How many losses were reported. */
+public long lossCount() {
+return unsaved.count();
+}
+
+/** Whether an upload is waiting for the servers to free space. */
+public boolean waitsForSpace() {
+return space.isWaiting();
+}
+
+/** Registers the gauges of the buffers and the block cache. */
+public void exportPools(Metrics metrics) {
+metrics.bufferPool("write", pool::usedBytes, parts.settings()::writeBufferBytes);
+parts.cached().exportPools(metrics);
+}
 }

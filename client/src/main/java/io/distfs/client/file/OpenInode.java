@@ -10,12 +10,14 @@ import io.distfs.client.content.FlushBatch;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.rescue.Rescue;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.nio.ByteBuffer;
@@ -290,6 +292,7 @@ final class OpenInode implements WriteBehind.Gathering {
     for (FlushBatch next = content.firstBatch();
         next != null && !all.isDone();
         next = content.firstBatch()) {
+CallTrace.expect(next.bytes() > parts.settings().inlineBytesMax() ? WaitReason.BLOCK_WRITE : WaitReason.COMMIT);
       if (outlastsOutages() || next.isPatient()) {
         parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
       } else {
@@ -304,7 +307,8 @@ final class OpenInode implements WriteBehind.Gathering {
     for (FlushBatch next = content.firstBatch();
         next != null && content.dirtyBytes() >= bytes;
         next = content.firstBatch()) {
-      parts.metadata().awaitDirty(next.over(), "earlier writes to inode " + inode());
+      CallTrace.expect(WaitReason.BUFFER);
+parts.metadata().awaitDirty(next.over(), "earlier writes to inode " + inode());
     }
   }
 

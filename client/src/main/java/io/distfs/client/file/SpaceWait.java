@@ -4,6 +4,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ final class SpaceWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final ClientClock clock;
+private final AtomicInteger waiting = new AtomicInteger();
 
   /** Until then this client has freed something lately. */
   private volatile @Nullable Deadline freed;
@@ -53,7 +55,16 @@ final class SpaceWait {
       inVain = Deadline.in(clock, MAX);
       return false;
     }
-    Waiting.pause(PAUSE);
-    return true;
-  }
+    waiting.incrementAndGet();
+try {
+Waiting.pause(PAUSE);
+} finally {
+waiting.decrementAndGet();
+}
+return true;
+}
+
+boolean isWaiting() {
+return waiting.get() > 0;
+}
 }

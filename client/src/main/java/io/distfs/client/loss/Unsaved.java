@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.id.InodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,8 @@ public final class Unsaved {
   /** Greatest number of lines kept; the log has them all. */
   private static final int LINES_MAX = 1000;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final LongAdder count = new LongAdder();
+private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
   private final List<String> lines = new ArrayList<>();
@@ -36,6 +38,7 @@ public final class Unsaved {
   /** Names something else that is lost. */
   public void add(String line) {
     LOG.error("{}", line);
+count.increment();
     lock.lock();
     try {
       if (lines.size() < LINES_MAX) {
@@ -55,4 +58,9 @@ public final class Unsaved {
       lock.unlock();
     }
   }
+
+/** How many losses were added, including those beyond the lines kept. */
+public long count() {
+return count.sum();
+}
 }

@@ -3,6 +3,7 @@ package io.distfs.client.meta;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -10,6 +11,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -163,7 +165,8 @@ final class LeaderFinder {
                 + " leads or knows the leader: "
                 + lastFailure);
       }
-      Waiting.pause(end.leftAtMost(ROUND_PAUSE));
+      CallTrace.expect(WaitReason.LEADER);
+Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     }
   }
 
@@ -226,7 +229,8 @@ final class LeaderFinder {
                             .map(this::unlessLost)));
     HostPort found = null;
     try {
-      found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
+      CallTrace.expect(WaitReason.LEADER);
+found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
     } catch (FsException late) {
       lastFailure = Reasons.of(late);
     }

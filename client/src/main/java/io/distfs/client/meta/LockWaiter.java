@@ -4,10 +4,12 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
@@ -68,7 +70,8 @@ public final class LockWaiter {
     if (leader == null) {
       return AwaitLock.Verdict.WAITING;
     }
-    try {
+    CallTrace.expect(new HeldLock(wish.session(), wish.lock()));
+try {
       return Waiting.interruptiblyOn(
           calls.awaitLock(leader, wish, ATTEMPT_LIMIT), ATTEMPT_LIMIT.plusSeconds(1), "lock");
     } catch (NotLeaderException e) {

@@ -7,6 +7,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -14,6 +15,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
@@ -361,7 +363,8 @@ public final class MetadataClient implements AutoCloseable {
         }
         continue;
       }
-      Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), what);
+      CallTrace.expect(WaitReason.COMMIT);
+Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), what);
       if (!(outcome.result() instanceof Result.SessionGone)
           || !session.isReplaceable()
           || end.passed()) {
@@ -382,7 +385,8 @@ public final class MetadataClient implements AutoCloseable {
 
   /** As {@link #await} for what has no deadline: it ends with its outcome, or with the session. */
   public Result awaitPatiently(CompletableFuture<Outcome> submitted, String what) {
-    Waiting.until(submitted.handle((_, _) -> null));
+    CallTrace.expect(WaitReason.COMMIT);
+Waiting.until(submitted.handle((_, _) -> null));
     return await(submitted, what);
   }
 
@@ -413,7 +417,8 @@ public final class MetadataClient implements AutoCloseable {
 
   /** Waits for what becomes of a submitted mutation, whatever its errno. */
   public Outcome outcome(CompletableFuture<Outcome> submitted, String what) {
-    return Waiting.on(submitted, deadline.plus(GRACE), what);
+    CallTrace.expect(WaitReason.COMMIT);
+return Waiting.on(submitted, deadline.plus(GRACE), what);
   }
 
   /** Which versions of contents this client has made. */

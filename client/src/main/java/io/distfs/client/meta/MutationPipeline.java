@@ -4,8 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
@@ -402,7 +404,8 @@ final class MutationPipeline {
 
   @GuardedBy("lock")
   private void awaitChange() {
-    BeforeWait.waiting();
+    CallTrace.expect(WaitReason.COMMIT);
+BeforeWait.waiting();
     boolean interrupted = Thread.interrupted();
     try {
       // Short rounds, because the deadline is told by a clock that tests move by hand.

@@ -4,9 +4,11 @@ import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.NotLeaderException;
@@ -41,6 +43,7 @@ final class Questions {
     int backoffMillis = BACKOFF_MILLIS_FIRST;
     while (true) {
       HostPort leader = leaders.await(end);
+CallTrace.expect(WaitReason.QUERY);
       FsException failure;
       try {
         Duration limit = end.leftAtMost(ATTEMPT_LIMIT);

@@ -33,6 +33,7 @@ import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.client.rescue.Rescue;
+import io.distfs.client.trace.ClientProbe;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
@@ -64,7 +65,7 @@ public final class DistfsClient {
   public static Vfs connect(ClientSettings settings) {
     return connect(
         settings,
-        new Outside(calls(settings), new RingPlacement(), ClientClock.system()),
+        new Outside(calls(settings, transport(settings)), new RingPlacement(), ClientClock.system()),
         MetadataClient::connect);
   }
 
@@ -75,25 +76,35 @@ public final class DistfsClient {
    * @param onWait told why, once, where this takes more than a moment
    */
   public static Vfs connect(ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
-    return connect(
-        settings,
-        new Outside(calls(settings), new RingPlacement(), ClientClock.system()),
-        metadata -> metadata.connect(silenceMax, onWait));
-  }
+return connectMonitored(settings, silenceMax, onWait).vfs();
+}
+
+/** A client and the way to monitor it; not part of the supported API. */
+public record Monitored(Vfs vfs, ClientProbe probe) {}
+
+/** As {@link #connect(ClientSettings, Duration, Consumer)}, for the mount daemon. */
+public static Monitored connectMonitored(ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
+NettyRpcClient rpc = transport(settings);
+DistfsVfs vfs = connect(settings, new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system()), metadata -> metadata.connect(silenceMax, onWait));
+return new Monitored(vfs, vfs.probe(rpc));
+}
 
   private static List<HostPort> seeds(ClientSettings settings) {
     Machine machine = settings.machine();
     return machine == null ? settings.servers() : machine.withLearned(settings.servers());
   }
 
-  private static ServerCalls calls(ClientSettings settings) {
+  private static NettyRpcClient transport(ClientSettings settings) {
     Machine machine = settings.machine();
     ServerTrust trust = ServerTrust.user(settings.serverUser());
     return machine == null
-        ? new RpcServerCalls(new NettyRpcClient(Identity.client(), trust))
-        : new RpcServerCalls(
-            new NettyRpcClient(Identity.client(), trust, machine::tls), machine::heard);
-  }
+        ? new NettyRpcClient(Identity.client(), trust) : new NettyRpcClient(Identity.client(), trust, machine::tls);
+}
+
+private static ServerCalls calls(ClientSettings settings, NettyRpcClient rpc) {
+Machine machine = settings.machine();
+return machine == null ? new RpcServerCalls(rpc) : new RpcServerCalls(rpc, machine::heard);
+}
 
   /** As {@link #connect(ClientSettings)} over given calls, which it takes over. */
   static Vfs connect(
@@ -104,7 +115,7 @@ public final class DistfsClient {
   /** What a client works with and does not make itself. */
   private record Outside(ServerCalls calls, Placement placement, ClientClock clock) {}
 
-  private static Vfs connect(
+  private static DistfsVfs connect(
       ClientSettings settings, Outside outside, Consumer<MetadataClient> connect) {
     ServerCalls calls = outside.calls();
     LeaderClock clock = new LeaderClock(outside.clock());

@@ -15,6 +15,7 @@ import io.distfs.client.namespace.NodeChanges;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.client.namespace.XattrNames;
 import io.distfs.client.namespace.XattrValues;
+import io.distfs.client.trace.ClientProbe;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -29,6 +30,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.transport.NettyRpcClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +109,11 @@ final class DistfsVfs implements Vfs {
   /** What is needed to end. */
   record ClosingParts(ClientClock clock, Duration deadline, Runnable onClosed) {}
 
-  @Override
+  ClientProbe probe(NettyRpcClient rpc) {
+return new DistfsProbe(rpc, metadata, files, limit::count);
+}
+
+@Override
   public Attributes lookup(InodeId parent, FileName name) {
     return merged(refusedOpens.lookup(parent, name));
   }

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.file.Files;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Mutation;
@@ -27,7 +28,8 @@ final class FileCalls {
     OpenHandle handle = sound(file);
     boolean counts = destination.hasRemaining();
     int count = files.read(handle.descriptor(), offset, destination);
-    if (counts) {
+    CallTrace.transferred(count, 0);
+if (counts) {
       wasRead(handle);
     }
     return count;
@@ -58,6 +60,7 @@ final class FileCalls {
       handle.requireChangeable();
     }
     int written = files.write(handle.descriptor(), offset, source, taken);
+CallTrace.transferred(0, written);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;
   }
@@ -68,7 +71,8 @@ final class FileCalls {
       throw new FsException(Errno.EINVAL, "offset " + offset);
     }
     handle.requireChangeable();
-    files.writeBack(handle.descriptor(), offset, source);
+    CallTrace.transferred(0, source.remaining());
+files.writeBack(handle.descriptor(), offset, source);
   }
 
   void allocate(Vfs.OpenFile file, int mode, long offset, long length) {

@@ -41,4 +41,8 @@ final class OpenLimit {
   void closed() {
     int _ = open.decrementAndGet();
   }
+
+long count() {
+return open.get();
+}
 }

@@ -1,6 +1,7 @@
 package io.distfs.mount.adapter;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -122,14 +123,14 @@ public final class MappedIo implements AutoCloseable {
       retry(request, slot, mustSucceed, operation);
       return;
     }
-    threads.execute(
+    threads.execute(CallTrace.handOff(
         () -> {
           try {
             retry(request, slot, mustSucceed, operation);
           } finally {
             deferred.release();
           }
-        });
+        }));
   }
 
   private void retry(

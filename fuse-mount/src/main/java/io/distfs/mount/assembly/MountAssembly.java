@@ -2,6 +2,7 @@ package io.distfs.mount.assembly;
 
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
+import io.distfs.client.trace.ClientProbe;
 import io.distfs.client.vfs.AccessLoggedVfs;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
@@ -15,6 +16,8 @@ import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.config.RescueDirectories;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.jnr.FuseMount;
+import io.distfs.mount.monitor.CallMonitor;
+import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.option.MountOptions;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
@@ -24,12 +27,16 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.http.HttpSettings;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.RpcMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,9 +70,8 @@ public final class MountAssembly {
     requireOutside(point, embedded);
     if (embedded == null) {
       List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
-      Vfs client =
-          connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
-      return withServers(settings, point, servers, client, () -> {});
+      DistfsClient.Monitored client = connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
+      return withServers(settings, point, servers, client, null);
     }
     EmbeddedServer server =
         EmbeddedServer.start(
@@ -74,21 +80,21 @@ public final class MountAssembly {
             cause -> embeddedFailed(embedded.data(), point, cause));
     try {
       List<HostPort> itself = List.of(embedded.listen());
-      Vfs client = DistfsClient.connect(clientSettings(settings, itself, point));
-      return withServers(settings, point, itself, client, server::close);
+      DistfsClient.Monitored client = DistfsClient.connectMonitored(clientSettings(settings, itself, point), settings.config().get(MountKeys.OPERATION_DEADLINE), LOG::debug);
+      return withServers(settings, point, itself, client, server);
     } catch (RuntimeException e) {
       server.close();
       throw e;
     }
   }
 
-  private static Vfs connect(
+  private static DistfsClient.Monitored connect(
       MountSettings settings, ClientSettings client, Consumer<String> onWait) {
     Duration limit = settings.config().get(MountKeys.WAIT);
     String line =
         "waiting up to %d s for servers at %s (--wait)"
             .formatted(limit.toSeconds(), names(client.servers()));
-    return DistfsClient.connect(
+    return DistfsClient.connectMonitored(
         client,
         limit,
         why -> {
@@ -140,17 +146,20 @@ public final class MountAssembly {
   }
 
   private static RunningMount withServers(
-      MountSettings settings, Path point, List<HostPort> servers, Vfs client, Runnable server) {
+      MountSettings settings, Path point, List<HostPort> servers, DistfsClient.Monitored client, @Nullable EmbeddedServer server) {
     MountSettings.Embedded embedded = settings.embedded();
-    Vfs vfs = settings.accessLog() == null ? client : new AccessLoggedVfs(client);
+    Vfs vfs = settings.accessLog() == null ? client.vfs() : new AccessLoggedVfs(client.vfs());
+MountMonitoring monitoring = null;
     Duration deadline = settings.config().get(MountKeys.OPERATION_DEADLINE);
     try {
       if (embedded != null) {
         TopFolder.giveToMaker(vfs, embedded.data());
       }
-      FuseAdapter fuse = open(fuseSettings(settings, servers, point), settings.config(), vfs);
+      monitoring = monitoring(settings, client.probe(), server);
+monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
+FuseAdapter fuse = open(fuseSettings(settings, servers, point), settings.config(), vfs, monitoring.calls());
       RunningMount mount =
-          new RunningMount(point, new RunningMount.Parts(fuse, vfs, deadline, server));
+          new RunningMount(point, new RunningMount.Parts(fuse, vfs, deadline, server == null ? () -> {} : server::close, monitoring));
       awaitAnswer(point);
       KernelReadahead.raise(
           point,
@@ -160,15 +169,28 @@ public final class MountAssembly {
       LOG.info("{} is mounted, from {}", point, names(servers));
       return mount;
     } catch (RuntimeException e) {
-      vfs.close(GIVE_UP_MAX);
+      if (monitoring != null) {
+monitoring.close();
+}
+vfs.close(GIVE_UP_MAX);
       throw e;
     }
   }
 
-  private static FuseAdapter open(FuseSettings fuse, Config config, Vfs vfs) {
+  private static MountMonitoring monitoring(MountSettings settings, ClientProbe client, @Nullable EmbeddedServer server) {
+HttpSettings http = settings.http(settings.config());
+if (server != null) { // which already measures the requests of this process
+return new MountMonitoring(client, server.metrics(), http, server.routes());
+}
+Metrics metrics = new Metrics();
+client.measureWith(new RpcMetrics(metrics));
+return new MountMonitoring(client, metrics, http, Map.of());
+}
+
+private static FuseAdapter open(FuseSettings fuse, Config config, Vfs vfs, CallMonitor calls) {
     return switch (config.get(MountKeys.ADAPTER)) {
-      case DIRECT -> DirectMount.open(fuse, vfs);
-      case JNR -> FuseMount.open(fuse, vfs);
+      case DIRECT -> DirectMount.open(fuse, vfs, calls);
+      case JNR -> FuseMount.open(fuse, vfs, calls);
     };
   }
 

@@ -3,6 +3,7 @@ package io.distfs.mount.assembly;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
+import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.point.ExitReport;
 import io.distfs.mount.point.KillWatch;
 import io.distfs.mount.point.MountPoint;
@@ -43,7 +44,7 @@ public final class RunningMount {
    * @param flushTimeout how long the last flush may go on without anything being saved
    * @param server stops the embedded server, if there is one
    */
-  record Parts(FuseAdapter fuse, Vfs vfs, Duration flushTimeout, Runnable server) {}
+  record Parts(FuseAdapter fuse, Vfs vfs, Duration flushTimeout, Runnable server, MountMonitoring monitoring) {}
 
   RunningMount(Path point, Parts parts) {
     this.point = point;
@@ -51,7 +52,13 @@ public final class RunningMount {
     this.parts = parts;
     this.watch = KillWatch.of(device);
     this.report = device == null ? null : ExitReport.create(device);
-  }
+parts.monitoring().mounted(device);
+}
+
+/** How it is observed. */
+public MountMonitoring monitoring() {
+return parts.monitoring();
+}
 
   /**
    * Waits until somebody unmounts, and ends.
@@ -116,7 +123,8 @@ public final class RunningMount {
     for (String line : lost) {
       LOG.error("not saved: {}", line);
     }
-    parts.server().run();
+    parts.monitoring().close();
+parts.server().run();
     if (hasFailed()) {
       LOG.error(
           "the daemon of {} stopped without an unmount; calls fail until it is" + " unmounted",

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -74,13 +75,12 @@ final class MountRun {
       throws InterruptedException {
     log.open();
     level(settings.config());
-    Hangup.answer(
-        new Reload(settings.config(), reader, List.of(MountKeys.LOG_LEVEL), MountRun::level));
+    CompletableFuture<RunningMount> starting = new CompletableFuture<>();
+Hangup.answer(new Reload(settings.config(), reader, MountKeys.LIVE, config -> reload(config, starting)));
     if (settings.accessLog() != null) {
       MountLogging.accessToFile(AccessLoggedVfs.LOGGER_NAME, settings.accessLog());
     }
     ServiceManager manager = ServiceManager.ofEnvironment();
-    CompletableFuture<RunningMount> starting = new CompletableFuture<>();
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> terminate(starting, manager), "terminate"));
     RunningMount mount;
@@ -105,7 +105,14 @@ final class MountRun {
     return exitCode(mount, unsaved);
   }
 
-  private static void level(Config config) {
+  private void reload(Config config, Future<RunningMount> mount) {
+if (mount.state() == Future.State.SUCCESS) {
+mount.resultNow().monitoring().reload(config.get(MountKeys.SLOW_CALL), settings.http(config));
+}
+level(config);
+}
+
+private static void level(Config config) {
     ProgramLog.verbosity(config.get(MountKeys.LOG_LEVEL));
   }
 

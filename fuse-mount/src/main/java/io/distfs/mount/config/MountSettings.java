@@ -3,6 +3,8 @@ package io.distfs.mount.config;
 import io.distfs.mount.option.MountOptions;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
+import io.distfs.shared.http.HttpKeys;
+import io.distfs.shared.http.HttpSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -33,4 +35,9 @@ public record MountSettings(
    * @param listen where it listens, on loopback
    */
   public record Embedded(Path data, HostPort listen) {}
+
+/** The HTTP settings of this or a reloaded configuration; null if HTTP is off. */
+public @Nullable HttpSettings http(Config values) {
+return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());
+}
 }

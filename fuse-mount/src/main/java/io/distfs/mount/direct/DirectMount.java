@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
@@ -9,10 +10,12 @@ import io.distfs.mount.adapter.LockedPages;
 import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.adapter.RacingOpens;
+import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.metrics.Metrics;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +36,7 @@ public final class DirectMount implements FuseAdapter {
   private final LeasedKernel leased;
   private final MappedIo mapped;
 
-  private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs) {
+  private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs, CallMonitor calls) {
     this.device = device;
     ShortReplies shortReplies = new ShortReplies(device);
     this.killed =
@@ -65,8 +68,20 @@ public final class DirectMount implements FuseAdapter {
                 mapped,
                 new RacingOpens(vfs, settings),
                 new RefusedCreates()));
-    this.workers = new Workers(device, dispatcher, killed, settings.threads());
-  }
+    this.workers = new Workers(device, exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
+}
+
+private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {
+calls.begin(exchange.opcode(), exchange.pid(), exchange.nodeNumber());
+try {
+dispatcher.handle(exchange);
+} catch (RuntimeException | Error e) {
+CallTrace.failed(Errno.EIO); // the worker responds
+throw e;
+} finally {
+CallTrace.end();
+}
+}
 
   /**
    * Mounts; requests are answered when this returns.
@@ -74,6 +89,11 @@ public final class DirectMount implements FuseAdapter {
    * @throws FsException with what stood in the way
    */
   public static DirectMount open(FuseSettings settings, Vfs vfs) {
+return open(settings, vfs, new CallMonitor(new Metrics()));
+}
+
+/** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
+public static DirectMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     Device device = Mounter.forThisUser().mount(settings);
     boolean agreed = false;
     try {
@@ -83,8 +103,8 @@ public final class DirectMount implements FuseAdapter {
           negotiation.minor(),
           negotiation.requestBytes() >> 10,
           negotiation.features());
-      DirectMount mount = new DirectMount(device, negotiation, settings, vfs);
-      mount.workers.start();
+      DirectMount mount = new DirectMount(device, negotiation, settings, vfs, calls);
+mount.workers.start();
       agreed = true;
       return mount;
     } finally {

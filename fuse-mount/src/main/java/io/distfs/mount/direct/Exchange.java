@@ -4,6 +4,7 @@ import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.MappedIo;
 import io.distfs.shared.error.Errno;
@@ -110,7 +111,12 @@ final class Exchange {
     return request.intAt(UID);
   }
 
-  /** The inode the request is about. */
+  /** As {@link #node}, but 0 for a request about none. */
+long nodeNumber() {
+return request.longAt(NODE);
+}
+
+/** The inode the request is about. */
   InodeId node() {
     return new InodeId(request.longAt(NODE));
   }
@@ -223,6 +229,7 @@ final class Exchange {
   }
 
   void error(Errno errno) {
+CallTrace.failed(errno);
     boolean _ = send(-errno.number(), 0);
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -56,7 +57,7 @@ final class LockWaits {
     KilledCallers.Slot slot = killed.slot();
     slot.begin(unique, pid, KilledCallers.Asks.ELSE);
     Thread thread =
-        Thread.ofVirtual().name("lock-" + unique).unstarted(() -> run(unique, slot, wish));
+        Thread.ofVirtual().name("lock-" + unique).unstarted(CallTrace.handOff(() -> run(unique, slot, wish)));
     waiting.put(unique, thread);
     boolean started = false;
     try {

@@ -5,6 +5,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
@@ -32,6 +33,7 @@ final class ShortReplies {
   }
 
   boolean send(long unique, Errno errno, byte[] body) {
+CallTrace.failed(errno);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(OUT_HEADER.byteSize() + body.length, Long.BYTES);
       message.asSlice(OUT_HEADER.byteSize()).copyFrom(MemorySegment.ofArray(body));

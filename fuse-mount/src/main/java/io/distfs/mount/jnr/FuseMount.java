@@ -13,8 +13,10 @@ import io.distfs.mount.adapter.LockedPages;
 import io.distfs.mount.adapter.MappedIo;
 import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.adapter.RacingOpens;
+import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.metrics.Metrics;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +45,7 @@ public final class FuseMount implements FuseAdapter {
   private final LeasedKernel leased;
   private final MappedIo mapped;
 
-  private FuseMount(FuseSettings settings, Vfs vfs) {
+  private FuseMount(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     fuse = FuseLibrary.load();
     Runtime runtime = Runtime.getRuntime(fuse);
     mountPoint = Arguments.string(arena, settings.mountPoint());
@@ -69,8 +71,7 @@ public final class FuseMount implements FuseAdapter {
         new SessionLoop(
             new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
             locks,
-            killed,
-            settings.threads());
+            killed, calls, settings.threads());
     vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
   }
 
@@ -80,12 +81,17 @@ public final class FuseMount implements FuseAdapter {
    * @throws FsException with what went wrong; libfuse's own words are on standard error
    */
   public static FuseMount open(FuseSettings settings, Vfs vfs) {
+return open(settings, vfs, new CallMonitor(new Metrics()));
+}
+
+/** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
+public static FuseMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     if (settings.usesBlockDevice()) {
       throw new FsException(
           Errno.EINVAL, "-o blkdev needs the direct adapter; leave out --adapter jnr");
     }
-    FuseMount mount = new FuseMount(settings, vfs);
-    mount.loop.start();
+    FuseMount mount = new FuseMount(settings, vfs, calls);
+mount.loop.start();
     return mount;
   }
 

@@ -1,6 +1,7 @@
 package io.distfs.mount.jnr;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ final class LockThreads implements AutoCloseable {
       lock.unlock();
     }
     try {
-      pool.execute(() -> run(unique, call, work));
+      pool.execute(CallTrace.handOff(() -> run(unique, call, work)));
     } catch (RejectedExecutionException e) {
       end(unique, call);
       throw new FsException(Errno.ENOLCK, CALLS_MAX + " locks are being waited for already", e);

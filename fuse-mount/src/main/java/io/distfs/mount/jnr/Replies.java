@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -70,6 +71,7 @@ final class Replies {
   }
 
   void error(long request, Errno errno) {
+CallTrace.failed(errno);
     sent(fuse.fuse_reply_err(request, errno.number()));
   }
 

@@ -16,10 +16,19 @@ final class RequestHeader {
   private static final int INTERRUPT = 36;
   private static final long OPCODE = 4;
   private static final long UNIQUE = 8;
+private static final long NODE = 16;
   private static final long PID = 32;
   private static final long BODY = 40;
 
   private RequestHeader() {}
+
+static int opcode(long request) {
+return Memory.getInt(request + OPCODE);
+}
+
+static long node(long request) {
+return Memory.getLong(request + NODE);
+}
 
   /** The kernel's number of the request, never given twice. */
   static long unique(long request) {
@@ -33,12 +42,12 @@ final class RequestHeader {
 
   /** Whether this says that a caller got a signal. */
   static boolean isInterrupt(long request) {
-    return Memory.getInt(request + OPCODE) == INTERRUPT;
+    return opcode(request) == INTERRUPT;
   }
 
   /** What the caller wants. */
   static KilledCallers.Asks asks(long request) {
-    return switch (Memory.getInt(request + OPCODE)) {
+    return switch (opcode(request)) {
       case LOOKUP -> KilledCallers.Asks.FOR_A_NAME;
       case FLUSH -> KilledCallers.Asks.TO_CLOSE;
       default -> KilledCallers.Asks.ELSE;

@@ -1,8 +1,10 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.client.call.BeforeWait;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.RequestPriority;
+import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
@@ -35,6 +37,7 @@ final class SessionLoop {
 
   private final Session session;
   private final KilledCallers killed;
+private final CallMonitor calls;
   private final LockThreads locks;
   private final int threadCount;
   private final AtomicInteger threads;
@@ -55,10 +58,11 @@ final class SessionLoop {
    */
   record Session(LibFuse fuse, long address, long channel, List<Object> keptAlive) {}
 
-  SessionLoop(Session session, LockThreads locks, KilledCallers killed, int threadCount) {
+  SessionLoop(Session session, LockThreads locks, KilledCallers killed, CallMonitor calls, int threadCount) {
     this.session = session;
     this.locks = locks;
     this.killed = killed;
+this.calls = calls;
     this.threadCount = threadCount;
     this.threads = new AtomicInteger(threadCount);
   }
@@ -166,11 +170,13 @@ final class SessionLoop {
     }
     long unique = RequestHeader.unique(request);
     CurrentRequest.begin(unique);
+calls.begin(RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));
     slot.begin(unique, RequestHeader.pid(request), RequestHeader.asks(request));
     try {
       session.fuse().fuse_session_process(session.address(), request, bytes, session.channel());
     } finally {
       slot.end();
+CallTrace.end();
     }
   }
 

@@ -64,7 +64,12 @@ public final class LockQueue<T> {
     return Set.copyOf(bySession.keySet());
   }
 
-  /** Whether somebody waits for a lock on this inode. */
+  /** The locks that are wanted on an inode, in order of arrival. */
+public List<HeldLock> waiters(InodeId inode) {
+return byInode.getOrDefault(inode, Map.of()).values().stream().map(LockWait::wanted).toList();
+}
+
+/** Whether somebody waits for a lock on this inode. */
   public boolean isWaitedFor(InodeId inode) {
     return byInode.containsKey(inode);
   }

@@ -19,14 +19,21 @@ public final class LockReader {
 
   /** Whether a granted lock keeps the session from having this one. */
   public static boolean inTheWay(HeldLock held, SessionId session, FileLock wish) {
-    FileLock lock = held.lock();
-    boolean own = held.session().equals(session) && lock.owner() == wish.owner();
-    boolean overlap = lock.end() >= wish.start() && lock.start() <= wish.end();
-    boolean alone =
-        lock.mode() == FileLock.Mode.EXCLUSIVE || wish.mode() == FileLock.Mode.EXCLUSIVE;
-    boolean unlock = wish.mode() == FileLock.Mode.UNLOCK;
-    return lock.kind() == wish.kind() && !own && overlap && alone && !unlock;
-  }
+    return held.conflictsWith(session, wish);
+}
+
+/** The locked inode with the lowest number above the given one, or null. */
+public static @Nullable InodeId nextLocked(MetaReader reader, long after) {
+try (MetaReader.Cursor cursor = reader.scan(Table.LOCK, Keys.of(after + 1), Keys.END)) {
+return cursor.next() ? new InodeId(Keys.numberAt(cursor.key(), 0)) : null;
+}
+}
+
+/** How many locks a session holds. */
+public static long countOf(MetaReader reader, SessionId session) {
+byte[] count = reader.get(Table.LOCK_COUNT, Keys.of(session.value()));
+return count == null ? 0 : NumberCodec.decode(count);
+}
 
   static List<LockRow> rows(MetaReader reader, InodeId inode) {
     return rows(reader, Keys.of(inode), Keys.after(inode));

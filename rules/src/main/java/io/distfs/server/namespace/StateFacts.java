@@ -185,7 +185,13 @@ public final class StateFacts {
     return records.grants(session).inodes().size() >= Limits.GRANTS_MAX;
   }
 
-  /** All live sessions, in order; at most {@link Limits#SESSIONS_MAX}. */
+  /** One live session, or null. */
+public @Nullable SessionIdentity session(SessionId session) {
+byte[] value = records.reader().get(Table.SESSION, Keys.tagged(Keys.SESSION_IDENTITY_TAG, session.value()));
+return value == null ? null : SessionIdentity.decode(session, value);
+}
+
+/** All live sessions, in order; at most {@link Limits#SESSIONS_MAX}. */
   public List<SessionIdentity> sessions() {
     List<SessionIdentity> sessions = new ArrayList<>();
     byte[] from = Keys.tagged(Keys.SESSION_IDENTITY_TAG, 0);

@@ -17,7 +17,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +65,8 @@ public final class LeaseTable {
   private final Writers writers = new Writers();
   private final HandOvers handOvers = new HandOvers();
   private final DeletedSnapshots deletedSnapshots = new DeletedSnapshots();
-  private final Outbox outbox;
+  private final Blockers blockers = new Blockers();
+private final Outbox outbox;
 
   /** Who is about to change an inode: nobody else gets a lease of it for a while. */
   private final Wishes wishes = new Wishes(WANTED_NANOS);
@@ -199,7 +202,8 @@ public final class LeaseTable {
       if (writer != null) {
         shared = false;
         contended.add(writer);
-        askers.note(inode, by, nowNanos);
+        blockers.note(by, writer, sessions.get(writer), nowNanos);
+askers.note(inode, by, nowNanos);
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
     }
@@ -267,7 +271,28 @@ public final class LeaseTable {
     return late;
   }
 
-  /** A session is over, and believes nothing. */
+  /** The late session whose lease a request of this one has just waited for, or null. */
+public @Nullable SessionId blockerOf(SessionId waiter) {
+return blockers.of(waiter);
+}
+
+/** The sessions with a read or write lease of an inode. */
+public List<SessionId> holdersOf(InodeId inode) {
+Set<SessionId> found = new TreeSet<>();
+holders.forEach(inode, holder -> found.add(Objects.requireNonNull(byHolder.get(holder)).id));
+SessionId writer = writers.other(SessionId.SYSTEM, inode);
+if (writer != null) {
+found.add(writer);
+}
+return List.copyOf(found);
+}
+
+/** Whether different sessions have just changed an inode one after the other. */
+public boolean changesHands(InodeId inode, long nowNanos) {
+return handOvers.changesHands(inode, nowNanos);
+}
+
+/** A session is over, and believes nothing. */
   public void end(SessionId id) {
     unconfirmed.remove(id);
     writers.clean(id, Long.MAX_VALUE);
@@ -301,6 +326,7 @@ public final class LeaseTable {
     believed.tick(nowNanos);
     wishes.tick(nowNanos);
     askers.tick(nowNanos);
+blockers.tick(nowNanos);
     if (holders.size() > leasesMax / 8 * 7) {
       swept = holders.forSome(swept, SWEPT_PLACES, dropping(nowNanos));
     }
@@ -443,8 +469,10 @@ public final class LeaseTable {
       holders.forEach(
           inode,
           holder -> {
-            if (!isOf(holder, by)) {
-              outbox.recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
+            LeaseSession reader = byHolder.get(holder);
+if (reader != null && !reader.id.equals(by)) {
+blockers.note(by, reader.id, reader, nowNanos);
+outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos);
             }
           });
       SessionId writer = writers.other(by, inode);
@@ -452,7 +480,8 @@ public final class LeaseTable {
         if (!by.equals(SessionId.SYSTEM)) { // background work never ends a stale session
           contended.add(writer);
         }
-        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
+        blockers.note(by, writer, sessions.get(writer), nowNanos);
+outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }
   }

@@ -162,7 +162,16 @@ public final class LockService {
     judgeSoon();
   }
 
-  private void redirectAll() {
+  List<HeldLock> waiters(InodeId inode) {
+lock.lock();
+try {
+return queue.waiters(inode);
+} finally {
+lock.unlock();
+}
+}
+
+private void redirectAll() {
     List<Responder> left;
     lock.lock();
     try {

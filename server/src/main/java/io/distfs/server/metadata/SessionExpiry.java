@@ -87,11 +87,13 @@ final class SessionExpiry {
       List<SessionId> overdue = watch.overdue(alive, nowNanos, timeoutNanos);
       watch.revoked().forEach(this::proposeExpiry); // the log did not take the first attempt
       contended.forEach(session -> end(session, "another client needs one of its write leases"));
-      for (SessionId session : overdue) {
+      Set<SessionId> evicted = watch.evicted();
+evicted.forEach(session -> end(session, "it was evicted"));
+for (SessionId session : overdue) {
         boolean canResume = facts.takesLeases(session) || stale.containsKey(session);
         if (!canResume || state.level() < Level.STALE_SESSIONS) {
           end(session, "no keep-alive for " + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s");
-        } else if (!contended.contains(session)) {
+        } else if (!contended.contains(session) && !evicted.contains(session)) {
           markStale(session, timeoutNanos);
         }
       }

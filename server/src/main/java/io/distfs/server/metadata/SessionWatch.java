@@ -40,7 +40,11 @@ final class SessionWatch {
   @GuardedBy("lock")
   private final Set<SessionId> revoked = new HashSet<>();
 
-  /** Changed under the lock. */
+  /** Refused from now on, so that they time out. */
+@GuardedBy("lock")
+private final Set<SessionId> evicted = new HashSet<>();
+
+/** Changed under the lock. */
   private final Set<SessionId> stale = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("lock")
@@ -70,7 +74,7 @@ final class SessionWatch {
   boolean heard(SessionId session, long nowNanos) {
     lock.lock();
     try {
-      if (givenUp.contains(session) || revoked.contains(session)) {
+      if (givenUp.contains(session) || revoked.contains(session) || evicted.contains(session)) {
         return false;
       }
       stale.remove(session);
@@ -85,7 +89,7 @@ final class SessionWatch {
   void heardIfKnown(SessionId session, long nowNanos) {
     lock.lock();
     try {
-      if (!givenUp.contains(session)) {
+      if (!givenUp.contains(session) && !evicted.contains(session)) {
         stale.remove(session);
         heardNanos.replace(session, nowNanos);
       }
@@ -101,6 +105,7 @@ final class SessionWatch {
       heardNanos.clear();
       givenUp.clear();
       revoked.clear();
+evicted.clear();
       stale.clear();
       stale.addAll(staleBefore);
     } finally {
@@ -121,6 +126,7 @@ final class SessionWatch {
       heardNanos.keySet().retainAll(alive);
       givenUp.retainAll(alive);
       revoked.retainAll(alive);
+evicted.retainAll(alive);
       for (SessionId session : alive) {
         long heard = heardNanos.computeIfAbsent(session, ignored -> nowNanos);
         if (givenUp.contains(session)
@@ -159,7 +165,36 @@ final class SessionWatch {
     }
   }
 
-  boolean isStale(SessionId session) {
+  /** Stops counting what a session sends; false if it is being evicted already. */
+boolean evict(SessionId session) {
+lock.lock();
+try {
+return evicted.add(session);
+} finally {
+lock.unlock();
+}
+}
+
+Set<SessionId> evicted() {
+lock.lock();
+try {
+return Set.copyOf(evicted);
+} finally {
+lock.unlock();
+}
+}
+
+/** Time since a session was last heard, or since this leader first looked for it. */
+long silentNanos(SessionId session, long nowNanos) {
+lock.lock();
+try {
+return Math.max(0, nowNanos - heardNanos.getOrDefault(session, nowNanos));
+} finally {
+lock.unlock();
+}
+}
+
+boolean isStale(SessionId session) {
     return stale.contains(session);
   }
 

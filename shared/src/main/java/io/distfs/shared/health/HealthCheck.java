@@ -9,7 +9,7 @@ import java.util.Map;
  * @param code text, because a newer server may know more codes than {@link HealthCode} has
  */
 public record HealthCheck(String code, Severity severity, String message, String remedy) {
-  Map<String, String> json() {
+  public Map<String, String> json() {
     Map<String, String> json = new LinkedHashMap<>();
     json.put("code", code);
     json.put("severity", severity.word());

@@ -32,9 +32,13 @@ public final class MountTable {
   public record Mounted(String source, String point, String type, String options) {
     /** Whether it is of DistFS. */
     public boolean isOurs() {
-      return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
-    }
-  }
+      return MountTable.isOurs(type);
+}
+}
+
+static boolean isOurs(String type) {
+return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
+}
 
   /** The table now. Read without touching any mount: a dead one would fail or hang. */
   public static MountTable read() throws IOException {
@@ -89,7 +93,7 @@ public final class MountTable {
   }
 
   /** proc(5): space, tab, newline and backslash stand as {@code \ooo}. */
-  private static String unescaped(String field) {
+  static String unescaped(String field) {
     StringBuilder text = new StringBuilder(field.length());
     for (int i = 0; i < field.length(); i++) {
       if (field.charAt(i) == '\\' && i + 3 < field.length()) {

@@ -3,6 +3,8 @@ package io.distfs.shared.transport;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.inspect.InspectCodec;
+import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Family;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
@@ -19,7 +21,8 @@ public final class RpcMetrics {
   private final Metrics metrics;
   private final Family<Timer> durations;
   private final Family<LongAdder> errors;
-  private final LongAdder sent;
+  private final LongAdder served = new LongAdder();
+private final LongAdder sent;
   private final LongAdder received;
   private final Map<MessageKind, Timer> clientTimers = new ConcurrentHashMap<>();
 
@@ -72,11 +75,19 @@ public final class RpcMetrics {
         .record(call.ageNanos());
   }
 
-  /** The same handler, measured. */
+  /** {@code SERVER_LOAD}. */
+public void load(Request request, Responder responder) {
+request.payload().close();
+Traffic totals = new Traffic(served.sum(), sent.sum(), received.sum());
+responder.reply(InspectCodec.encodeLoad(totals), Payload.empty());
+}
+
+/** The same handler, measured. */
   public RequestHandler measured(MessageKind kind, RequestHandler handler) {
     Timer timer = durations.of("server", Metrics.label(kind));
     return (request, responder) -> {
-      received.add(FrameEncoder.bytes(request.header(), request.payload()));
+      served.increment();
+received.add(FrameEncoder.bytes(request.header(), request.payload()));
       ServerConnection.handle(handler, request, new Measured(kind, timer, responder));
     };
   }

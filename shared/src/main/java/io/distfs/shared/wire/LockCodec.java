@@ -72,12 +72,12 @@ public final class LockCodec {
     };
   }
 
-  static void write(WireWriter writer, HeldLock held) {
+  public static void write(WireWriter writer, HeldLock held) {
     IdCodec.write(writer, held.session());
     write(writer, held.lock());
   }
 
-  static HeldLock readHeld(WireReader reader) {
+  public static HeldLock readHeld(WireReader reader) {
     return new HeldLock(IdCodec.readSession(reader), read(reader));
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.integration.coherence;
 
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Interruption;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
@@ -25,7 +26,9 @@ enum Trouble {
   UNMOUNTED(0, 0),
   /** It sends 2 Mbit/s, for longer than the session timeout: nothing may fail or be lost. */
   THROTTLED(30, 4),
-  LEADER_AND_MOUNT_KILLED(4, 23);
+  LEADER_AND_MOUNT_KILLED(4, 23),
+/** An administrator ends its session while it goes on working. */
+EVICTED(0, 20);
 
   private final int seconds;
   private final int waitSeconds;
@@ -51,7 +54,7 @@ enum Trouble {
 
   /** Whether calls on the mount that it happens to may fail, and its last changes be lost. */
   boolean endsSession() {
-    return killsMount() || this == PAUSED_FOR_LONG || this == CUT_OFF_FOR_LONG;
+    return killsMount() || this == PAUSED_FOR_LONG || this == CUT_OFF_FOR_LONG || this == EVICTED;
   }
 
   /** Whether others go on while nobody can take pages from the kernel of that mount. */
@@ -77,7 +80,8 @@ enum Trouble {
           roster.whileOthersRest(() -> outlast(Interruption.PAUSE, mount));
       case CUT_OFF_WITHOUT_CONFLICT ->
           roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
-      case THROTTLED -> Shell.bash(throttle());
+      case EVICTED -> evict(leader, mount);
+case THROTTLED -> Shell.bash(throttle());
       case UNMOUNTED -> {
         roster.vacateLastMount();
         mount.unmount();
@@ -85,7 +89,15 @@ enum Trouble {
     }
   }
 
-  /** A script that puts the mount's packets into a slow traffic class for a while. */
+  private static void evict(ServerProcess leader, TestMount mount) {
+Shell.bash(
+        """
+        session=$('%1$s' mounts --servers %2$s | awk '$3 == "%3$s" { last = $1 } END { print last }')
+        '%1$s' mounts evict "$session" --yes --servers %2$s
+        """.formatted(Checkout.bin("distfs"), leader.address(), mount.point()));
+}
+
+/** A script that puts the mount's packets into a slow traffic class for a while. */
   private String throttle() {
     return """
       tc qdisc add dev lo root handle 1: htb

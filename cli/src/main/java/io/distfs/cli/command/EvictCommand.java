@@ -1,0 +1,91 @@
+package io.distfs.cli.command;
+
+import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.InspectClient;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.Holder;
+import io.distfs.shared.inspect.SessionInfo;
+import java.io.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code distfs mounts evict}. */
+@Command(name = "evict", mixinStandardHelpOptions = true, description = {"End a session, releasing its locks and leases.", "Run it on a server. Returns when the session has ended, within the session timeout."})
+final class EvictCommand implements Callable<Integer> {
+  private static final Duration POLL_PAUSE = Duration.ofMillis(400);
+
+  /** Longer than an election. */
+  private static final Duration LEADERLESS_MAX = Duration.ofMinutes(1);
+
+  private static final Set<Errno> TRANSIENT = Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
+
+  @ParentCommand private MountsCommand parent = new MountsCommand();
+  @Mixin private ClusterOptions options = new ClusterOptions();
+
+  @Parameters(paramLabel = "SESSION", description = "Its number in distfs mounts.")
+  private long number;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (AdminClient admin = new AdminClient((options.namesServers() ? options : parent.options()).servers())) {
+      InspectClient client = new InspectClient(admin);
+      Holder holder =
+          client.inspector().mounts().stream()
+              .map(SessionInfo::holder)
+              .filter(one -> one.session().value() == number)
+              .findFirst()
+              .orElseThrow(() -> new IOException("there is no session " + number + "; see distfs mounts"));
+      if (!yes && !confirm(holder)) {
+        return ExitCodes.USAGE;
+      }
+      if (!client.evict(holder.session())) {
+        options.tell("Waiting for " + holder + " to time out...");
+        awaitEnd(client, holder.session());
+      }
+      options.print(() -> Map.of("evicted", number), () -> "Evicted " + holder + ".\n");
+      return ExitCodes.OK;
+    }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again
+private boolean confirm(Holder holder) {
+    String warning = holder + " will lose its locks and unsent changes.";
+    Console console = System.console();
+    if (console == null || !console.isTerminal()) {
+      options.tell(warning + " Add --yes to evict it.");
+      return false;
+    }
+    String answer = console.readLine("%s Evict it? [y/N] ", warning);
+    return answer != null && answer.strip().matches("(?i)y|yes");
+  }
+
+  private static void awaitEnd(InspectClient client, SessionId session) throws InterruptedException {
+    long respondedNanos = System.nanoTime();
+    while (true) {
+      Thread.sleep(POLL_PAUSE);
+      try {
+        if (client.evict(session)) {
+          return;
+        }
+        respondedNanos = System.nanoTime();
+      } catch (FsException e) {
+        if (!TRANSIENT.contains(e.errno()) || System.nanoTime() - respondedNanos > LEADERLESS_MAX.toNanos()) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.distfs.cli.place;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.ControlCodec;
+import io.distfs.shared.inspect.LoadSample;
+import io.distfs.shared.inspect.MountCalls;
+import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.mount.LocalMount;
+import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.MessageKind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Asks the daemon of a mount over its control socket. Every call blocks for a bounded time. */
+public record MountControl(LocalMount mount) {
+  /** The first scrape loads a library. */
+  private static final Duration LIMIT = Duration.ofSeconds(15);
+
+  /** For the mount that a path is on. */
+  public static MountControl of(Path path) throws IOException {
+    return new MountControl(LocalMount.of(path));
+  }
+
+  public MountCalls calls() {
+    return ControlCodec.decodeCalls(ask(MessageKind.MOUNT_CALLS));
+  }
+
+  /** In the Prometheus text format. */
+  public String metrics() {
+    return ControlCodec.decodeText(ask(MessageKind.MOUNT_METRICS));
+  }
+
+  public String threadDump() {
+    return ControlCodec.decodeText(ask(MessageKind.MOUNT_THREADS));
+  }
+
+  /** Watches the mount for that long. */
+  public LoadSample sample(Duration interval) {
+    return ControlCodec.decodeSample(ask(MessageKind.MOUNT_LOAD, ControlCodec.encodeInterval(interval), LIMIT.plus(interval)));
+  }
+
+  private ByteBuffer ask(MessageKind kind) {
+    return ask(kind, ByteBuffer.allocate(0), LIMIT);
+  }
+
+  private ByteBuffer ask(MessageKind kind, ByteBuffer request, Duration limit) {
+    Path socket = LocalMount.controlSocket(mount.device(), mount.owner());
+    if (Accounts.own() != Accounts.ROOT && Accounts.own() != mount.owner()) {
+      throw new FsException(Errno.EACCES, "only root and the user who mounted may ask the mount; use sudo");
+    }
+    if (!Files.exists(socket)) {
+      throw new FsException(Errno.ENOENT, "the mount has no control socket " + socket + ": it is of an older version, runs in a container, or could not create it (see its log)");
+    }
+    return AdminCall.ask(socket, kind, request, limit);
+  }
+}

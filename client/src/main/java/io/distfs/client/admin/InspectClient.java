@@ -1,0 +1,54 @@
+package io.distfs.client.admin;
+
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.InspectCodec;
+import io.distfs.shared.inspect.Inspector;
+import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.transport.MessageKind;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+
+/**
+ * Inspects and evicts sessions, for the command line; not part of the supported API. Thread-safe;
+ * every call blocks for a bounded time.
+ */
+public final class InspectClient {
+  private final AdminClient client;
+
+  /** Over a client that stays the caller's. */
+  public InspectClient(AdminClient client) {
+    this.client = client;
+  }
+
+  /** For the present leader; EHOSTDOWN if there is none. */
+  public Inspector inspector() {
+    HostPort leader = AdminClient.leader(client.clusterState()).address();
+    return new Inspector(request -> ask(leader, MessageKind.INSPECT, request));
+  }
+
+  /** The requests that a server has served, and the bytes that it has sent and received. */
+  public Traffic load(HostPort server) {
+    return InspectCodec.decodeLoad(ask(server, MessageKind.SERVER_LOAD, ByteBuffer.allocate(0)));
+  }
+
+  /** Starts or continues an eviction, over an admin socket; true once the session has ended. */
+  public boolean evict(SessionId session) {
+    ByteBuffer request = InspectCodec.encodeEviction(session);
+    return InspectCodec.decodeHolder(explained(() -> client.askSocket(MessageKind.EVICT, request))).isEmpty();
+  }
+
+  private ByteBuffer ask(HostPort server, MessageKind kind, ByteBuffer request) {
+    return explained(() -> client.call(server, kind, request, AdminClient.limit(server)));
+  }
+
+  private static ByteBuffer explained(Supplier<ByteBuffer> call) {
+    try {
+      return call.get();
+    } catch (FsException e) {
+      throw e.errno() == Errno.EOPNOTSUPP ? new FsException(e.errno(), "a server is too old for this command: upgrade all servers first", e) : e;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.distfs.client.vfs;
+
+import io.distfs.client.file.Files;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.trace.ClientProbe;
+import io.distfs.shared.ProductVersion;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.inspect.Holder;
+import io.distfs.shared.inspect.InspectCodec;
+import io.distfs.shared.inspect.MountReport;
+import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.RpcMetrics;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** The {@link ClientProbe} of a client that talks to real servers. */
+record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, LongSupplier openFiles) implements ClientProbe {
+  @Override
+  public void exportTo(Metrics metrics) {
+    metrics.gauge("mount_open_files", "Open files and directories.", () -> (double) openFiles.getAsLong());
+    metrics.gauge("mount_dirty_bytes", "Written bytes in the write buffer.", () -> (double) files.dirtyBytes());
+    metrics.totals("mount_lost_changes_total", "Acknowledged changes that could not be delivered.", List.of(), out -> out.add((double) files.lossCount()));
+    files.exportPools(metrics);
+  }
+
+  @Override
+  public void measureWith(RpcMetrics metrics) {
+    rpc.measureWith(metrics);
+  }
+
+  @Override
+  public boolean hasSession() {
+    return metadata.sessionIfAlive() != null;
+  }
+
+  @Override
+  public boolean knowsLeader() {
+    return metadata.leader() != null;
+  }
+
+  @Override
+  public boolean waitsForSpace() {
+    return files.waitsForSpace();
+  }
+
+  @Override
+  public CompletableFuture<Optional<Holder>> report(Traffic totals) {
+    HostPort leader = metadata.leader();
+    MetaSession session = metadata.sessionIfAlive();
+    if (leader == null || session == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    MountReport report = new MountReport(session.id(), ProductVersion.number(), totals, openFiles.getAsLong(), files.dirtyBytes(), files.lossCount());
+    return rpc.question(leader, MessageKind.MOUNT_REPORT, InspectCodec.encodeReport(report), MountReport.PERIOD).thenApply(InspectCodec::decodeHolder);
+  }
+}

@@ -1,0 +1,99 @@
+package io.distfs.mount.monitor;
+
+import io.distfs.shared.inspect.ControlCodec;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.AdminSocket;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.LaterReply;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Responder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Unix socket on which a mount answers {@code distfs why}, {@code top} and {@code metrics}. It
+ * reads memory only, so it responds while every call on the mount hangs. Thread-safe.
+ */
+final class ControlSocket implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlSocket.class);
+
+  private final AdminSocket socket;
+  private final Path path;
+  private final Object identity;
+
+  /**
+   * Binds under a private name first. Closing removes that name, whereas the public one may by then
+   * belong to a new mount with the same device number.
+   */
+  ControlSocket(Path path, CallMonitor calls, Metrics metrics) throws IOException {
+    Files.createDirectories(path.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    this.path = path;
+    Path bound = Path.of(path + "." + ProcessHandle.current().pid());
+    this.socket = AdminSocket.bind(bound, Identity.client(), handlers(calls, metrics));
+    try {
+      this.identity = Files.getAttribute(bound, "fileKey");
+      Files.move(bound, path, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  private static Map<MessageKind, RequestHandler> handlers(CallMonitor calls, Metrics metrics) {
+    return Map.of(
+        MessageKind.MOUNT_CALLS, replying(() -> ControlCodec.encodeCalls(calls.calls())),
+        MessageKind.MOUNT_METRICS, replying(() -> ControlCodec.encodeText(metrics.scrape())),
+        MessageKind.MOUNT_THREADS, replying(() -> ControlCodec.encodeText(threadDump())),
+        MessageKind.MOUNT_LOAD, (request, responder) -> sample(calls, request, responder));
+  }
+
+  private static RequestHandler replying(Supplier<ByteBuffer> response) {
+    return (request, responder) -> {
+      request.payload().close();
+      responder.reply(response.get(), Payload.empty());
+    };
+  }
+
+  private static void sample(CallMonitor calls, Request request, Responder responder) {
+    request.payload().close();
+    long millis = ControlCodec.decodeInterval(request.header()).toMillis();
+    var end = new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+    LaterReply.send("sampling the load", calls.watchUntil(end).thenApply(ControlCodec::encodeSample), responder);
+  }
+
+  private static String threadDump() {
+    StringBuilder text = new StringBuilder();
+    Thread.getAllStackTraces().forEach((thread, stack) -> {
+      text.append("\"%s\" %s%n".formatted(thread.getName(), thread.getState()));
+      for (StackTraceElement frame : stack) {
+        text.append("\tat ").append(frame).append('\n');
+      }
+    });
+    return text.toString();
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (identity.equals(Files.getAttribute(path, "fileKey"))) {
+        Files.delete(path);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} was not removed", path, e);
+    }
+    socket.close();
+  }
+}

@@ -1,0 +1,86 @@
+package io.distfs.mount.monitor;
+
+import io.distfs.client.trace.ClientProbe;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.Endpoints;
+import io.distfs.shared.http.HttpSettings;
+import io.distfs.shared.http.Route;
+import io.distfs.shared.http.WebServer;
+import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.mount.LocalMount;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Everything by which one mount is observed: metrics, reports, control socket and HTTP. Thread-safe. */
+public final class MountMonitoring implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MountMonitoring.class);
+
+  private final Metrics metrics;
+  private final CallMonitor calls;
+  private final MountReporter reporter;
+  private final @Nullable WebServer web;
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("distfs-monitor").factory());
+  private volatile @Nullable ControlSocket control;
+
+  /**
+   * Starts serving HTTP, if that is configured.
+   *
+   * @param serverRoutes those of an embedded server, whose metrics the given ones then are
+   * @throws FsException if the HTTP settings are unsafe or unusable
+   */
+  public MountMonitoring(ClientProbe client, Metrics metrics, @Nullable HttpSettings http, Map<String, Route> serverRoutes) {
+    this.metrics = metrics;
+    this.calls = new CallMonitor(metrics);
+    this.reporter = new MountReporter(client, calls);
+    client.exportTo(metrics);
+    Map<String, Route> routes = new HashMap<>(serverRoutes);
+    routes.putAll(Endpoints.of(metrics, reporter::notReady));
+    this.web = WebServer.start(http, routes);
+  }
+
+  /** For the FUSE adapter. */
+  public CallMonitor calls() {
+    return calls;
+  }
+
+  /** The filesystem is mounted, as the device {@code major:minor} if that is known. */
+  public void mounted(@Nullable String device) {
+    var _ = timer.scheduleWithFixedDelay(reporter, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
+    if (device != null) {
+      try {
+        control = new ControlSocket(LocalMount.controlSocket(device, Accounts.own()), calls, metrics);
+      } catch (IOException | FsException e) {
+        LOG.info("no control socket, so distfs why and top cannot see this mount: {}", e.toString());
+      }
+    }
+  }
+
+  /** Applies reloaded settings; throws EINVAL, and changes nothing, if they are unusable. */
+  public void reload(Duration slowCall, @Nullable HttpSettings http) {
+    if (web != null) {
+      web.reload(http);
+    }
+    calls.setSlowCall(slowCall);
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    ControlSocket socket = control;
+    if (socket != null) {
+      socket.close();
+    }
+    if (web != null) {
+      web.close();
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.distfs.server.metadata;
+
+import io.distfs.server.namespace.LockReader;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.SessionIdentity;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.Holder;
+import io.distfs.shared.inspect.InspectCodec;
+import io.distfs.shared.inspect.InspectRequest;
+import io.distfs.shared.inspect.MountReport;
+import io.distfs.shared.inspect.SessionInfo;
+import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.Responder;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shows sessions, locks and leases to administrators, takes the mounts' reports, and evicts
+ * sessions. It recalls no lease, so it responds while a mount hangs. Thread-safe; handlers never block.
+ */
+public final class InspectService {
+  private static final Logger LOG = LoggerFactory.getLogger(InspectService.class);
+  private static final int PAGE_SESSIONS = 128;
+
+  /** Every kind of client has missed a keep-alive by then. */
+  private static final long UNRESPONSIVE_MILLIS = 10_000;
+
+  private final MetadataService.Parts parts;
+  private final LockService locks;
+  private final SessionWatch watch;
+  private final Leases leases;
+  private final ReadGate gate;
+  private final MountReports reports = new MountReports();
+
+  public InspectService(MetadataService.Parts parts, MetadataService metadata, LockService locks, Metrics metrics) {
+    this.parts = parts;
+    this.locks = locks;
+    this.watch = metadata.watch();
+    this.leases = metadata.leases().leases();
+    this.gate = new ReadGate(parts.raft(), parts.state()::snapshot, parts.readers(), parts.nanoClock());
+    reports.exportTo(metrics);
+  }
+
+  /** {@code INSPECT}. */
+  public void inspect(Request request, Responder responder) {
+    request.payload().close();
+    InspectRequest asked = InspectCodec.decodeRequest(request.header());
+    gate.enter((snapshot, to) -> to.reply(respond(asked, snapshot), Payload.empty()), responder);
+  }
+
+  private ByteBuffer respond(InspectRequest request, MetaStore.Snapshot snapshot) {
+    FileInspection files = new FileInspection(snapshot, locks);
+    return switch (request) {
+      case InspectRequest.Sessions page -> InspectCodec.encodeSessions(sessions(snapshot, page.after()));
+      case InspectRequest.LockedFiles page -> InspectCodec.encodeLocks(files.lockedFiles(page.after()));
+      case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases, now()));
+    };
+  }
+
+  private List<SessionInfo> sessions(MetaStore.Snapshot snapshot, SessionId after) {
+    StateFacts facts = new StateFacts(snapshot);
+    Map<SessionId, Long> late = leases.with(table -> table.awaited(now()));
+    Map<SessionId, Timestamp> stale = facts.staleSessions();
+    List<SessionInfo> page = new ArrayList<>();
+    for (SessionIdentity identity : facts.sessions()) {
+      SessionId id = identity.session();
+      if (id.compareTo(after) > 0 && page.size() < PAGE_SESSIONS) {
+        long silentMillis = silentMillis(id, stale.get(id));
+        boolean isLate = silentMillis >= UNRESPONSIVE_MILLIS || (late != null && late.containsKey(id));
+        MountReports.Entry entry = reports.of(id);
+        page.add(new SessionInfo(new Holder(id, identity.client()), state(id, isLate), silentMillis, LockReader.countOf(snapshot, id), entry == null ? null : entry.report(), entry == null ? Traffic.NONE : entry.perSecond(now())));
+      }
+    }
+    return page;
+  }
+
+  /** A stale session may have fallen silent long before this server became the leader. */
+  private long silentMillis(SessionId session, @Nullable Timestamp staleSince) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(watch.silentNanos(session, now()));
+    if (staleSince == null || !watch.isStale(session)) {
+      return millis;
+    }
+    return Math.max(millis, TimeUnit.SECONDS.toMillis(parts.clock().get().seconds() - staleSince.seconds()));
+  }
+
+  private SessionInfo.State state(SessionId session, boolean isLate) {
+    if (watch.evicted().contains(session)) {
+      return SessionInfo.State.EVICTING;
+    }
+    if (watch.isStale(session)) {
+      return SessionInfo.State.STALE;
+    }
+    return isLate ? SessionInfo.State.UNRESPONSIVE : SessionInfo.State.ACTIVE;
+  }
+
+  /** {@code MOUNT_REPORT}: responds with the late session whose lease the mount is waiting for. */
+  public void report(Request request, Responder responder) {
+    request.payload().close();
+    MountReport report = InspectCodec.decodeReport(request.header());
+    if (!parts.raft().isLeader()) {
+      responder.redirect(parts.raft().leader());
+      return;
+    }
+    gate.bypass(
+        (snapshot, to) -> {
+          find(snapshot, report.session()).ifPresent(mount -> reports.put(mount, report, now()));
+          SessionId blocker = leases.with(table -> table.blockerOf(report.session()));
+          Optional<Holder> holder = blocker == null ? Optional.empty() : find(snapshot, blocker);
+          to.reply(InspectCodec.encodeHolder(holder), Payload.empty());
+        },
+        responder);
+  }
+
+  /**
+   * {@code EVICT}: responds with the session while it exists. Ending it at once would free leases and
+   * locks that a live mount still trusts, so its keep-alives are refused until it times out. The
+   * caller repeats the request, which also informs a new leader.
+   */
+  public void evict(Request request, Responder responder) {
+    request.payload().close();
+    SessionId session = InspectCodec.decodeEviction(request.header());
+    gate.enter(
+        (snapshot, to) -> {
+          Optional<Holder> holder = find(snapshot, session);
+          if (holder.isPresent() && watch.evict(session)) {
+            LOG.info("evicting {} at an administrator's request", holder.get());
+          }
+          to.reply(InspectCodec.encodeHolder(holder), Payload.empty());
+        },
+        responder);
+  }
+
+  /** Drops the reports of ended sessions, and all of them on a follower. */
+  public void tick() {
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      StateFacts facts = new StateFacts(snapshot);
+      reports.retain(session -> parts.raft().isLeader() && facts.hasSession(session));
+    }
+  }
+
+  private static Optional<Holder> find(MetaStore.Snapshot snapshot, SessionId session) {
+    return Optional.ofNullable(new StateFacts(snapshot).session(session)).map(identity -> new Holder(session, identity.client()));
+  }
+
+  private long now() {
+    return parts.nanoClock().getAsLong();
+  }
+}

@@ -1,0 +1,22 @@
+package io.distfs.shared.inspect;
+
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import java.util.List;
+
+/** A request of kind INSPECT. None recalls a lease, so none waits for a mount. Immutable. */
+public sealed interface InspectRequest {
+  /** The next page of sessions by ID; an empty page ends the list. */
+  record Sessions(SessionId after) implements InspectRequest {}
+
+  /** The next page of locked files by inode number; an empty page ends the list. */
+  record LockedFiles(long after) implements InspectRequest {}
+
+  /** The file that names lead to, without following symlinks; ENOENT if there is none. */
+  record OneFile(InodeId base, List<FileName> names) implements InspectRequest {
+    public OneFile {
+      names = List.copyOf(names);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.distfs.shared.inspect;
+
+import io.distfs.shared.fs.FileLock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One granted or awaited lock. Immutable. */
+public record LockInfo(FileLocks file, Holder holder, FileLock lock, boolean waiting) {
+  public String kind() {
+    return lock.kind() == FileLock.Kind.FLOCK ? "flock" : "posix";
+  }
+
+  public String mode() {
+    return lock.mode() == FileLock.Mode.EXCLUSIVE ? "write" : "read";
+  }
+
+  /** The byte range, as in /proc/locks. */
+  public String range() {
+    return lock.start() + "-" + (lock.end() == Long.MAX_VALUE ? "EOF" : Long.toString(lock.end()));
+  }
+
+  /** An element of {@code distfs locks --json}; not every reader may learn the path. */
+  public Map<String, @Nullable Object> json(boolean withPath) {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    json.put("path", withPath ? file.label() : null);
+    json.put("inode", file.inode().value());
+    json.putAll(holder.json());
+    json.put("pid", lock.pid());
+    json.put("kind", kind());
+    json.put("mode", mode());
+    json.put("start", lock.start());
+    json.put("end", lock.end());
+    json.put("waiting", waiting);
+    return json;
+  }
+}
