@@ -2,6 +2,7 @@
 
 Usage: create_race.py DIRECTORY DIRECTORY MODE UID UID
 """
+import errno
 import multiprocessing
 import os
 import sys
@@ -20,7 +21,8 @@ def race(side):
         try:
             file = os.open("name", os.O_RDWR | os.O_CREAT | os.O_TRUNC, mode)
         except OSError as error:
-            if not (is_private and isinstance(error, PermissionError)):
+            # ESTALE in place of EACCES is in docs/reference/known-issues.md.
+            if not (is_private and error.errno in (errno.EACCES, errno.ESTALE)):
                 print(error, flush=True)
             continue
         if is_private and os.fstat(file).st_uid != users[side]:

@@ -174,15 +174,15 @@ public final class EmbeddedServer implements AutoCloseable {
     return server.self().address();
   }
 
-/** The registry that the mount in this process shares. */
-public Metrics metrics() {
-return server.metrics();
-}
+  /** The registry that the mount in this process shares. */
+  public Metrics metrics() {
+    return server.metrics();
+  }
 
-/** What to serve over HTTP. */
-public Map<String, Route> routes() {
-return server.routes();
-}
+  /** What to serve over HTTP. */
+  public Map<String, Route> routes() {
+    return server.routes();
+  }
 
   /** Stops the server; everything acknowledged is on disk. */
   @Override

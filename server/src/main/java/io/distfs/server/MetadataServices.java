@@ -11,8 +11,8 @@ import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StoredSnapshots;
-import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.inspect.MountReport;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class MetadataServices {
   private final LockService locks;
   private final LeaseService leases;
   private final VerifyService verify;
-private final InspectService inspect;
+  private final InspectService inspect;
   private final SystemCommands commands;
   private final LeaderDuties duties;
 
@@ -50,7 +50,7 @@ private final InspectService inspect;
     locks = new LockService(parts, metadata);
     leases = new LeaseService(parts, metadata);
     inspect = new InspectService(parts, metadata, locks, core.metrics());
-verify = new VerifyService(parts, core.pools().verifier());
+    verify = new VerifyService(parts, core.pools().verifier());
     commands = new SystemCommands(metadata);
     duties = new LeaderDuties(parts, metadata, core.id());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
@@ -82,10 +82,10 @@ verify = new VerifyService(parts, core.pools().verifier());
   }
 
   InspectService inspect() {
-return inspect;
-}
+    return inspect;
+  }
 
-VerifyService verify() {
+  VerifyService verify() {
     return verify;
   }
 
@@ -96,7 +96,7 @@ VerifyService verify() {
   /** Starts the background tasks; short ones share the thread of {@code chores}. */
   void schedule(Closing closing, Chores chores) {
     chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
-chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
+    chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
     closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
     chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
     chores.every(VERIFY_PERIOD, "comparing the states", verify::markDaily);
@@ -110,8 +110,8 @@ chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
     handlers.put(MessageKind.VERIFY, verify::verify);
     handlers.put(MessageKind.AWAIT_LOCK, locks::await);
     handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
-handlers.put(MessageKind.INSPECT, inspect::inspect);
-handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
+    handlers.put(MessageKind.INSPECT, inspect::inspect);
+    handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
     return handlers;
   }
 }

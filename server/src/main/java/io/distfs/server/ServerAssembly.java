@@ -340,8 +340,8 @@ public final class ServerAssembly implements AutoCloseable {
         new EnumMap<>(members.adminHandlers(upgrades, maintenance));
     adminHandlers.putAll(repairs.adminHandlers(members.relay()));
     RequestHandler evict = metadata.inspect()::evict;
-adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
-serveAdmin(folder.layout(), identity, adminHandlers);
+    adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
+    serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
     handlers.putAll(metadata.handlers());
@@ -352,8 +352,8 @@ serveAdmin(folder.layout(), identity, adminHandlers);
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
-handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
-handlers.put(MessageKind.RAFT, raft.requests());
+    handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
+    handlers.put(MessageKind.RAFT, raft.requests());
     handlers.replaceAll(rpcMetrics::measured);
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);

@@ -80,11 +80,11 @@ final class ClusterOptions {
   }
 
   /** The servers behind a mount, unless told otherwise. */
-List<HostPort> servers(LocalMount mount) throws IOException {
-return servers.isEmpty() ? HostPort.parseAll(mount.source()) : servers();
-}
+  List<HostPort> servers(LocalMount mount) throws IOException {
+    return servers.isEmpty() ? HostPort.parseAll(mount.source()) : servers();
+  }
 
-/** Whether servers were named on the command line. */
+  /** Whether servers were named on the command line. */
   boolean namesServers() {
     return !servers.isEmpty();
   }

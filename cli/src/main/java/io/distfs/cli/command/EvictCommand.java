@@ -20,14 +20,21 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code distfs mounts evict}. */
-@Command(name = "evict", mixinStandardHelpOptions = true, description = {"End a session, releasing its locks and leases.", "Run it on a server. Returns when the session has ended, within the session timeout."})
+@Command(
+    name = "evict",
+    mixinStandardHelpOptions = true,
+    description = {
+      "End a session, releasing its locks and leases.",
+      "Run it on a server. Returns when the session has ended, within the session timeout."
+    })
 final class EvictCommand implements Callable<Integer> {
   private static final Duration POLL_PAUSE = Duration.ofMillis(400);
 
   /** Longer than an election. */
   private static final Duration LEADERLESS_MAX = Duration.ofMinutes(1);
 
-  private static final Set<Errno> TRANSIENT = Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
+  private static final Set<Errno> TRANSIENT =
+      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
 
   @ParentCommand private MountsCommand parent = new MountsCommand();
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -40,14 +47,16 @@ final class EvictCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (AdminClient admin = new AdminClient((options.namesServers() ? options : parent.options()).servers())) {
+    try (AdminClient admin =
+        new AdminClient((options.namesServers() ? options : parent.options()).servers())) {
       InspectClient client = new InspectClient(admin);
       Holder holder =
           client.inspector().mounts().stream()
               .map(SessionInfo::holder)
               .filter(one -> one.session().value() == number)
               .findFirst()
-              .orElseThrow(() -> new IOException("there is no session " + number + "; see distfs mounts"));
+              .orElseThrow(
+                  () -> new IOException("there is no session " + number + "; see distfs mounts"));
       if (!yes && !confirm(holder)) {
         return ExitCodes.USAGE;
       }
@@ -61,7 +70,7 @@ final class EvictCommand implements Callable<Integer> {
   }
 
   @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again
-private boolean confirm(Holder holder) {
+  private boolean confirm(Holder holder) {
     String warning = holder + " will lose its locks and unsent changes.";
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
@@ -72,7 +81,8 @@ private boolean confirm(Holder holder) {
     return answer != null && answer.strip().matches("(?i)y|yes");
   }
 
-  private static void awaitEnd(InspectClient client, SessionId session) throws InterruptedException {
+  private static void awaitEnd(InspectClient client, SessionId session)
+      throws InterruptedException {
     long respondedNanos = System.nanoTime();
     while (true) {
       Thread.sleep(POLL_PAUSE);
@@ -82,7 +92,8 @@ private boolean confirm(Holder holder) {
         }
         respondedNanos = System.nanoTime();
       } catch (FsException e) {
-        if (!TRANSIENT.contains(e.errno()) || System.nanoTime() - respondedNanos > LEADERLESS_MAX.toNanos()) {
+        if (!TRANSIENT.contains(e.errno())
+            || System.nanoTime() - respondedNanos > LEADERLESS_MAX.toNanos()) {
           throw e;
         }
       }

@@ -19,22 +19,32 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs locks}. */
-@Command(name = "locks", mixinStandardHelpOptions = true, description = "List the holders of file locks, and the processes that wait for them.")
+@Command(
+    name = "locks",
+    mixinStandardHelpOptions = true,
+    description = "List the holders of file locks, and the processes that wait for them.")
 final class LocksCommand implements Callable<Integer> {
   private static final int LISTED_MAX = 100_000;
 
   @Mixin private ClusterOptions options = new ClusterOptions();
 
-  @Parameters(arity = "0..1", paramLabel = "PATH", description = "Only this file, or the files below this directory.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "PATH",
+      description = "Only this file, or the files below this directory.")
   private @Nullable Path path;
 
   @Override
   public Integer call() throws IOException {
     LocalMount mount = path == null ? null : LocalMount.of(path);
-    try (AdminClient admin = new AdminClient(mount == null ? options.servers() : options.servers(mount))) {
+    try (AdminClient admin =
+        new AdminClient(mount == null ? options.servers() : options.servers(mount))) {
       Inspector inspector = new InspectClient(admin).inspector();
-      List<LockInfo> locks = mount == null || mount.entries().isEmpty() ? all(inspector) : at(mount, inspector);
-      options.print(() -> locks.stream().map(lock -> lock.json(true)).toList(), () -> SessionTables.locks(locks));
+      List<LockInfo> locks =
+          mount == null || mount.entries().isEmpty() ? all(inspector) : at(mount, inspector);
+      options.print(
+          () -> locks.stream().map(lock -> lock.json(true)).toList(),
+          () -> SessionTables.locks(locks));
       return ExitCodes.OK;
     }
   }
@@ -48,13 +58,18 @@ final class LocksCommand implements Callable<Integer> {
       return Inspector.named(List.of(file.locks()), inspector.mounts());
     }
     String directory = file.locks().label() + "/";
-    return all(inspector).stream().filter(lock -> lock.file().label().startsWith(directory)).toList();
+    return all(inspector).stream()
+        .filter(lock -> lock.file().label().startsWith(directory))
+        .toList();
   }
 
   private List<LockInfo> all(Inspector inspector) {
     List<LockInfo> locks = inspector.locks(LISTED_MAX);
     if (locks.size() == LISTED_MAX) {
-      options.tell("Only the first " + Units.count(LISTED_MAX) + " locks were read; name a file to see its locks.");
+      options.tell(
+          "Only the first "
+              + Units.count(LISTED_MAX)
+              + " locks were read; name a file to see its locks.");
     }
     return locks;
   }

@@ -10,7 +10,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code distfs metrics}. */
-@Command(name = "metrics", mixinStandardHelpOptions = true, description = "Print a mount's metrics in the Prometheus text format.")
+@Command(
+    name = "metrics",
+    mixinStandardHelpOptions = true,
+    description = "Print a mount's metrics in the Prometheus text format.")
 final class MetricsCommand implements Callable<Integer> {
   @Spec private CommandSpec command = CommandSpec.create();
 

@@ -11,7 +11,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code distfs mounts}. */
-@Command(name = "mounts", mixinStandardHelpOptions = true, description = "List the sessions of all mounts and other clients.", subcommands = EvictCommand.class)
+@Command(
+    name = "mounts",
+    mixinStandardHelpOptions = true,
+    description = "List the sessions of all mounts and other clients.",
+    subcommands = EvictCommand.class)
 final class MountsCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
 
@@ -24,7 +28,9 @@ final class MountsCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (AdminClient admin = new AdminClient(options.servers())) {
       List<SessionInfo> sessions = new InspectClient(admin).inspector().mounts();
-      options.print(() -> sessions.stream().map(SessionInfo::json).toList(), () -> SessionTables.mounts(sessions));
+      options.print(
+          () -> sessions.stream().map(SessionInfo::json).toList(),
+          () -> SessionTables.mounts(sessions));
       return ExitCodes.OK;
     }
   }

@@ -37,7 +37,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code distfs top}. */
-@Command(name = "top", mixinStandardHelpOptions = true, description = {"Show the load by server and mount, or of one mount by operation, process and file.", "Calls that the kernel answers from its cache are not seen."})
+@Command(
+    name = "top",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Show the load by server and mount, or of one mount by operation, process and file.",
+      "Calls that the kernel answers from its cache are not seen."
+    })
 final class TopCommand implements Callable<Integer> {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final String CLEAR_SCREEN = "\033[H\033[2J";
@@ -56,11 +62,17 @@ final class TopCommand implements Callable<Integer> {
   /** A server's totals at one moment. */
   private record Reading(Traffic totals, long nanos) {}
 
-  @Option(names = "--interval", paramLabel = "TIME", description = "Time between updates (default: 2s).")
+  @Option(
+      names = "--interval",
+      paramLabel = "TIME",
+      description = "Time between updates (default: 2s).")
   void interval(String text) {
     Duration parsed = TimeSpan.parse(text);
-    if (parsed == null || parsed.compareTo(INTERVAL_MIN) < 0 || parsed.compareTo(LoadSample.INTERVAL_MAX) > 0) {
-      throw new ParameterException(command.commandLine(), "Invalid --interval '" + text + "': want 100ms to 1m");
+    if (parsed == null
+        || parsed.compareTo(INTERVAL_MIN) < 0
+        || parsed.compareTo(LoadSample.INTERVAL_MAX) > 0) {
+      throw new ParameterException(
+          command.commandLine(), "Invalid --interval '" + text + "': want 100ms to 1m");
     }
     interval = parsed;
   }
@@ -69,7 +81,8 @@ final class TopCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     MountControl control = point == null ? null : MountControl.of(point);
     String clear = !once && Terminal.isOutput() ? CLEAR_SCREEN : "";
-    try (AdminClient admin = new AdminClient(control == null ? options.servers() : options.servers(control.mount()))) {
+    try (AdminClient admin =
+        new AdminClient(control == null ? options.servers() : options.servers(control.mount()))) {
       do {
         TopView view = control == null ? watchCluster(admin) : watchMount(control, admin);
         options.print(view::json, () -> clear + view.text() + (once ? "" : "\n"));
@@ -104,7 +117,8 @@ final class TopCommand implements Callable<Integer> {
       Reading before = new Reading(client.load(server.address()), System.nanoTime());
       Waiting.pause(interval);
       Traffic after = client.load(server.address());
-      return new TopView.ServerLoad(server, after.perSecondSince(before.totals, System.nanoTime() - before.nanos));
+      return new TopView.ServerLoad(
+          server, after.perSecondSince(before.totals, System.nanoTime() - before.nanos));
     } catch (FsException e) {
       options.tell("Server " + server.id() + ": " + e.detail());
       return new TopView.ServerLoad(server, null);
@@ -125,7 +139,7 @@ final class TopCommand implements Callable<Integer> {
     } catch (FsException e) {
       options.tell("Paths are not shown: " + e.detail());
     }
-    return TopView.ofMount(sample, interval, inode -> paths.getOrDefault(inode, FileLocks.label(new InodeId(inode))));
+    return TopView.ofMount(
+        sample, interval, inode -> paths.getOrDefault(inode, FileLocks.label(new InodeId(inode))));
   }
 }
-

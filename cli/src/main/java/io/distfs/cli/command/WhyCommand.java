@@ -13,11 +13,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs why}. */
-@Command(name = "why", mixinStandardHelpOptions = true, description = {"Show what calls on a path are waiting for.", "Works while the mount hangs, from a working directory outside it. Exits with status 1 if a call is blocked."})
+@Command(
+    name = "why",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Show what calls on a path are waiting for.",
+      "Works while the mount hangs, from a working directory outside it. Exits with status 1 if a call is blocked."
+    })
 final class WhyCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
 
-  @Parameters(paramLabel = "PATH", description = "A file or directory; a mount point stands for all its calls.")
+  @Parameters(
+      paramLabel = "PATH",
+      description = "A file or directory; a mount point stands for all its calls.")
   private Path path = Path.of("");
 
   @Override

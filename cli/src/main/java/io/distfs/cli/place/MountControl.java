@@ -40,7 +40,8 @@ public record MountControl(LocalMount mount) {
 
   /** Watches the mount for that long. */
   public LoadSample sample(Duration interval) {
-    return ControlCodec.decodeSample(ask(MessageKind.MOUNT_LOAD, ControlCodec.encodeInterval(interval), LIMIT.plus(interval)));
+    return ControlCodec.decodeSample(
+        ask(MessageKind.MOUNT_LOAD, ControlCodec.encodeInterval(interval), LIMIT.plus(interval)));
   }
 
   private ByteBuffer ask(MessageKind kind) {
@@ -50,10 +51,15 @@ public record MountControl(LocalMount mount) {
   private ByteBuffer ask(MessageKind kind, ByteBuffer request, Duration limit) {
     Path socket = LocalMount.controlSocket(mount.device(), mount.owner());
     if (Accounts.own() != Accounts.ROOT && Accounts.own() != mount.owner()) {
-      throw new FsException(Errno.EACCES, "only root and the user who mounted may ask the mount; use sudo");
+      throw new FsException(
+          Errno.EACCES, "only root and the user who mounted may ask the mount; use sudo");
     }
     if (!Files.exists(socket)) {
-      throw new FsException(Errno.ENOENT, "the mount has no control socket " + socket + ": it is of an older version, runs in a container, or could not create it (see its log)");
+      throw new FsException(
+          Errno.ENOENT,
+          "the mount has no control socket "
+              + socket
+              + ": it is of an older version, runs in a container, or could not create it (see its log)");
     }
     return AdminCall.ask(socket, kind, request, limit);
   }

@@ -14,19 +14,47 @@ public final class SessionTables {
   private SessionTables() {}
 
   public static String mounts(List<SessionInfo> sessions) {
-    TextTable table = new TextTable("SESSION", "HOST", "MOUNT POINT", "VERSION", "STATE", "LAST SEEN", "OPEN", "LOCKS", "DIRTY");
+    TextTable table =
+        new TextTable(
+            "SESSION",
+            "HOST",
+            "MOUNT POINT",
+            "VERSION",
+            "STATE",
+            "LAST SEEN",
+            "OPEN",
+            "LOCKS",
+            "DIRTY");
     for (SessionInfo session : sessions) {
       Holder holder = session.holder();
       MountReport report = session.report();
-      table.row(Long.toString(holder.session().value()), holder.host(), holder.mountPoint().isEmpty() ? UNKNOWN : holder.mountPoint(), report == null ? UNKNOWN : Printable.of(report.version()), session.state().word(), Units.age(session.lastSeenMillis()), report == null ? UNKNOWN : Units.count(report.openFiles()), Units.count(session.locks()), report == null ? UNKNOWN : Units.bytes(report.dirtyBytes()));
+      table.row(
+          Long.toString(holder.session().value()),
+          holder.host(),
+          holder.mountPoint().isEmpty() ? UNKNOWN : holder.mountPoint(),
+          report == null ? UNKNOWN : Printable.of(report.version()),
+          session.state().word(),
+          Units.age(session.lastSeenMillis()),
+          report == null ? UNKNOWN : Units.count(report.openFiles()),
+          Units.count(session.locks()),
+          report == null ? UNKNOWN : Units.bytes(report.dirtyBytes()));
     }
     return sessions.isEmpty() ? "No mounts.\n" : table.render();
   }
 
   public static String locks(List<LockInfo> locks) {
-    TextTable table = new TextTable("PATH", "STATE", "KIND", "MODE", "BYTES", "PID", "HOST", "SESSION");
+    TextTable table =
+        new TextTable("PATH", "STATE", "KIND", "MODE", "BYTES", "PID", "HOST", "SESSION");
     for (LockInfo lock : locks) {
-      table.row(lock.file().label(), lock.waiting() ? "waiting" : "held", lock.kind(), lock.mode(), lock.range(), Integer.toString(lock.lock().pid()), lock.holder().host(), Long.toString(lock.holder().session().value()));
+      table.row(
+          lock.file().label(),
+          lock.waiting() ? "waiting" : "held",
+          lock.kind(),
+          lock.mode(),
+          lock.range(),
+          Integer.toString(lock.lock().pid()),
+          lock.holder().host(),
+          Long.toString(lock.holder().session().value()));
     }
     return locks.isEmpty() ? "No locks.\n" : table.render();
   }

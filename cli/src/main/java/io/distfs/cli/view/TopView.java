@@ -32,21 +32,28 @@ public final class TopView {
 
   public static TopView ofCluster(List<ServerLoad> servers, List<SessionInfo> sessions) {
     TopView view = new TopView();
-    var serverRows = view.section("servers", "SERVER", "ADDRESS", "REQUESTS/S", "SENT/S", "RECEIVED/S");
+    var serverRows =
+        view.section("servers", "SERVER", "ADDRESS", "REQUESTS/S", "SENT/S", "RECEIVED/S");
     for (ServerLoad load : servers) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
       row.put("id", load.server.id().value());
       row.put("address", load.server.address().toString());
       row.put("responds", load.perSecond != null);
       serverRows.add(row);
-      view.addRates(row, load.perSecond, load.server.id().toString(), load.server.address().toString());
+      view.addRates(
+          row, load.perSecond, load.server.id().toString(), load.server.address().toString());
     }
     var mountRows = view.section("mounts", "SESSION", "MOUNT", "CALLS/S", "READ/S", "WRITTEN/S");
-    Comparator<SessionInfo> busiestFirst = Comparator.comparingLong(session -> -session.perSecond().operations());
+    Comparator<SessionInfo> busiestFirst =
+        Comparator.comparingLong(session -> -session.perSecond().operations());
     for (SessionInfo session : sessions.stream().sorted(busiestFirst).toList()) {
       Holder holder = session.holder();
       mountRows.add(holder.json());
-      view.addRates(mountRows.getLast(), session.report() == null ? null : session.perSecond(), Long.toString(holder.session().value()), Printable.of(holder.name()));
+      view.addRates(
+          mountRows.getLast(),
+          session.report() == null ? null : session.perSecond(),
+          Long.toString(holder.session().value()),
+          Printable.of(holder.name()));
     }
     return view;
   }
@@ -56,13 +63,15 @@ public final class TopView {
     TopView view = new TopView();
     var operations = view.callSection("operations", "OPERATION");
     for (LoadSample.Row row : sample.operations()) {
-      operations.add(view.addCalls(row, interval, Printable.of(row.name()), Map.of("op", row.name())));
+      operations.add(
+          view.addCalls(row, interval, Printable.of(row.name()), Map.of("op", row.name())));
     }
     var processes = view.callSection("processes", "PROCESS");
     for (LoadSample.Row row : sample.processes()) {
       String command = Printable.of(row.name());
       String label = row.id() == 0 ? "(kernel and others)" : row.id() + " " + command;
-      processes.add(view.addCalls(row, interval, label, Map.of("pid", row.id(), "command", command)));
+      processes.add(
+          view.addCalls(row, interval, label, Map.of("pid", row.id(), "command", command)));
     }
     var files = view.callSection("files", "FILE");
     for (LoadSample.Row row : sample.files()) {
@@ -81,20 +90,33 @@ public final class TopView {
     return json.computeIfAbsent(key, _ -> new ArrayList<>());
   }
 
-  private Map<String, @Nullable Object> addCalls(LoadSample.Row calls, Duration interval, String label, Map<String, Object> identity) {
+  private Map<String, @Nullable Object> addCalls(
+      LoadSample.Row calls, Duration interval, String label, Map<String, Object> identity) {
     double meanMillis = calls.nanos() / NANOS_PER_MILLI / calls.traffic().operations();
     Map<String, @Nullable Object> row = new LinkedHashMap<>(new TreeMap<>(identity));
     row.put("meanMillis", meanMillis);
-    addRates(row, calls.traffic().perSecondSince(Traffic.NONE, interval.toNanos()), label, String.format(Locale.ROOT, "%.2f ms", meanMillis));
+    addRates(
+        row,
+        calls.traffic().perSecondSince(Traffic.NONE, interval.toNanos()),
+        label,
+        String.format(Locale.ROOT, "%.2f ms", meanMillis));
     return row;
   }
 
-  private void addRates(Map<String, @Nullable Object> row, @Nullable Traffic rates, String first, String second) {
+  private void addRates(
+      Map<String, @Nullable Object> row, @Nullable Traffic rates, String first, String second) {
     if (rates == null) {
       tables.getLast().row(first, second, "-", "-", "-");
     } else {
       rates.putRates(row);
-      tables.getLast().row(first, second, Units.count(rates.operations()), Units.bytes(rates.readBytes()), Units.bytes(rates.writtenBytes()));
+      tables
+          .getLast()
+          .row(
+              first,
+              second,
+              Units.count(rates.operations()),
+              Units.bytes(rates.readBytes()),
+              Units.bytes(rates.writtenBytes()));
     }
   }
 

@@ -34,11 +34,23 @@ public final class Diagnosis {
   public Diagnosis(Evidence evidence) {
     this.evidence = evidence;
     this.findings = Findings.of(evidence);
-    MountCalls calls = Objects.requireNonNullElse(evidence.calls(), new MountCalls(List.of(), List.of()));
+    MountCalls calls =
+        Objects.requireNonNullElse(evidence.calls(), new MountCalls(List.of(), List.of()));
     // The mount notices the loss of its leader only when a request times out.
     boolean leaderless = found(HealthCode.NO_LEADER.name());
-    this.waits = calls.waiting().stream().filter(this::concernsPath).map(call -> new Explained(call, leaderless ? WaitReason.LEADER : call.reason(), conflict(call))).toList();
-    this.recent = calls.recent().stream().filter(this::concernsPath).map(call -> new Explained(call, call.reason(), null)).toList();
+    this.waits =
+        calls.waiting().stream()
+            .filter(this::concernsPath)
+            .map(
+                call ->
+                    new Explained(
+                        call, leaderless ? WaitReason.LEADER : call.reason(), conflict(call)))
+            .toList();
+    this.recent =
+        calls.recent().stream()
+            .filter(this::concernsPath)
+            .map(call -> new Explained(call, call.reason(), null))
+            .toList();
   }
 
   /** Whether a call waits, or the daemon serves none at all. */
@@ -72,7 +84,10 @@ public final class Diagnosis {
     }
     return Inspector.named(List.of(file), evidence.sessions()).stream()
         .filter(lock -> !lock.waiting())
-        .filter(lock -> new HeldLock(lock.holder().session(), lock.lock()).conflictsWith(wanted.session(), wanted.lock()))
+        .filter(
+            lock ->
+                new HeldLock(lock.holder().session(), lock.lock())
+                    .conflictsWith(wanted.session(), wanted.lock()))
         .findFirst()
         .orElse(null);
   }
@@ -110,19 +125,25 @@ public final class Diagnosis {
 
   public String text() {
     StringBuilder text = new StringBuilder();
-    waits.forEach(wait -> text.append(sentence(wait, "has waited")).append(remedy(wait)).append('\n'));
+    waits.forEach(
+        wait -> text.append(sentence(wait, "has waited")).append(remedy(wait)).append('\n'));
     if (waits.isEmpty() && evidence.calls() != null) {
       text.append("No call is blocked.\n");
     }
     if (evidence.target() == null && !evidence.sessions().isEmpty()) {
-      text.append("The leader knows no file %s; symlinks on the mount are not followed.%n".formatted(Printable.of(evidence.path())));
+      text.append(
+          "The leader knows no file %s; symlinks on the mount are not followed.%n"
+              .formatted(Printable.of(evidence.path())));
     }
     if (!recent.isEmpty()) {
       text.append("\nRecent slow calls, latest first:\n");
-      recent.stream().limit(RECENT_SHOWN).forEach(call -> text.append(sentence(call, "waited").indent(2)));
+      recent.stream()
+          .limit(RECENT_SHOWN)
+          .forEach(call -> text.append(sentence(call, "waited").indent(2)));
     }
     for (HealthCheck finding : findings) {
-      text.append("%n%s: %s%n  %s%n".formatted(finding.code(), finding.message(), finding.remedy()));
+      text.append(
+          "%n%s: %s%n  %s%n".formatted(finding.code(), finding.message(), finding.remedy()));
     }
     return text.toString().stripLeading();
   }
@@ -132,11 +153,21 @@ public final class Diagnosis {
     LockInfo lock = wait.conflict;
     String awaited = wait.reason.phrase();
     if (lock != null) {
-      awaited = "a %s lock on bytes %s,%n  held by pid %d on %s".formatted(lock.mode(), lock.range(), lock.lock().pid(), lock.holder());
+      awaited =
+          "a %s lock on bytes %s,%n  held by pid %d on %s"
+              .formatted(lock.mode(), lock.range(), lock.lock().pid(), lock.holder());
     } else if (wait.reason == WaitReason.LEASE) {
       awaited += ",\n  held by the unresponsive mount " + call.leaseHolder();
     }
-    return String.format(Locale.ROOT, "%s on %s by %s %s %.1f s for %s.", Printable.of(call.op()), path(call), call.caller(), verb, call.millis() / 1e3, awaited);
+    return String.format(
+        Locale.ROOT,
+        "%s on %s by %s %s %.1f s for %s.",
+        Printable.of(call.op()),
+        path(call),
+        call.caller(),
+        verb,
+        call.millis() / 1e3,
+        awaited);
   }
 
   private static String remedy(Explained wait) {

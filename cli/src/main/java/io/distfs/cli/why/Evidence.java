@@ -18,4 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param files those that the calls concern
  * @param problems the cluster's health checks, and sources that did not respond
  */
-public record Evidence(String path, @Nullable MountCalls calls, @Nullable FileState target, Map<InodeId, FileLocks> files, List<SessionInfo> sessions, List<HealthCheck> problems) {}
+public record Evidence(
+    String path,
+    @Nullable MountCalls calls,
+    @Nullable FileState target,
+    Map<InodeId, FileLocks> files,
+    List<SessionInfo> sessions,
+    List<HealthCheck> problems) {}

@@ -27,18 +27,35 @@ final class Findings {
     for (SessionInfo session : evidence.sessions()) {
       Holder holder = session.holder();
       if (session.state() != SessionInfo.State.ACTIVE && file.leases().contains(holder.session())) {
-        findings.add(warning("LEASE_HELD", holder + " holds a lease on it and is " + session.state().word(), "Check that host, or: " + evictCommand(holder)));
+        findings.add(
+            warning(
+                "LEASE_HELD",
+                holder + " holds a lease on it and is " + session.state().word(),
+                "Check that host, or: " + evictCommand(holder)));
       }
     }
     if (file.changesHands()) {
-      findings.add(warning("LEASE_CONTENDED", "several mounts keep changing it, so each change waits for a commit", "Give each mount its own file or directory."));
+      findings.add(
+          warning(
+              "LEASE_CONTENDED",
+              "several mounts keep changing it, so each change waits for a commit",
+              "Give each mount its own file or directory."));
     }
     FileState.Layout layout = file.layout();
     if (layout.extents() >= FRAGMENTS_MIN && layout.bytes() / layout.extents() < FRAGMENT_BYTES) {
-      findings.add(warning("FRAGMENTED", "its first %s are in %s extents".formatted(Units.bytes(layout.bytes()), Units.count(layout.extents())), "Run distfs compact on it."));
+      findings.add(
+          warning(
+              "FRAGMENTED",
+              "its first %s are in %s extents"
+                  .formatted(Units.bytes(layout.bytes()), Units.count(layout.extents())),
+              "Run distfs compact on it."));
     }
     if (layout.underReplicatedBlocks() > 0) {
-      findings.add(warning("UNDER_REPLICATED", "at least " + layout.underReplicatedBlocks() + " of its blocks are under-replicated", "distfs status shows the repair."));
+      findings.add(
+          warning(
+              "UNDER_REPLICATED",
+              "at least " + layout.underReplicatedBlocks() + " of its blocks are under-replicated",
+              "distfs status shows the repair."));
     }
     return findings;
   }

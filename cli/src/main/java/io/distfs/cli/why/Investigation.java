@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a mount's daemon and its cluster in parallel. Either may hang, so whatever has arrived by the
- * deadline is used. For one use.
+ * Asks a mount's daemon and its cluster in parallel. Either may hang, so whatever has arrived by
+ * the deadline is used. For one use.
  */
 public final class Investigation {
   /** With the start of the JVM, the command then ends within 5 s. */
@@ -38,7 +38,8 @@ public final class Investigation {
 
   static final String DAEMON_UNRESPONSIVE = "DAEMON_UNRESPONSIVE";
 
-  private static final Executor THREAD_PER_SOURCE = task -> Thread.ofPlatform().daemon().start(task);
+  private static final Executor THREAD_PER_SOURCE =
+      task -> Thread.ofPlatform().daemon().start(task);
 
   private final MountControl control;
   private final AdminClient admin;
@@ -55,7 +56,10 @@ public final class Investigation {
     var calls = CompletableFuture.supplyAsync(control::calls, THREAD_PER_SOURCE);
     var health = CompletableFuture.supplyAsync(() -> HealthClient.ask(admin), THREAD_PER_SOURCE);
     var leader = CompletableFuture.runAsync(() -> askLeader(calls), THREAD_PER_SOURCE);
-    CompletableFuture.allOf(calls, health, leader).handle((_, _) -> true).completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    CompletableFuture.allOf(calls, health, leader)
+        .handle((_, _) -> true)
+        .completeOnTimeout(false, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
 
     List<HealthCheck> problems = new ArrayList<>();
     MountCalls seen = succeeded(calls) ? calls.join() : null;
@@ -66,10 +70,22 @@ public final class Investigation {
       problems.addAll(health.join().checks());
     }
     List<SessionInfo> known = sessions;
-    if (known == null && problems.stream().noneMatch(check -> check.code().equals(HealthCode.NO_LEADER.name()))) {
-      problems.add(new HealthCheck("LEADER_UNREACHABLE", Severity.CRITICAL, "cannot ask the leader: " + failure(leader).detail(), "Check the servers and the network: distfs status"));
+    if (known == null
+        && problems.stream().noneMatch(check -> check.code().equals(HealthCode.NO_LEADER.name()))) {
+      problems.add(
+          new HealthCheck(
+              "LEADER_UNREACHABLE",
+              Severity.CRITICAL,
+              "cannot ask the leader: " + failure(leader).detail(),
+              "Check the servers and the network: distfs status"));
     }
-    return new Evidence(control.mount().inside().toString(), seen, target, Map.copyOf(files), known == null ? List.of() : known, problems);
+    return new Evidence(
+        control.mount().inside().toString(),
+        seen,
+        target,
+        Map.copyOf(files),
+        known == null ? List.of() : known,
+        problems);
   }
 
   private void askLeader(CompletableFuture<MountCalls> pending) {
@@ -77,7 +93,11 @@ public final class Investigation {
     target = inspector.file(InodeId.ROOT, control.mount().entries());
     sessions = inspector.mounts();
     MountCalls calls = pending.join();
-    for (InodeId inode : Stream.concat(calls.waiting().stream(), calls.recent().stream()).map(SlowCall::inode).distinct().toList()) {
+    for (InodeId inode :
+        Stream.concat(calls.waiting().stream(), calls.recent().stream())
+            .map(SlowCall::inode)
+            .distinct()
+            .toList()) {
       FileState file = inspector.file(inode, List.of());
       if (file != null) {
         files.put(inode, file.locks());
@@ -87,8 +107,18 @@ public final class Investigation {
 
   private static HealthCheck daemonProblem(FsException failure) {
     return switch (failure.errno()) {
-      case ETIMEDOUT, EHOSTDOWN -> new HealthCheck(DAEMON_UNRESPONSIVE, Severity.CRITICAL, "the daemon of this mount is paused, overloaded or dead: " + failure.detail(), "Check its process and log. If it is gone, unmount and mount again.");
-      default -> new HealthCheck("CALLS_UNKNOWN", Severity.WARNING, failure.detail(), "distfs locks and distfs mounts show the leader's view.");
+      case ETIMEDOUT, EHOSTDOWN ->
+          new HealthCheck(
+              DAEMON_UNRESPONSIVE,
+              Severity.CRITICAL,
+              "the daemon of this mount is paused, overloaded or dead: " + failure.detail(),
+              "Check its process and log. If it is gone, unmount and mount again.");
+      default ->
+          new HealthCheck(
+              "CALLS_UNKNOWN",
+              Severity.WARNING,
+              failure.detail(),
+              "distfs locks and distfs mounts show the leader's view.");
     };
   }
 

@@ -27,21 +27,48 @@ class DiagnosisTest {
   private static final InodeId INODE = new InodeId(9);
   private static final Holder READER = new Holder(new SessionId(16), ByteString.of("web1:/mnt"));
   private static final Holder WRITER = new Holder(new SessionId(17), ByteString.of("web2:/mnt"));
-  private static final FileLocks FILE = new FileLocks(INODE, ByteString.of("/db/app"), List.of(lock(READER, 512, 901), lock(WRITER, 0, 902)), List.of());
-  private static final List<SessionInfo> SESSIONS = List.of(new SessionInfo(READER, SessionInfo.State.ACTIVE, 0, 1, null, Traffic.NONE), new SessionInfo(WRITER, SessionInfo.State.STALE, 0, 1, null, Traffic.NONE));
+  private static final FileLocks FILE =
+      new FileLocks(
+          INODE,
+          ByteString.of("/db/app"),
+          List.of(lock(READER, 512, 901), lock(WRITER, 0, 902)),
+          List.of());
+  private static final List<SessionInfo> SESSIONS =
+      List.of(
+          new SessionInfo(READER, SessionInfo.State.ACTIVE, 0, 1, null, Traffic.NONE),
+          new SessionInfo(WRITER, SessionInfo.State.STALE, 0, 1, null, Traffic.NONE));
 
   private static HeldLock lock(Holder holder, long start, int pid) {
-    return new HeldLock(holder.session(), new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, start, start + 511, pid, pid));
+    return new HeldLock(
+        holder.session(),
+        new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, start, start + 511, pid, pid));
   }
 
   private static Diagnosis withLockWaiter(String path) {
-    SlowCall call = new SlowCall("setlk", new Caller(4711, "sqlite3"), INODE, 12_000, WaitReason.LOCK, lock(READER, 0, 4711), null);
-    return new Diagnosis(new Evidence(path, new MountCalls(List.of(call), List.of()), null, Map.of(INODE, FILE), SESSIONS, List.of()));
+    SlowCall call =
+        new SlowCall(
+            "setlk",
+            new Caller(4711, "sqlite3"),
+            INODE,
+            12_000,
+            WaitReason.LOCK,
+            lock(READER, 0, 4711),
+            null);
+    return new Diagnosis(
+        new Evidence(
+            path,
+            new MountCalls(List.of(call), List.of()),
+            null,
+            Map.of(INODE, FILE),
+            SESSIONS,
+            List.of()));
   }
 
   @Test
   void holderOfTheConflictingRangeIsNamed() {
-    assertThat(withLockWaiter("/db/app").text()).startsWith("""
+    assertThat(withLockWaiter("/db/app").text())
+        .startsWith(
+            """
         setlk on /db/app by pid 4711 (sqlite3) has waited 12.0 s for a write lock on bytes 0-511,
           held by pid 902 on web2:/mnt (session 17). End that process, or: distfs mounts evict 17
         """);
@@ -55,11 +82,24 @@ class DiagnosisTest {
 
   @Test
   void findingsDescribeTheFile() {
-    assertThat(findings(new FileState(FILE, List.of(WRITER.session()), true, new FileState.Layout(1000, 4 << 20, 2)))).containsExactly("LEASE_HELD", "LEASE_CONTENDED", "FRAGMENTED", "UNDER_REPLICATED");
-    assertThat(findings(new FileState(FILE, List.of(READER.session()), false, new FileState.Layout(1000, 4L << 30, 0)))).isEmpty();
+    assertThat(
+            findings(
+                new FileState(
+                    FILE, List.of(WRITER.session()), true, new FileState.Layout(1000, 4 << 20, 2))))
+        .containsExactly("LEASE_HELD", "LEASE_CONTENDED", "FRAGMENTED", "UNDER_REPLICATED");
+    assertThat(
+            findings(
+                new FileState(
+                    FILE,
+                    List.of(READER.session()),
+                    false,
+                    new FileState.Layout(1000, 4L << 30, 0))))
+        .isEmpty();
   }
 
   private static List<String> findings(FileState file) {
-    return Findings.of(new Evidence("/db/app", null, file, Map.of(), SESSIONS, List.of())).stream().map(HealthCheck::code).toList();
+    return Findings.of(new Evidence("/db/app", null, file, Map.of(), SESSIONS, List.of())).stream()
+        .map(HealthCheck::code)
+        .toList();
   }
 }

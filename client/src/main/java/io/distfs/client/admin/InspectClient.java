@@ -37,7 +37,8 @@ public final class InspectClient {
   /** Starts or continues an eviction, over an admin socket; true once the session has ended. */
   public boolean evict(SessionId session) {
     ByteBuffer request = InspectCodec.encodeEviction(session);
-    return InspectCodec.decodeHolder(explained(() -> client.askSocket(MessageKind.EVICT, request))).isEmpty();
+    return InspectCodec.decodeHolder(explained(() -> client.askSocket(MessageKind.EVICT, request)))
+        .isEmpty();
   }
 
   private ByteBuffer ask(HostPort server, MessageKind kind, ByteBuffer request) {
@@ -48,7 +49,10 @@ public final class InspectClient {
     try {
       return call.get();
     } catch (FsException e) {
-      throw e.errno() == Errno.EOPNOTSUPP ? new FsException(e.errno(), "a server is too old for this command: upgrade all servers first", e) : e;
+      throw e.errno() == Errno.EOPNOTSUPP
+          ? new FsException(
+              e.errno(), "a server is too old for this command: upgrade all servers first", e)
+          : e;
     }
   }
 }

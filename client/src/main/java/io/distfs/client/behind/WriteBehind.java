@@ -318,7 +318,7 @@ public final class WriteBehind {
       return;
     }
     CallTrace.expect(WaitReason.COMMIT);
-pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
+    pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
   }
 
   /** What is lost whose callers cannot be told any more. */

@@ -195,16 +195,15 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  
   /** Registers the gauges of its buffers. */
-public void exportPools(Metrics metrics) {
-if (local != null) {
-local.buffers().exportTo(metrics);
-}
-}
+  public void exportPools(Metrics metrics) {
+    if (local != null) {
+      local.buffers().exportTo(metrics);
+    }
+  }
 
-/** Gives back files and threads. */
-@Override
+  /** Gives back files and threads. */
+  @Override
   public void close() {
     if (local != null) {
       local.close();

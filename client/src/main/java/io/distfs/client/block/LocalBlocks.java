@@ -15,7 +15,6 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Reply;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -335,7 +334,7 @@ final class LocalBlocks implements AutoCloseable {
     }
   }
 
-ReadBuffers buffers() {
-return buffers;
-}
+  ReadBuffers buffers() {
+    return buffers;
+  }
 }

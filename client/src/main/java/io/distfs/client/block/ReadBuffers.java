@@ -23,7 +23,7 @@ final class ReadBuffers {
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private final ClientClock clock;
-private final AtomicLong usedBytes = new AtomicLong();
+  private final AtomicLong usedBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -37,21 +37,21 @@ private final AtomicLong usedBytes = new AtomicLong();
   }
 
   void exportTo(Metrics metrics) {
-metrics.bufferPool("local-read", usedBytes::get, () -> usedBytes.get() + freeBytes());
-}
+    metrics.bufferPool("local-read", usedBytes::get, () -> usedBytes.get() + freeBytes());
+  }
 
-private long freeBytes() {
-lock.lock();
-try {
-return (long) free.size() * BYTES;
-} finally {
-lock.unlock();
-}
-}
+  private long freeBytes() {
+    lock.lock();
+    try {
+      return (long) free.size() * BYTES;
+    } finally {
+      lock.unlock();
+    }
+  }
 
-/** A buffer of whatever content, to be given back. */
+  /** A buffer of whatever content, to be given back. */
   ByteBuffer take() {
-usedBytes.addAndGet(BYTES);
+    usedBytes.addAndGet(BYTES);
     ByteBuffer buffer;
     lock.lock();
     try {
@@ -68,7 +68,7 @@ usedBytes.addAndGet(BYTES);
 
   /** Nobody uses the buffer any more. */
   void giveBack(ByteBuffer buffer) {
-usedBytes.addAndGet(-BYTES);
+    usedBytes.addAndGet(-BYTES);
     lock.lock();
     try {
       if (free.size() < KEPT_MAX) {

@@ -15,25 +15,25 @@ public final class BlockCache {
   private static final int SHARDS_MAX = 16;
 
   private final BlockCacheShard[] shards;
-private final long capacityBytes;
+  private final long capacityBytes;
 
   /** A cache of at most so many bytes; memory is taken as it is needed. */
   public BlockCache(long bytesMax) {
     int pages = (int) Math.min(Integer.MAX_VALUE, bytesMax / PAGE_BYTES);
     int count = Math.max(1, Math.min(SHARDS_MAX, pages / 16));
     this.capacityBytes = bytesMax;
-this.shards = new BlockCacheShard[count];
+    this.shards = new BlockCacheShard[count];
     for (int i = 0; i < count; i++) {
       shards[i] = new BlockCacheShard(Math.max(1, pages / count));
     }
   }
 
   /** The most that it holds. */
-public long capacityBytes() {
-return capacityBytes;
-}
+  public long capacityBytes() {
+    return capacityBytes;
+  }
 
-/**
+  /**
    * Copies bytes from an offset on into the destination, as far as they are here without a gap.
    *
    * @return how many, 0 if the first is missing

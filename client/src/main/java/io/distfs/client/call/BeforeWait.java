@@ -21,7 +21,7 @@ public final class BeforeWait {
   /** This thread is about to wait. */
   public static void waiting() {
     CallTrace.waiting();
-Runnable action = ACTION.get();
+    Runnable action = ACTION.get();
     if (action != null) {
       action.run();
     }

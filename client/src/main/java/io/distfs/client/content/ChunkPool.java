@@ -114,7 +114,7 @@ public final class ChunkPool {
 
   private void awaitFreed(int count) {
     CallTrace.expect(WaitReason.BUFFER);
-BeforeWait.waiting();
+    BeforeWait.waiting();
     boolean interrupted = Thread.interrupted();
     lock.lock();
     try {

@@ -66,7 +66,7 @@ final class BufferedFiles {
 
   /** Returns when nothing is overdue. ETIMEDOUT. */
   void awaitOverdue() {
-CallTrace.expect(WaitReason.BUFFER);
+    CallTrace.expect(WaitReason.BUFFER);
     overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
   }
 
@@ -86,10 +86,10 @@ CallTrace.expect(WaitReason.BUFFER);
   }
 
   long dirtyBytes() {
-return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
-}
+    return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+  }
 
-/** Begins to flush all of them. */
+  /** Begins to flush all of them. */
   void flushSoon() {
     files.forEach(OpenInode::flushSoon);
   }

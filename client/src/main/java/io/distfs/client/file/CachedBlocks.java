@@ -62,7 +62,7 @@ public final class CachedBlocks implements AutoCloseable {
       long began = System.nanoTime();
       if (got == 0) {
         CallTrace.expect(WaitReason.BLOCK_READ);
-got = copyAhead(block, at, destination);
+        got = copyAhead(block, at, destination);
       }
       if (got == 0) {
         got = readMissing(block, at, destination, sequential, patienceSince(began));
@@ -72,11 +72,11 @@ got = copyAhead(block, at, destination);
   }
 
   void exportPools(Metrics metrics) {
-metrics.bufferPool("block-cache", cache::allocatedBytes, cache::capacityBytes);
-client.exportPools(metrics);
-}
+    metrics.bufferPool("block-cache", cache::allocatedBytes, cache::capacityBytes);
+    client.exportPools(metrics);
+  }
 
-/** As {@link BlockClient#announce}. */
+  /** As {@link BlockClient#announce}. */
   public void announce(List<BlockInfo> soon, Supplier<List<BlockInfo>> later) {
     client.announce(soon, later);
   }

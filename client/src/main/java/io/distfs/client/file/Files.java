@@ -538,24 +538,24 @@ public final class Files {
     return pool.allocatedBytes();
   }
 
-/** Written bytes that are still in the write buffers. */
-public long dirtyBytes() {
-return buffered.dirtyBytes();
-}
+  /** Written bytes that are still in the write buffers. */
+  public long dirtyBytes() {
+    return buffered.dirtyBytes();
+  }
 
-/** How many losses were reported. */
-public long lossCount() {
-return unsaved.count();
-}
+  /** How many losses were reported. */
+  public long lossCount() {
+    return unsaved.count();
+  }
 
-/** Whether an upload is waiting for the servers to free space. */
-public boolean waitsForSpace() {
-return space.isWaiting();
-}
+  /** Whether an upload is waiting for the servers to free space. */
+  public boolean waitsForSpace() {
+    return space.isWaiting();
+  }
 
-/** Registers the gauges of the buffers and the block cache. */
-public void exportPools(Metrics metrics) {
-metrics.bufferPool("write", pool::usedBytes, parts.settings()::writeBufferBytes);
-parts.cached().exportPools(metrics);
-}
+  /** Registers the gauges of the buffers and the block cache. */
+  public void exportPools(Metrics metrics) {
+    metrics.bufferPool("write", pool::usedBytes, parts.settings()::writeBufferBytes);
+    parts.cached().exportPools(metrics);
+  }
 }

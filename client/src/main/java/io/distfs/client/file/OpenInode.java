@@ -292,7 +292,10 @@ final class OpenInode implements WriteBehind.Gathering {
     for (FlushBatch next = content.firstBatch();
         next != null && !all.isDone();
         next = content.firstBatch()) {
-CallTrace.expect(next.bytes() > parts.settings().inlineBytesMax() ? WaitReason.BLOCK_WRITE : WaitReason.COMMIT);
+      CallTrace.expect(
+          next.bytes() > parts.settings().inlineBytesMax()
+              ? WaitReason.BLOCK_WRITE
+              : WaitReason.COMMIT);
       if (outlastsOutages() || next.isPatient()) {
         parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
       } else {
@@ -308,7 +311,7 @@ CallTrace.expect(next.bytes() > parts.settings().inlineBytesMax() ? WaitReason.B
         next != null && content.dirtyBytes() >= bytes;
         next = content.firstBatch()) {
       CallTrace.expect(WaitReason.BUFFER);
-parts.metadata().awaitDirty(next.over(), "earlier writes to inode " + inode());
+      parts.metadata().awaitDirty(next.over(), "earlier writes to inode " + inode());
     }
   }
 

@@ -18,7 +18,7 @@ final class SpaceWait {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final ClientClock clock;
-private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger waiting = new AtomicInteger();
 
   /** Until then this client has freed something lately. */
   private volatile @Nullable Deadline freed;
@@ -56,15 +56,15 @@ private final AtomicInteger waiting = new AtomicInteger();
       return false;
     }
     waiting.incrementAndGet();
-try {
-Waiting.pause(PAUSE);
-} finally {
-waiting.decrementAndGet();
-}
-return true;
-}
+    try {
+      Waiting.pause(PAUSE);
+    } finally {
+      waiting.decrementAndGet();
+    }
+    return true;
+  }
 
-boolean isWaiting() {
-return waiting.get() > 0;
-}
+  boolean isWaiting() {
+    return waiting.get() > 0;
+  }
 }

@@ -19,7 +19,7 @@ public final class Unsaved {
   private static final int LINES_MAX = 1000;
 
   private final LongAdder count = new LongAdder();
-private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
   private final List<String> lines = new ArrayList<>();
@@ -38,7 +38,7 @@ private final ReentrantLock lock = new ReentrantLock();
   /** Names something else that is lost. */
   public void add(String line) {
     LOG.error("{}", line);
-count.increment();
+    count.increment();
     lock.lock();
     try {
       if (lines.size() < LINES_MAX) {
@@ -59,8 +59,8 @@ count.increment();
     }
   }
 
-/** How many losses were added, including those beyond the lines kept. */
-public long count() {
-return count.sum();
-}
+  /** How many losses were added, including those beyond the lines kept. */
+  public long count() {
+    return count.sum();
+  }
 }

@@ -166,7 +166,7 @@ final class LeaderFinder {
                 + lastFailure);
       }
       CallTrace.expect(WaitReason.LEADER);
-Waiting.pause(end.leftAtMost(ROUND_PAUSE));
+      Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     }
   }
 
@@ -230,7 +230,7 @@ Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     HostPort found = null;
     try {
       CallTrace.expect(WaitReason.LEADER);
-found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
+      found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
     } catch (FsException late) {
       lastFailure = Reasons.of(late);
     }

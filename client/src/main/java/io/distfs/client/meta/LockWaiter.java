@@ -71,7 +71,7 @@ public final class LockWaiter {
       return AwaitLock.Verdict.WAITING;
     }
     CallTrace.expect(new HeldLock(wish.session(), wish.lock()));
-try {
+    try {
       return Waiting.interruptiblyOn(
           calls.awaitLock(leader, wish, ATTEMPT_LIMIT), ATTEMPT_LIMIT.plusSeconds(1), "lock");
     } catch (NotLeaderException e) {

@@ -364,7 +364,7 @@ public final class MetadataClient implements AutoCloseable {
         continue;
       }
       CallTrace.expect(WaitReason.COMMIT);
-Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), what);
+      Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), what);
       if (!(outcome.result() instanceof Result.SessionGone)
           || !session.isReplaceable()
           || end.passed()) {
@@ -386,7 +386,7 @@ Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), wh
   /** As {@link #await} for what has no deadline: it ends with its outcome, or with the session. */
   public Result awaitPatiently(CompletableFuture<Outcome> submitted, String what) {
     CallTrace.expect(WaitReason.COMMIT);
-Waiting.until(submitted.handle((_, _) -> null));
+    Waiting.until(submitted.handle((_, _) -> null));
     return await(submitted, what);
   }
 
@@ -418,7 +418,7 @@ Waiting.until(submitted.handle((_, _) -> null));
   /** Waits for what becomes of a submitted mutation, whatever its errno. */
   public Outcome outcome(CompletableFuture<Outcome> submitted, String what) {
     CallTrace.expect(WaitReason.COMMIT);
-return Waiting.on(submitted, deadline.plus(GRACE), what);
+    return Waiting.on(submitted, deadline.plus(GRACE), what);
   }
 
   /** Which versions of contents this client has made. */

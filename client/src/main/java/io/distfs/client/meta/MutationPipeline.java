@@ -405,7 +405,7 @@ final class MutationPipeline {
   @GuardedBy("lock")
   private void awaitChange() {
     CallTrace.expect(WaitReason.COMMIT);
-BeforeWait.waiting();
+    BeforeWait.waiting();
     boolean interrupted = Thread.interrupted();
     try {
       // Short rounds, because the deadline is told by a clock that tests move by hand.

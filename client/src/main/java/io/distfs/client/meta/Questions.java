@@ -43,7 +43,7 @@ final class Questions {
     int backoffMillis = BACKOFF_MILLIS_FIRST;
     while (true) {
       HostPort leader = leaders.await(end);
-CallTrace.expect(WaitReason.QUERY);
+      CallTrace.expect(WaitReason.QUERY);
       FsException failure;
       try {
         Duration limit = end.leftAtMost(ATTEMPT_LIMIT);

@@ -195,6 +195,17 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public OpenFile openNameless(InodeId inode, int openFlags, Credentials credentials) {
+    return log.logged(
+        () -> inner.openNameless(inode, openFlags, credentials),
+        file -> AccessLog.DONE,
+        "open",
+        inode,
+        AccessLog.hex(openFlags),
+        "unlinked");
+  }
+
+  @Override
   public OpenFile open(InodeId inode, int openFlags, Credentials credentials) {
     return log.logged(
         () -> inner.open(inode, openFlags, credentials),

@@ -65,7 +65,8 @@ public final class DistfsClient {
   public static Vfs connect(ClientSettings settings) {
     return connect(
         settings,
-        new Outside(calls(settings, transport(settings)), new RingPlacement(), ClientClock.system()),
+        new Outside(
+            calls(settings, transport(settings)), new RingPlacement(), ClientClock.system()),
         MetadataClient::connect);
   }
 
@@ -76,18 +77,23 @@ public final class DistfsClient {
    * @param onWait told why, once, where this takes more than a moment
    */
   public static Vfs connect(ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
-return connectMonitored(settings, silenceMax, onWait).vfs();
-}
+    return connectMonitored(settings, silenceMax, onWait).vfs();
+  }
 
-/** A client and the way to monitor it; not part of the supported API. */
-public record Monitored(Vfs vfs, ClientProbe probe) {}
+  /** A client and the way to monitor it; not part of the supported API. */
+  public record Monitored(Vfs vfs, ClientProbe probe) {}
 
-/** As {@link #connect(ClientSettings, Duration, Consumer)}, for the mount daemon. */
-public static Monitored connectMonitored(ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
-NettyRpcClient rpc = transport(settings);
-DistfsVfs vfs = connect(settings, new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system()), metadata -> metadata.connect(silenceMax, onWait));
-return new Monitored(vfs, vfs.probe(rpc));
-}
+  /** As {@link #connect(ClientSettings, Duration, Consumer)}, for the mount daemon. */
+  public static Monitored connectMonitored(
+      ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
+    NettyRpcClient rpc = transport(settings);
+    DistfsVfs vfs =
+        connect(
+            settings,
+            new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system()),
+            metadata -> metadata.connect(silenceMax, onWait));
+    return new Monitored(vfs, vfs.probe(rpc));
+  }
 
   private static List<HostPort> seeds(ClientSettings settings) {
     Machine machine = settings.machine();
@@ -98,13 +104,14 @@ return new Monitored(vfs, vfs.probe(rpc));
     Machine machine = settings.machine();
     ServerTrust trust = ServerTrust.user(settings.serverUser());
     return machine == null
-        ? new NettyRpcClient(Identity.client(), trust) : new NettyRpcClient(Identity.client(), trust, machine::tls);
-}
+        ? new NettyRpcClient(Identity.client(), trust)
+        : new NettyRpcClient(Identity.client(), trust, machine::tls);
+  }
 
-private static ServerCalls calls(ClientSettings settings, NettyRpcClient rpc) {
-Machine machine = settings.machine();
-return machine == null ? new RpcServerCalls(rpc) : new RpcServerCalls(rpc, machine::heard);
-}
+  private static ServerCalls calls(ClientSettings settings, NettyRpcClient rpc) {
+    Machine machine = settings.machine();
+    return machine == null ? new RpcServerCalls(rpc) : new RpcServerCalls(rpc, machine::heard);
+  }
 
   /** As {@link #connect(ClientSettings)} over given calls, which it takes over. */
   static Vfs connect(

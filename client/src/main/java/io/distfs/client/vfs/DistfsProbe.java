@@ -20,12 +20,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** The {@link ClientProbe} of a client that talks to real servers. */
-record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, LongSupplier openFiles) implements ClientProbe {
+record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, LongSupplier openFiles)
+    implements ClientProbe {
   @Override
   public void exportTo(Metrics metrics) {
-    metrics.gauge("mount_open_files", "Open files and directories.", () -> (double) openFiles.getAsLong());
-    metrics.gauge("mount_dirty_bytes", "Written bytes in the write buffer.", () -> (double) files.dirtyBytes());
-    metrics.totals("mount_lost_changes_total", "Acknowledged changes that could not be delivered.", List.of(), out -> out.add((double) files.lossCount()));
+    metrics.gauge(
+        "mount_open_files", "Open files and directories.", () -> (double) openFiles.getAsLong());
+    metrics.gauge(
+        "mount_dirty_bytes",
+        "Written bytes in the write buffer.",
+        () -> (double) files.dirtyBytes());
+    metrics.totals(
+        "mount_lost_changes_total",
+        "Acknowledged changes that could not be delivered.",
+        List.of(),
+        out -> out.add((double) files.lossCount()));
     files.exportPools(metrics);
   }
 
@@ -56,7 +65,16 @@ record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, Lon
     if (leader == null || session == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    MountReport report = new MountReport(session.id(), ProductVersion.number(), totals, openFiles.getAsLong(), files.dirtyBytes(), files.lossCount());
-    return rpc.question(leader, MessageKind.MOUNT_REPORT, InspectCodec.encodeReport(report), MountReport.PERIOD).thenApply(InspectCodec::decodeHolder);
+    MountReport report =
+        new MountReport(
+            session.id(),
+            ProductVersion.number(),
+            totals,
+            openFiles.getAsLong(),
+            files.dirtyBytes(),
+            files.lossCount());
+    return rpc.question(
+            leader, MessageKind.MOUNT_REPORT, InspectCodec.encodeReport(report), MountReport.PERIOD)
+        .thenApply(InspectCodec::decodeHolder);
   }
 }

@@ -110,10 +110,10 @@ final class DistfsVfs implements Vfs {
   record ClosingParts(ClientClock clock, Duration deadline, Runnable onClosed) {}
 
   ClientProbe probe(NettyRpcClient rpc) {
-return new DistfsProbe(rpc, metadata, files, limit::count);
-}
+    return new DistfsProbe(rpc, metadata, files, limit::count);
+  }
 
-@Override
+  @Override
   public Attributes lookup(InodeId parent, FileName name) {
     return merged(refusedOpens.lookup(parent, name));
   }

@@ -29,7 +29,7 @@ final class FileCalls {
     boolean counts = destination.hasRemaining();
     int count = files.read(handle.descriptor(), offset, destination);
     CallTrace.transferred(count, 0);
-if (counts) {
+    if (counts) {
       wasRead(handle);
     }
     return count;
@@ -60,7 +60,7 @@ if (counts) {
       handle.requireChangeable();
     }
     int written = files.write(handle.descriptor(), offset, source, taken);
-CallTrace.transferred(0, written);
+    CallTrace.transferred(0, written);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;
   }
@@ -72,7 +72,7 @@ CallTrace.transferred(0, written);
     }
     handle.requireChangeable();
     CallTrace.transferred(0, source.remaining());
-files.writeBack(handle.descriptor(), offset, source);
+    files.writeBack(handle.descriptor(), offset, source);
   }
 
   void allocate(Vfs.OpenFile file, int mode, long offset, long length) {

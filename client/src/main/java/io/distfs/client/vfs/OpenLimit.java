@@ -42,7 +42,7 @@ final class OpenLimit {
     int _ = open.decrementAndGet();
   }
 
-long count() {
-return open.get();
-}
+  long count() {
+    return open.get();
+  }
 }

@@ -123,14 +123,15 @@ public final class MappedIo implements AutoCloseable {
       retry(request, slot, mustSucceed, operation);
       return;
     }
-    threads.execute(CallTrace.handOff(
-        () -> {
-          try {
-            retry(request, slot, mustSucceed, operation);
-          } finally {
-            deferred.release();
-          }
-        }));
+    threads.execute(
+        CallTrace.handOff(
+            () -> {
+              try {
+                retry(request, slot, mustSucceed, operation);
+              } finally {
+                deferred.release();
+              }
+            }));
   }
 
   private void retry(

@@ -28,6 +28,7 @@ public final class RacingOpens {
   private static final int OWNER_READ = 0400;
   private static final int OWNER_WRITE = 0200;
   private static final int SET_IDS = 06000;
+  private static final int STICKY = 01000;
 
   private final Vfs vfs;
   private final boolean unshared;
@@ -58,7 +59,7 @@ public final class RacingOpens {
 
   /**
    * As {@link Vfs#create}. The kernel checks no permissions on the result, so a file that another
-   * mount created first is opened here only for root or its owner.
+   * mount created first is opened here only if the mode bits settle that.
    *
    * @param onRefused receives any other such file, before ESTALE sends the kernel back to check it
    */
@@ -89,14 +90,27 @@ public final class RacingOpens {
     }
   }
 
-  /** For the owner, neither ACLs nor groups nor fs.protected_regular matter. */
-  private static boolean isPermitted(Attributes file, Create call) {
+  /**
+   * For the owner, neither ACLs nor groups nor fs.protected_regular matter. For anybody else they
+   * do not if the file has no ACL, both other classes have access, and the directory is not sticky.
+   */
+  private boolean isPermitted(Attributes file, Create call) {
     int access = call.flags & O_ACCMODE;
     boolean writes = access != O_RDONLY || (call.flags & O_TRUNC) != 0;
     int needed = (access == O_WRONLY ? 0 : OWNER_READ) | (writes ? OWNER_WRITE : 0);
-    return file.type() == FileType.REGULAR
-        && (call.caller.isRoot()
-            || (file.uid() == call.caller.uid() && (file.mode() & (needed | SET_IDS)) == needed));
+    if (file.type() != FileType.REGULAR) {
+      return false;
+    }
+    if (call.caller.isRoot()) {
+      return true;
+    }
+    if (file.uid() == call.caller.uid()) {
+      return (file.mode() & (needed | SET_IDS)) == needed;
+    }
+    int groupAndOthers = (needed >> 3) | (needed >> 6);
+    return file.bare()
+        && (file.mode() & (groupAndOthers | SET_IDS)) == groupAndOthers
+        && (vfs.getAttributes(call.parent).mode() & STICKY) == 0;
   }
 
   private static <T> @Nullable T unless(Errno gone, Supplier<T> step) {

@@ -70,7 +70,8 @@ public final class MountAssembly {
     requireOutside(point, embedded);
     if (embedded == null) {
       List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
-      DistfsClient.Monitored client = connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
+      DistfsClient.Monitored client =
+          connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
       return withServers(settings, point, servers, client, null);
     }
     EmbeddedServer server =
@@ -80,7 +81,11 @@ public final class MountAssembly {
             cause -> embeddedFailed(embedded.data(), point, cause));
     try {
       List<HostPort> itself = List.of(embedded.listen());
-      DistfsClient.Monitored client = DistfsClient.connectMonitored(clientSettings(settings, itself, point), settings.config().get(MountKeys.OPERATION_DEADLINE), LOG::debug);
+      DistfsClient.Monitored client =
+          DistfsClient.connectMonitored(
+              clientSettings(settings, itself, point),
+              settings.config().get(MountKeys.OPERATION_DEADLINE),
+              LOG::debug);
       return withServers(settings, point, itself, client, server);
     } catch (RuntimeException e) {
       server.close();
@@ -146,20 +151,28 @@ public final class MountAssembly {
   }
 
   private static RunningMount withServers(
-      MountSettings settings, Path point, List<HostPort> servers, DistfsClient.Monitored client, @Nullable EmbeddedServer server) {
+      MountSettings settings,
+      Path point,
+      List<HostPort> servers,
+      DistfsClient.Monitored client,
+      @Nullable EmbeddedServer server) {
     MountSettings.Embedded embedded = settings.embedded();
     Vfs vfs = settings.accessLog() == null ? client.vfs() : new AccessLoggedVfs(client.vfs());
-MountMonitoring monitoring = null;
+    MountMonitoring monitoring = null;
     Duration deadline = settings.config().get(MountKeys.OPERATION_DEADLINE);
     try {
       if (embedded != null) {
         TopFolder.giveToMaker(vfs, embedded.data());
       }
       monitoring = monitoring(settings, client.probe(), server);
-monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
-FuseAdapter fuse = open(fuseSettings(settings, servers, point), settings.config(), vfs, monitoring.calls());
+      monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
+      FuseAdapter fuse =
+          open(fuseSettings(settings, servers, point), settings.config(), vfs, monitoring.calls());
       RunningMount mount =
-          new RunningMount(point, new RunningMount.Parts(fuse, vfs, deadline, server == null ? () -> {} : server::close, monitoring));
+          new RunningMount(
+              point,
+              new RunningMount.Parts(
+                  fuse, vfs, deadline, server == null ? () -> {} : server::close, monitoring));
       awaitAnswer(point);
       KernelReadahead.raise(
           point,
@@ -170,24 +183,25 @@ FuseAdapter fuse = open(fuseSettings(settings, servers, point), settings.config(
       return mount;
     } catch (RuntimeException e) {
       if (monitoring != null) {
-monitoring.close();
-}
-vfs.close(GIVE_UP_MAX);
+        monitoring.close();
+      }
+      vfs.close(GIVE_UP_MAX);
       throw e;
     }
   }
 
-  private static MountMonitoring monitoring(MountSettings settings, ClientProbe client, @Nullable EmbeddedServer server) {
-HttpSettings http = settings.http(settings.config());
-if (server != null) { // which already measures the requests of this process
-return new MountMonitoring(client, server.metrics(), http, server.routes());
-}
-Metrics metrics = new Metrics();
-client.measureWith(new RpcMetrics(metrics));
-return new MountMonitoring(client, metrics, http, Map.of());
-}
+  private static MountMonitoring monitoring(
+      MountSettings settings, ClientProbe client, @Nullable EmbeddedServer server) {
+    HttpSettings http = settings.http(settings.config());
+    if (server != null) { // which already measures the requests of this process
+      return new MountMonitoring(client, server.metrics(), http, server.routes());
+    }
+    Metrics metrics = new Metrics();
+    client.measureWith(new RpcMetrics(metrics));
+    return new MountMonitoring(client, metrics, http, Map.of());
+  }
 
-private static FuseAdapter open(FuseSettings fuse, Config config, Vfs vfs, CallMonitor calls) {
+  private static FuseAdapter open(FuseSettings fuse, Config config, Vfs vfs, CallMonitor calls) {
     return switch (config.get(MountKeys.ADAPTER)) {
       case DIRECT -> DirectMount.open(fuse, vfs, calls);
       case JNR -> FuseMount.open(fuse, vfs, calls);

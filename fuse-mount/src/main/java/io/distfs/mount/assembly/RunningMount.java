@@ -44,7 +44,12 @@ public final class RunningMount {
    * @param flushTimeout how long the last flush may go on without anything being saved
    * @param server stops the embedded server, if there is one
    */
-  record Parts(FuseAdapter fuse, Vfs vfs, Duration flushTimeout, Runnable server, MountMonitoring monitoring) {}
+  record Parts(
+      FuseAdapter fuse,
+      Vfs vfs,
+      Duration flushTimeout,
+      Runnable server,
+      MountMonitoring monitoring) {}
 
   RunningMount(Path point, Parts parts) {
     this.point = point;
@@ -52,13 +57,13 @@ public final class RunningMount {
     this.parts = parts;
     this.watch = KillWatch.of(device);
     this.report = device == null ? null : ExitReport.create(device);
-parts.monitoring().mounted(device);
-}
+    parts.monitoring().mounted(device);
+  }
 
-/** How it is observed. */
-public MountMonitoring monitoring() {
-return parts.monitoring();
-}
+  /** How it is observed. */
+  public MountMonitoring monitoring() {
+    return parts.monitoring();
+  }
 
   /**
    * Waits until somebody unmounts, and ends.
@@ -124,7 +129,7 @@ return parts.monitoring();
       LOG.error("not saved: {}", line);
     }
     parts.monitoring().close();
-parts.server().run();
+    parts.server().run();
     if (hasFailed()) {
       LOG.error(
           "the daemon of {} stopped without an unmount; calls fail until it is" + " unmounted",

@@ -76,7 +76,8 @@ final class MountRun {
     log.open();
     level(settings.config());
     CompletableFuture<RunningMount> starting = new CompletableFuture<>();
-Hangup.answer(new Reload(settings.config(), reader, MountKeys.LIVE, config -> reload(config, starting)));
+    Hangup.answer(
+        new Reload(settings.config(), reader, MountKeys.LIVE, config -> reload(config, starting)));
     if (settings.accessLog() != null) {
       MountLogging.accessToFile(AccessLoggedVfs.LOGGER_NAME, settings.accessLog());
     }
@@ -106,13 +107,13 @@ Hangup.answer(new Reload(settings.config(), reader, MountKeys.LIVE, config -> re
   }
 
   private void reload(Config config, Future<RunningMount> mount) {
-if (mount.state() == Future.State.SUCCESS) {
-mount.resultNow().monitoring().reload(config.get(MountKeys.SLOW_CALL), settings.http(config));
-}
-level(config);
-}
+    if (mount.state() == Future.State.SUCCESS) {
+      mount.resultNow().monitoring().reload(config.get(MountKeys.SLOW_CALL), settings.http(config));
+    }
+    level(config);
+  }
 
-private static void level(Config config) {
+  private static void level(Config config) {
     ProgramLog.verbosity(config.get(MountKeys.LOG_LEVEL));
   }
 

@@ -207,15 +207,24 @@ public final class MountKeys {
           "Log level: error, warn, info or debug. Reloaded on SIGHUP.");
 
   /** From when on a call is logged. */
-public static final ConfigKey<Duration> SLOW_CALL = ConfigKey.of("slow-call", ConfigType.duration(Duration.ofMillis(1), Duration.ofHours(1)), "1s", "Log calls that take this long, with what they waited for. Reloaded on SIGHUP.");
+  public static final ConfigKey<Duration> SLOW_CALL =
+      ConfigKey.of(
+          "slow-call",
+          ConfigType.duration(Duration.ofMillis(1), Duration.ofHours(1)),
+          "1s",
+          "Log calls that take this long, with what they waited for. Reloaded on SIGHUP.");
 
-/** Where metrics and probes are served. */
-public static final ConfigKey<String> HTTP = HttpKeys.address("auto", "HOST:PORT for metrics and probes, or off; auto is off, except with --embedded: 127.0.0.1 and the port of --listen plus 1000.");
+  /** Where metrics and probes are served. */
+  public static final ConfigKey<String> HTTP =
+      HttpKeys.address(
+          "auto",
+          "HOST:PORT for metrics and probes, or off; auto is off, except with --embedded: 127.0.0.1 and the port of --listen plus 1000.");
 
-/** Those that SIGHUP reloads. */
-public static final List<ConfigKey<?>> LIVE = List.of(LOG_LEVEL, SLOW_CALL, HttpKeys.TOKEN_FILE, HttpKeys.CERTIFICATE, HttpKeys.KEY);
+  /** Those that SIGHUP reloads. */
+  public static final List<ConfigKey<?>> LIVE =
+      List.of(LOG_LEVEL, SLOW_CALL, HttpKeys.TOKEN_FILE, HttpKeys.CERTIFICATE, HttpKeys.KEY);
 
-/** All of them. */
+  /** All of them. */
   public static final ConfigSchema SCHEMA =
       ConfigSchema.of(
           SERVERS,
@@ -238,7 +247,13 @@ public static final List<ConfigKey<?>> LIVE = List.of(LOG_LEVEL, SLOW_CALL, Http
           RESCUE_DIRECTORY,
           ACCESS_TIME,
           LOG_FILE,
-          LOG_LEVEL, SLOW_CALL, HTTP, HttpKeys.TOKEN_FILE, HttpKeys.CERTIFICATE, HttpKeys.KEY, HttpKeys.PLAIN);
+          LOG_LEVEL,
+          SLOW_CALL,
+          HTTP,
+          HttpKeys.TOKEN_FILE,
+          HttpKeys.CERTIFICATE,
+          HttpKeys.KEY,
+          HttpKeys.PLAIN);
 
   private MountKeys() {}
 

@@ -36,8 +36,8 @@ public record MountSettings(
    */
   public record Embedded(Path data, HostPort listen) {}
 
-/** The HTTP settings of this or a reloaded configuration; null if HTTP is off. */
-public @Nullable HttpSettings http(Config values) {
-return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());
-}
+  /** The HTTP settings of this or a reloaded configuration; null if HTTP is off. */
+  public @Nullable HttpSettings http(Config values) {
+    return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());
+  }
 }

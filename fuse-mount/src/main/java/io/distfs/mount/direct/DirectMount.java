@@ -36,7 +36,8 @@ public final class DirectMount implements FuseAdapter {
   private final LeasedKernel leased;
   private final MappedIo mapped;
 
-  private DirectMount(Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs, CallMonitor calls) {
+  private DirectMount(
+      Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs, CallMonitor calls) {
     this.device = device;
     ShortReplies shortReplies = new ShortReplies(device);
     this.killed =
@@ -68,20 +69,22 @@ public final class DirectMount implements FuseAdapter {
                 mapped,
                 new RacingOpens(vfs, settings),
                 new RefusedCreates()));
-    this.workers = new Workers(device, exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
-}
+    this.workers =
+        new Workers(
+            device, exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
+  }
 
-private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {
-calls.begin(exchange.opcode(), exchange.pid(), exchange.nodeNumber());
-try {
-dispatcher.handle(exchange);
-} catch (RuntimeException | Error e) {
-CallTrace.failed(Errno.EIO); // the worker responds
-throw e;
-} finally {
-CallTrace.end();
-}
-}
+  private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {
+    calls.begin(exchange.opcode(), exchange.pid(), exchange.nodeNumber());
+    try {
+      dispatcher.handle(exchange);
+    } catch (RuntimeException | Error e) {
+      CallTrace.failed(Errno.EIO); // the worker responds
+      throw e;
+    } finally {
+      CallTrace.end();
+    }
+  }
 
   /**
    * Mounts; requests are answered when this returns.
@@ -89,11 +92,11 @@ CallTrace.end();
    * @throws FsException with what stood in the way
    */
   public static DirectMount open(FuseSettings settings, Vfs vfs) {
-return open(settings, vfs, new CallMonitor(new Metrics()));
-}
+    return open(settings, vfs, new CallMonitor(new Metrics()));
+  }
 
-/** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
-public static DirectMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
+  /** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
+  public static DirectMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     Device device = Mounter.forThisUser().mount(settings);
     boolean agreed = false;
     try {
@@ -104,7 +107,7 @@ public static DirectMount open(FuseSettings settings, Vfs vfs, CallMonitor calls
           negotiation.requestBytes() >> 10,
           negotiation.features());
       DirectMount mount = new DirectMount(device, negotiation, settings, vfs, calls);
-mount.workers.start();
+      mount.workers.start();
       agreed = true;
       return mount;
     } finally {

@@ -112,11 +112,11 @@ final class Exchange {
   }
 
   /** As {@link #node}, but 0 for a request about none. */
-long nodeNumber() {
-return request.longAt(NODE);
-}
+  long nodeNumber() {
+    return request.longAt(NODE);
+  }
 
-/** The inode the request is about. */
+  /** The inode the request is about. */
   InodeId node() {
     return new InodeId(request.longAt(NODE));
   }
@@ -229,7 +229,7 @@ return request.longAt(NODE);
   }
 
   void error(Errno errno) {
-CallTrace.failed(errno);
+    CallTrace.failed(errno);
     boolean _ = send(-errno.number(), 0);
   }
 

@@ -57,7 +57,9 @@ final class LockWaits {
     KilledCallers.Slot slot = killed.slot();
     slot.begin(unique, pid, KilledCallers.Asks.ELSE);
     Thread thread =
-        Thread.ofVirtual().name("lock-" + unique).unstarted(CallTrace.handOff(() -> run(unique, slot, wish)));
+        Thread.ofVirtual()
+            .name("lock-" + unique)
+            .unstarted(CallTrace.handOff(() -> run(unique, slot, wish)));
     waiting.put(unique, thread);
     boolean started = false;
     try {

@@ -33,7 +33,7 @@ final class ShortReplies {
   }
 
   boolean send(long unique, Errno errno, byte[] body) {
-CallTrace.failed(errno);
+    CallTrace.failed(errno);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(OUT_HEADER.byteSize() + body.length, Long.BYTES);
       message.asSlice(OUT_HEADER.byteSize()).copyFrom(MemorySegment.ofArray(body));

@@ -71,7 +71,9 @@ public final class FuseMount implements FuseAdapter {
         new SessionLoop(
             new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
             locks,
-            killed, calls, settings.threads());
+            killed,
+            calls,
+            settings.threads());
     vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
   }
 
@@ -81,17 +83,17 @@ public final class FuseMount implements FuseAdapter {
    * @throws FsException with what went wrong; libfuse's own words are on standard error
    */
   public static FuseMount open(FuseSettings settings, Vfs vfs) {
-return open(settings, vfs, new CallMonitor(new Metrics()));
-}
+    return open(settings, vfs, new CallMonitor(new Metrics()));
+  }
 
-/** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
-public static FuseMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
+  /** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
+  public static FuseMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     if (settings.usesBlockDevice()) {
       throw new FsException(
           Errno.EINVAL, "-o blkdev needs the direct adapter; leave out --adapter jnr");
     }
     FuseMount mount = new FuseMount(settings, vfs, calls);
-mount.loop.start();
+    mount.loop.start();
     return mount;
   }
 

@@ -71,7 +71,7 @@ final class Replies {
   }
 
   void error(long request, Errno errno) {
-CallTrace.failed(errno);
+    CallTrace.failed(errno);
     sent(fuse.fuse_reply_err(request, errno.number()));
   }
 

@@ -16,19 +16,19 @@ final class RequestHeader {
   private static final int INTERRUPT = 36;
   private static final long OPCODE = 4;
   private static final long UNIQUE = 8;
-private static final long NODE = 16;
+  private static final long NODE = 16;
   private static final long PID = 32;
   private static final long BODY = 40;
 
   private RequestHeader() {}
 
-static int opcode(long request) {
-return Memory.getInt(request + OPCODE);
-}
+  static int opcode(long request) {
+    return Memory.getInt(request + OPCODE);
+  }
 
-static long node(long request) {
-return Memory.getLong(request + NODE);
-}
+  static long node(long request) {
+    return Memory.getLong(request + NODE);
+  }
 
   /** The kernel's number of the request, never given twice. */
   static long unique(long request) {

@@ -37,7 +37,7 @@ final class SessionLoop {
 
   private final Session session;
   private final KilledCallers killed;
-private final CallMonitor calls;
+  private final CallMonitor calls;
   private final LockThreads locks;
   private final int threadCount;
   private final AtomicInteger threads;
@@ -58,11 +58,16 @@ private final CallMonitor calls;
    */
   record Session(LibFuse fuse, long address, long channel, List<Object> keptAlive) {}
 
-  SessionLoop(Session session, LockThreads locks, KilledCallers killed, CallMonitor calls, int threadCount) {
+  SessionLoop(
+      Session session,
+      LockThreads locks,
+      KilledCallers killed,
+      CallMonitor calls,
+      int threadCount) {
     this.session = session;
     this.locks = locks;
     this.killed = killed;
-this.calls = calls;
+    this.calls = calls;
     this.threadCount = threadCount;
     this.threads = new AtomicInteger(threadCount);
   }
@@ -170,13 +175,14 @@ this.calls = calls;
     }
     long unique = RequestHeader.unique(request);
     CurrentRequest.begin(unique);
-calls.begin(RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));
+    calls.begin(
+        RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));
     slot.begin(unique, RequestHeader.pid(request), RequestHeader.asks(request));
     try {
       session.fuse().fuse_session_process(session.address(), request, bytes, session.channel());
     } finally {
       slot.end();
-CallTrace.end();
+      CallTrace.end();
     }
   }
 

@@ -21,7 +21,18 @@ final class CallMetrics {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /** The cache that can answer an operation. */
-  private static final Map<String, String> CACHES = Map.of("lookup", "entry", "getattr", "attribute", "readdir", "directory", "getxattr", "xattr", "read", "block");
+  private static final Map<String, String> CACHES =
+      Map.of(
+          "lookup",
+          "entry",
+          "getattr",
+          "attribute",
+          "readdir",
+          "directory",
+          "getxattr",
+          "xattr",
+          "read",
+          "block");
 
   private final Family<Timer> durations;
   private final Family<LongAdder> errors;
@@ -30,21 +41,39 @@ final class CallMetrics {
   private final LongAdder readBytes;
   private final LongAdder writtenBytes;
   private final Map<WaitReason, LongAdder> waitNanos = new EnumMap<>(WaitReason.class);
-  private final AtomicReferenceArray<@Nullable Instruments> byOpcode = new AtomicReferenceArray<>(OperationNames.OPCODE_LIMIT);
+  private final AtomicReferenceArray<@Nullable Instruments> byOpcode =
+      new AtomicReferenceArray<>(OperationNames.OPCODE_LIMIT);
 
   /** Those of one operation, kept so that a call need not look them up by label. */
-  private record Instruments(Timer duration, @Nullable LongAdder hits, @Nullable LongAdder misses, Map<Errno, LongAdder> errors) {}
+  private record Instruments(
+      Timer duration,
+      @Nullable LongAdder hits,
+      @Nullable LongAdder misses,
+      Map<Errno, LongAdder> errors) {}
 
   CallMetrics(Metrics metrics) {
-    durations = metrics.timers("mount_operation_duration_seconds", "Time to serve a FUSE request.", "op");
+    durations =
+        metrics.timers("mount_operation_duration_seconds", "Time to serve a FUSE request.", "op");
     errors = metrics.counters("mount_errors_total", "FUSE requests that failed.", "op", "errno");
-    cacheRequests = metrics.counters("mount_cache_requests_total", "FUSE requests that a cache did or did not answer.", "cache", "result");
+    cacheRequests =
+        metrics.counters(
+            "mount_cache_requests_total",
+            "FUSE requests that a cache did or did not answer.",
+            "cache",
+            "result");
     readBytes = metrics.counters("mount_read_bytes_total", "Bytes read by the kernel.").of();
-    writtenBytes = metrics.counters("mount_written_bytes_total", "Bytes written by the kernel.").of();
+    writtenBytes =
+        metrics.counters("mount_written_bytes_total", "Bytes written by the kernel.").of();
     for (WaitReason reason : WaitReason.values()) {
       waitNanos.put(reason, new LongAdder());
     }
-    metrics.totals("mount_wait_seconds_total", "Time that finished calls spent waiting.", List.of("reason"), out -> waitNanos.forEach((reason, nanos) -> out.add(nanos.doubleValue() / NANOS_PER_SECOND, reason.word())));
+    metrics.totals(
+        "mount_wait_seconds_total",
+        "Time that finished calls spent waiting.",
+        List.of("reason"),
+        out ->
+            waitNanos.forEach(
+                (reason, nanos) -> out.add(nanos.doubleValue() / NANOS_PER_SECOND, reason.word())));
   }
 
   void ended(CallTrace call, long nanos) {
@@ -59,7 +88,11 @@ final class CallMetrics {
       cache.increment();
     }
     if (call.errno() != Errno.OK) {
-      instruments.errors.computeIfAbsent(call.errno(), errno -> errors.of(OperationNames.of(call.operation()), errno.name())).increment();
+      instruments
+          .errors
+          .computeIfAbsent(
+              call.errno(), errno -> errors.of(OperationNames.of(call.operation()), errno.name()))
+          .increment();
     }
   }
 
@@ -76,7 +109,12 @@ final class CallMetrics {
     if (known == null) {
       String name = OperationNames.of(opcode);
       String cache = CACHES.get(name);
-      known = new Instruments(durations.of(name), cache == null ? null : cacheRequests.of(cache, "hit"), cache == null ? null : cacheRequests.of(cache, "miss"), new ConcurrentHashMap<>());
+      known =
+          new Instruments(
+              durations.of(name),
+              cache == null ? null : cacheRequests.of(cache, "hit"),
+              cache == null ? null : cacheRequests.of(cache, "miss"),
+              new ConcurrentHashMap<>());
       byOpcode.set(opcode, known);
     }
     return known;

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the calls of one mount. A call is listed only once it waits, so a fast one costs two clock
- * readings and some counters. Thread-safe.
+ * Watches the calls of one mount. A call is listed only once it waits, so a fast one costs two
+ * clock readings and some counters. Thread-safe.
  */
 public final class CallMonitor implements CallTrace.Listener {
   private static final Duration SLOW_DEFAULT = Duration.ofSeconds(1);
@@ -34,7 +34,9 @@ public final class CallMonitor implements CallTrace.Listener {
   /** Shorter waits are ordinary round trips. */
   private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** How long a call may take to end after its obstacle was last seen, and still be blamed on it. */
+  /**
+   * How long a call may take to end after its obstacle was last seen, and still be blamed on it.
+   */
   private static final long CAUSE_VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int LISTED_MAX = 256;
@@ -107,7 +109,10 @@ public final class CallMonitor implements CallTrace.Listener {
     Wait wait = Objects.requireNonNullElseGet(waiting.remove(call), Wait::new);
     waits.forEach((reason, spent) -> metrics.waited(wait.reason(reason), spent));
     if (nanos >= slowNanos) {
-      WaitReason longest = waits.isEmpty() ? WaitReason.OTHER : Collections.max(waits.entrySet(), Map.Entry.comparingByValue()).getKey();
+      WaitReason longest =
+          waits.isEmpty()
+              ? WaitReason.OTHER
+              : Collections.max(waits.entrySet(), Map.Entry.comparingByValue()).getKey();
       slowCalls.add(describe(call, wait, longest));
     }
   }
@@ -127,7 +132,8 @@ public final class CallMonitor implements CallTrace.Listener {
 
   /** Whether a call is blocked for a reason that only the leader may know. */
   boolean waitsForServers() {
-    return waiting.keySet().stream().anyMatch(call -> isBlocked(call) && call.waitingFor() != WaitReason.LOCK);
+    return waiting.keySet().stream()
+        .anyMatch(call -> isBlocked(call) && call.waitingFor() != WaitReason.LOCK);
   }
 
   MountCalls calls() {
@@ -156,7 +162,8 @@ public final class CallMonitor implements CallTrace.Listener {
   }
 
   private boolean isBlocked(CallTrace call) {
-    return call.waitingFor() == WaitReason.LOCK || call.ageNanos() >= Math.min(BLOCKED_NANOS, slowNanos);
+    return call.waitingFor() == WaitReason.LOCK
+        || call.ageNanos() >= Math.min(BLOCKED_NANOS, slowNanos);
   }
 
   private static Caller caller(CallTrace call, Wait wait) {
@@ -167,6 +174,13 @@ public final class CallMonitor implements CallTrace.Listener {
   private static SlowCall describe(CallTrace call, Wait wait, WaitReason apparent) {
     WaitReason reason = wait.reason(apparent);
     Cause cause = wait.cause;
-    return new SlowCall(OperationNames.of(call.operation()), caller(call, wait), call.inode() == 0 ? InodeId.ROOT : new InodeId(call.inode()), TimeUnit.NANOSECONDS.toMillis(call.ageNanos()), reason, reason == WaitReason.LOCK ? call.wantedLock() : null, reason == WaitReason.LEASE && cause != null ? cause.holder : null);
+    return new SlowCall(
+        OperationNames.of(call.operation()),
+        caller(call, wait),
+        call.inode() == 0 ? InodeId.ROOT : new InodeId(call.inode()),
+        TimeUnit.NANOSECONDS.toMillis(call.ageNanos()),
+        reason,
+        reason == WaitReason.LOCK ? call.wantedLock() : null,
+        reason == WaitReason.LEASE && cause != null ? cause.holder : null);
   }
 }

@@ -39,7 +39,9 @@ final class ControlSocket implements AutoCloseable {
    * belong to a new mount with the same device number.
    */
   ControlSocket(Path path, CallMonitor calls, Metrics metrics) throws IOException {
-    Files.createDirectories(path.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Files.createDirectories(
+        path.getParent(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     this.path = path;
     Path bound = Path.of(path + "." + ProcessHandle.current().pid());
     this.socket = AdminSocket.bind(bound, Identity.client(), handlers(calls, metrics));
@@ -71,17 +73,22 @@ final class ControlSocket implements AutoCloseable {
     request.payload().close();
     long millis = ControlCodec.decodeInterval(request.header()).toMillis();
     var end = new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-    LaterReply.send("sampling the load", calls.watchUntil(end).thenApply(ControlCodec::encodeSample), responder);
+    LaterReply.send(
+        "sampling the load",
+        calls.watchUntil(end).thenApply(ControlCodec::encodeSample),
+        responder);
   }
 
   private static String threadDump() {
     StringBuilder text = new StringBuilder();
-    Thread.getAllStackTraces().forEach((thread, stack) -> {
-      text.append("\"%s\" %s%n".formatted(thread.getName(), thread.getState()));
-      for (StackTraceElement frame : stack) {
-        text.append("\tat ").append(frame).append('\n');
-      }
-    });
+    Thread.getAllStackTraces()
+        .forEach(
+            (thread, stack) -> {
+              text.append("\"%s\" %s%n".formatted(thread.getName(), thread.getState()));
+              for (StackTraceElement frame : stack) {
+                text.append("\tat ").append(frame).append('\n');
+              }
+            });
     return text.toString();
   }
 

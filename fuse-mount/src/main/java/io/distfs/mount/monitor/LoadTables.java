@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Sums calls by operation, process and file for one interval of {@code distfs top}. Thread-safe. */
+/**
+ * Sums calls by operation, process and file for one interval of {@code distfs top}. Thread-safe.
+ */
 final class LoadTables {
   /** Further threads and files share the row with ID 0. */
   static final int KEYS_MAX = 4096;
@@ -23,7 +25,9 @@ final class LoadTables {
 
   /** Looks a caller up while it waits for its response, and so still exists. */
   Caller identify(int thread) {
-    return callers.size() < KEYS_MAX ? callers.computeIfAbsent(thread, Processes::of) : callers.getOrDefault(thread, Caller.UNKNOWN);
+    return callers.size() < KEYS_MAX
+        ? callers.computeIfAbsent(thread, Processes::of)
+        : callers.getOrDefault(thread, Caller.UNKNOWN);
   }
 
   void add(CallTrace call, long nanos) {
@@ -32,7 +36,10 @@ final class LoadTables {
     long inode = files.size() < KEYS_MAX || files.containsKey(call.inode()) ? call.inode() : 0;
     Traffic traffic = call.traffic();
     operations.merge(op, new LoadSample.Row(0, op, traffic, nanos), LoadSample.Row::plus);
-    processes.merge(caller.pid(), new LoadSample.Row(caller.pid(), caller.command(), traffic, nanos), LoadSample.Row::plus);
+    processes.merge(
+        caller.pid(),
+        new LoadSample.Row(caller.pid(), caller.command(), traffic, nanos),
+        LoadSample.Row::plus);
     files.merge(inode, new LoadSample.Row(inode, "", traffic, nanos), LoadSample.Row::plus);
   }
 
@@ -41,6 +48,9 @@ final class LoadTables {
   }
 
   private static List<LoadSample.Row> busiest(Map<?, LoadSample.Row> table) {
-    return table.values().stream().sorted(Comparator.comparingLong(LoadSample.Row::nanos).reversed()).limit(ROWS_MAX).toList();
+    return table.values().stream()
+        .sorted(Comparator.comparingLong(LoadSample.Row::nanos).reversed())
+        .limit(ROWS_MAX)
+        .toList();
   }
 }

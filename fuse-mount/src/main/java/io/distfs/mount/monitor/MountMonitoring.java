@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything by which one mount is observed: metrics, reports, control socket and HTTP. Thread-safe. */
+/**
+ * Everything by which one mount is observed: metrics, reports, control socket and HTTP.
+ * Thread-safe.
+ */
 public final class MountMonitoring implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MountMonitoring.class);
 
@@ -28,7 +31,9 @@ public final class MountMonitoring implements AutoCloseable {
   private final CallMonitor calls;
   private final MountReporter reporter;
   private final @Nullable WebServer web;
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("distfs-monitor").factory());
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("distfs-monitor").factory());
   private volatile @Nullable ControlSocket control;
 
   /**
@@ -37,7 +42,11 @@ public final class MountMonitoring implements AutoCloseable {
    * @param serverRoutes those of an embedded server, whose metrics the given ones then are
    * @throws FsException if the HTTP settings are unsafe or unusable
    */
-  public MountMonitoring(ClientProbe client, Metrics metrics, @Nullable HttpSettings http, Map<String, Route> serverRoutes) {
+  public MountMonitoring(
+      ClientProbe client,
+      Metrics metrics,
+      @Nullable HttpSettings http,
+      Map<String, Route> serverRoutes) {
     this.metrics = metrics;
     this.calls = new CallMonitor(metrics);
     this.reporter = new MountReporter(client, calls);
@@ -54,12 +63,16 @@ public final class MountMonitoring implements AutoCloseable {
 
   /** The filesystem is mounted, as the device {@code major:minor} if that is known. */
   public void mounted(@Nullable String device) {
-    var _ = timer.scheduleWithFixedDelay(reporter, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            reporter, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
     if (device != null) {
       try {
-        control = new ControlSocket(LocalMount.controlSocket(device, Accounts.own()), calls, metrics);
+        control =
+            new ControlSocket(LocalMount.controlSocket(device, Accounts.own()), calls, metrics);
       } catch (IOException | FsException e) {
-        LOG.info("no control socket, so distfs why and top cannot see this mount: {}", e.toString());
+        LOG.info(
+            "no control socket, so distfs why and top cannot see this mount: {}", e.toString());
       }
     }
   }

@@ -61,7 +61,8 @@ final class MountReporter implements Runnable {
     if (leaderless) {
       calls.inspect(new CallMonitor.Cause(WaitReason.LEADER, null, now));
     } else {
-      calls.inspect(client.waitsForSpace() ? new CallMonitor.Cause(WaitReason.SPACE, null, now) : null);
+      calls.inspect(
+          client.waitsForSpace() ? new CallMonitor.Cause(WaitReason.SPACE, null, now) : null);
     }
     boolean isDue = now - dueNanos >= 0 || calls.waitsForServers();
     if (isDue && now - refusedUntilNanos >= 0 && !inFlight.get()) {
@@ -73,13 +74,16 @@ final class MountReporter implements Runnable {
   }
 
   private void blame(Optional<Holder> blocker) {
-    blocker.ifPresent(holder -> calls.inspect(new CallMonitor.Cause(WaitReason.LEASE, holder, System.nanoTime())));
+    blocker.ifPresent(
+        holder ->
+            calls.inspect(new CallMonitor.Cause(WaitReason.LEASE, holder, System.nanoTime())));
   }
 
   private void ended(@Nullable Throwable failure) {
     if (failure != null) {
       LOG.debug("the leader did not take a report: {}", failure.toString());
-      if (Waiting.failure(failure) instanceof FsException known && known.errno() == Errno.EOPNOTSUPP) {
+      if (Waiting.failure(failure) instanceof FsException known
+          && known.errno() == Errno.EOPNOTSUPP) {
         refusedUntilNanos = System.nanoTime() + REFUSED_PAUSE.toNanos();
       }
     }

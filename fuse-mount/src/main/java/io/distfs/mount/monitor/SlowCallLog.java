@@ -23,7 +23,15 @@ final class SlowCallLog {
   void add(SlowCall call) {
     int number = keep(call);
     if (number <= LINES_PER_MINUTE) {
-      LOG.info("slow call: {} of inode {} by {} took {} ms, waiting for {}{}{}", call.op(), call.inode(), call.caller(), call.millis(), call.reason().phrase(), call.leaseHolder() == null ? "" : " held by " + call.leaseHolder(), number == LINES_PER_MINUTE ? "; distfs why shows the rest of this minute" : "");
+      LOG.info(
+          "slow call: {} of inode {} by {} took {} ms, waiting for {}{}{}",
+          call.op(),
+          call.inode(),
+          call.caller(),
+          call.millis(),
+          call.reason().phrase(),
+          call.leaseHolder() == null ? "" : " held by " + call.leaseHolder(),
+          number == LINES_PER_MINUTE ? "; distfs why shows the rest of this minute" : "");
     }
   }
 

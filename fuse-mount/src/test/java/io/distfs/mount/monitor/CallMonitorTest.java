@@ -31,8 +31,16 @@ class CallMonitorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"QUERY, LEASE, LEASE", "LOCK, LEASE, LOCK", "BLOCK_READ, LEASE, BLOCK_READ", "COMMIT, LEADER, LEADER", "BLOCK_WRITE, SPACE, SPACE", "QUERY, SPACE, QUERY"})
-  void waitIsBlamedOnAnObstacleThatCanExplainIt(WaitReason apparent, WaitReason obstacle, WaitReason shown) {
+  @CsvSource({
+    "QUERY, LEASE, LEASE",
+    "LOCK, LEASE, LOCK",
+    "BLOCK_READ, LEASE, BLOCK_READ",
+    "COMMIT, LEADER, LEADER",
+    "BLOCK_WRITE, SPACE, SPACE",
+    "QUERY, SPACE, QUERY"
+  })
+  void waitIsBlamedOnAnObstacleThatCanExplainIt(
+      WaitReason apparent, WaitReason obstacle, WaitReason shown) {
     monitor.begin(LOOKUP, 0, 5);
     CallTrace.expect(apparent);
     CallTrace.waiting();
@@ -55,7 +63,10 @@ class CallMonitorTest {
     rest.run();
 
     assertThat(monitor.totals().operations()).isOne();
-    assertThat(metrics.scrape()).contains("distfs_mount_errors_total{errno=\"ENOENT\",op=\"lookup\"} 1", "distfs_mount_cache_requests_total{cache=\"entry\",result=\"hit\"} 1");
+    assertThat(metrics.scrape())
+        .contains(
+            "distfs_mount_errors_total{errno=\"ENOENT\",op=\"lookup\"} 1",
+            "distfs_mount_cache_requests_total{cache=\"entry\",result=\"hit\"} 1");
   }
 
   @Test
@@ -69,6 +80,7 @@ class CallMonitorTest {
     end.complete(null);
 
     assertThat(monitor.calls().recent()).hasSize(SlowCallLog.KEPT_MAX);
-    assertThat(sample.join().files()).anyMatch(row -> row.id() == 0 && row.traffic().operations() == 4 * LoadTables.KEYS_MAX);
+    assertThat(sample.join().files())
+        .anyMatch(row -> row.id() == 0 && row.traffic().operations() == 4 * LoadTables.KEYS_MAX);
   }
 }

@@ -65,11 +65,11 @@ public final class LockQueue<T> {
   }
 
   /** The locks that are wanted on an inode, in order of arrival. */
-public List<HeldLock> waiters(InodeId inode) {
-return byInode.getOrDefault(inode, Map.of()).values().stream().map(LockWait::wanted).toList();
-}
+  public List<HeldLock> waiters(InodeId inode) {
+    return byInode.getOrDefault(inode, Map.of()).values().stream().map(LockWait::wanted).toList();
+  }
 
-/** Whether somebody waits for a lock on this inode. */
+  /** Whether somebody waits for a lock on this inode. */
   public boolean isWaitedFor(InodeId inode) {
     return byInode.containsKey(inode);
   }

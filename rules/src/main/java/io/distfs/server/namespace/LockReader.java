@@ -20,20 +20,20 @@ public final class LockReader {
   /** Whether a granted lock keeps the session from having this one. */
   public static boolean inTheWay(HeldLock held, SessionId session, FileLock wish) {
     return held.conflictsWith(session, wish);
-}
+  }
 
-/** The locked inode with the lowest number above the given one, or null. */
-public static @Nullable InodeId nextLocked(MetaReader reader, long after) {
-try (MetaReader.Cursor cursor = reader.scan(Table.LOCK, Keys.of(after + 1), Keys.END)) {
-return cursor.next() ? new InodeId(Keys.numberAt(cursor.key(), 0)) : null;
-}
-}
+  /** The locked inode with the lowest number above the given one, or null. */
+  public static @Nullable InodeId nextLocked(MetaReader reader, long after) {
+    try (MetaReader.Cursor cursor = reader.scan(Table.LOCK, Keys.of(after + 1), Keys.END)) {
+      return cursor.next() ? new InodeId(Keys.numberAt(cursor.key(), 0)) : null;
+    }
+  }
 
-/** How many locks a session holds. */
-public static long countOf(MetaReader reader, SessionId session) {
-byte[] count = reader.get(Table.LOCK_COUNT, Keys.of(session.value()));
-return count == null ? 0 : NumberCodec.decode(count);
-}
+  /** How many locks a session holds. */
+  public static long countOf(MetaReader reader, SessionId session) {
+    byte[] count = reader.get(Table.LOCK_COUNT, Keys.of(session.value()));
+    return count == null ? 0 : NumberCodec.decode(count);
+  }
 
   static List<LockRow> rows(MetaReader reader, InodeId inode) {
     return rows(reader, Keys.of(inode), Keys.after(inode));

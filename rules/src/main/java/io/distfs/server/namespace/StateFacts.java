@@ -186,12 +186,15 @@ public final class StateFacts {
   }
 
   /** One live session, or null. */
-public @Nullable SessionIdentity session(SessionId session) {
-byte[] value = records.reader().get(Table.SESSION, Keys.tagged(Keys.SESSION_IDENTITY_TAG, session.value()));
-return value == null ? null : SessionIdentity.decode(session, value);
-}
+  public @Nullable SessionIdentity session(SessionId session) {
+    byte[] value =
+        records
+            .reader()
+            .get(Table.SESSION, Keys.tagged(Keys.SESSION_IDENTITY_TAG, session.value()));
+    return value == null ? null : SessionIdentity.decode(session, value);
+  }
 
-/** All live sessions, in order; at most {@link Limits#SESSIONS_MAX}. */
+  /** All live sessions, in order; at most {@link Limits#SESSIONS_MAX}. */
   public List<SessionIdentity> sessions() {
     List<SessionIdentity> sessions = new ArrayList<>();
     byte[] from = Keys.tagged(Keys.SESSION_IDENTITY_TAG, 0);

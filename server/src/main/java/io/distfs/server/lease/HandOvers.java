@@ -46,11 +46,11 @@ final class HandOvers {
   }
 
   boolean changesHands(InodeId inode, long nowNanos) {
-Last known = of(inode);
-return known != null && known.handOvers > 0 && known.isRecent(nowNanos);
-}
+    Last known = of(inode);
+    return known != null && known.handOvers > 0 && known.isRecent(nowNanos);
+  }
 
-/** Somebody had a use for a write lease. */
+  /** Somebody had a use for a write lease. */
   void changedAhead(InodeId inode) {
     if (of(inode) != null) {
       last[place(inode)] = null;

@@ -66,7 +66,7 @@ public final class LeaseTable {
   private final HandOvers handOvers = new HandOvers();
   private final DeletedSnapshots deletedSnapshots = new DeletedSnapshots();
   private final Blockers blockers = new Blockers();
-private final Outbox outbox;
+  private final Outbox outbox;
 
   /** Who is about to change an inode: nobody else gets a lease of it for a while. */
   private final Wishes wishes = new Wishes(WANTED_NANOS);
@@ -203,7 +203,7 @@ private final Outbox outbox;
         shared = false;
         contended.add(writer);
         blockers.note(by, writer, sessions.get(writer), nowNanos);
-askers.note(inode, by, nowNanos);
+        askers.note(inode, by, nowNanos);
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
     }
@@ -272,27 +272,27 @@ askers.note(inode, by, nowNanos);
   }
 
   /** The late session whose lease a request of this one has just waited for, or null. */
-public @Nullable SessionId blockerOf(SessionId waiter) {
-return blockers.of(waiter);
-}
+  public @Nullable SessionId blockerOf(SessionId waiter) {
+    return blockers.of(waiter);
+  }
 
-/** The sessions with a read or write lease of an inode. */
-public List<SessionId> holdersOf(InodeId inode) {
-Set<SessionId> found = new TreeSet<>();
-holders.forEach(inode, holder -> found.add(Objects.requireNonNull(byHolder.get(holder)).id));
-SessionId writer = writers.other(SessionId.SYSTEM, inode);
-if (writer != null) {
-found.add(writer);
-}
-return List.copyOf(found);
-}
+  /** The sessions with a read or write lease of an inode. */
+  public List<SessionId> holdersOf(InodeId inode) {
+    Set<SessionId> found = new TreeSet<>();
+    holders.forEach(inode, holder -> found.add(Objects.requireNonNull(byHolder.get(holder)).id));
+    SessionId writer = writers.other(SessionId.SYSTEM, inode);
+    if (writer != null) {
+      found.add(writer);
+    }
+    return List.copyOf(found);
+  }
 
-/** Whether different sessions have just changed an inode one after the other. */
-public boolean changesHands(InodeId inode, long nowNanos) {
-return handOvers.changesHands(inode, nowNanos);
-}
+  /** Whether different sessions have just changed an inode one after the other. */
+  public boolean changesHands(InodeId inode, long nowNanos) {
+    return handOvers.changesHands(inode, nowNanos);
+  }
 
-/** A session is over, and believes nothing. */
+  /** A session is over, and believes nothing. */
   public void end(SessionId id) {
     unconfirmed.remove(id);
     writers.clean(id, Long.MAX_VALUE);
@@ -326,7 +326,7 @@ return handOvers.changesHands(inode, nowNanos);
     believed.tick(nowNanos);
     wishes.tick(nowNanos);
     askers.tick(nowNanos);
-blockers.tick(nowNanos);
+    blockers.tick(nowNanos);
     if (holders.size() > leasesMax / 8 * 7) {
       swept = holders.forSome(swept, SWEPT_PLACES, dropping(nowNanos));
     }
@@ -470,9 +470,9 @@ blockers.tick(nowNanos);
           inode,
           holder -> {
             LeaseSession reader = byHolder.get(holder);
-if (reader != null && !reader.id.equals(by)) {
-blockers.note(by, reader.id, reader, nowNanos);
-outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos);
+            if (reader != null && !reader.id.equals(by)) {
+              blockers.note(by, reader.id, reader, nowNanos);
+              outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos);
             }
           });
       SessionId writer = writers.other(by, inode);
@@ -481,7 +481,7 @@ outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos);
           contended.add(writer);
         }
         blockers.note(by, writer, sessions.get(writer), nowNanos);
-outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
+        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }
   }

@@ -52,7 +52,11 @@ final class FileInspection {
     InodeId inode = resolve(request);
     List<SessionId> holders = leases.with(table -> table.holdersOf(inode));
     Boolean changesHands = leases.with(table -> table.changesHands(inode, nowNanos));
-    return new FileState(locksOf(inode), holders == null ? List.of() : holders, changesHands != null && changesHands, layout(inode));
+    return new FileState(
+        locksOf(inode),
+        holders == null ? List.of() : holders,
+        changesHands != null && changesHands,
+        layout(inode));
   }
 
   private InodeId resolve(InspectRequest.OneFile request) {
@@ -68,15 +72,24 @@ final class FileInspection {
   }
 
   private FileLocks locksOf(InodeId inode) {
-    ByteString path = query(new Query.GetPath(inode)) instanceof Answer.Bytes found ? found.bytes() : ByteString.EMPTY;
+    ByteString path =
+        query(new Query.GetPath(inode)) instanceof Answer.Bytes found
+            ? found.bytes()
+            : ByteString.EMPTY;
     return new FileLocks(inode, path, LockReader.held(snapshot, inode), locks.waiters(inode));
   }
 
   private FileState.Layout layout(InodeId inode) {
-    if (!(query(new Query.GetFileMap(inode, 0, Long.MAX_VALUE).includingCompressed()) instanceof Answer.Map(FileMap map))) {
+    if (!(query(new Query.GetFileMap(inode, 0, Long.MAX_VALUE).includingCompressed())
+        instanceof Answer.Map(FileMap map))) {
       return FileState.Layout.EMPTY;
     }
-    return new FileState.Layout(map.segments().size(), map.segments().stream().mapToLong(segment -> segment.end() - segment.offset()).sum(), map.blocks().stream().filter(block -> block.servers().size() < block.replicasWanted()).count());
+    return new FileState.Layout(
+        map.segments().size(),
+        map.segments().stream().mapToLong(segment -> segment.end() - segment.offset()).sum(),
+        map.blocks().stream()
+            .filter(block -> block.servers().size() < block.replicasWanted())
+            .count());
   }
 
   private Answer query(Query query) {

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shows sessions, locks and leases to administrators, takes the mounts' reports, and evicts
- * sessions. It recalls no lease, so it responds while a mount hangs. Thread-safe; handlers never block.
+ * sessions. It recalls no lease, so it responds while a mount hangs. Thread-safe; handlers never
+ * block.
  */
 public final class InspectService {
   private static final Logger LOG = LoggerFactory.getLogger(InspectService.class);
@@ -44,12 +45,14 @@ public final class InspectService {
   private final ReadGate gate;
   private final MountReports reports = new MountReports();
 
-  public InspectService(MetadataService.Parts parts, MetadataService metadata, LockService locks, Metrics metrics) {
+  public InspectService(
+      MetadataService.Parts parts, MetadataService metadata, LockService locks, Metrics metrics) {
     this.parts = parts;
     this.locks = locks;
     this.watch = metadata.watch();
     this.leases = metadata.leases().leases();
-    this.gate = new ReadGate(parts.raft(), parts.state()::snapshot, parts.readers(), parts.nanoClock());
+    this.gate =
+        new ReadGate(parts.raft(), parts.state()::snapshot, parts.readers(), parts.nanoClock());
     reports.exportTo(metrics);
   }
 
@@ -63,8 +66,10 @@ public final class InspectService {
   private ByteBuffer respond(InspectRequest request, MetaStore.Snapshot snapshot) {
     FileInspection files = new FileInspection(snapshot, locks);
     return switch (request) {
-      case InspectRequest.Sessions page -> InspectCodec.encodeSessions(sessions(snapshot, page.after()));
-      case InspectRequest.LockedFiles page -> InspectCodec.encodeLocks(files.lockedFiles(page.after()));
+      case InspectRequest.Sessions page ->
+          InspectCodec.encodeSessions(sessions(snapshot, page.after()));
+      case InspectRequest.LockedFiles page ->
+          InspectCodec.encodeLocks(files.lockedFiles(page.after()));
       case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases, now()));
     };
   }
@@ -78,9 +83,17 @@ public final class InspectService {
       SessionId id = identity.session();
       if (id.compareTo(after) > 0 && page.size() < PAGE_SESSIONS) {
         long silentMillis = silentMillis(id, stale.get(id));
-        boolean isLate = silentMillis >= UNRESPONSIVE_MILLIS || (late != null && late.containsKey(id));
+        boolean isLate =
+            silentMillis >= UNRESPONSIVE_MILLIS || (late != null && late.containsKey(id));
         MountReports.Entry entry = reports.of(id);
-        page.add(new SessionInfo(new Holder(id, identity.client()), state(id, isLate), silentMillis, LockReader.countOf(snapshot, id), entry == null ? null : entry.report(), entry == null ? Traffic.NONE : entry.perSecond(now())));
+        page.add(
+            new SessionInfo(
+                new Holder(id, identity.client()),
+                state(id, isLate),
+                silentMillis,
+                LockReader.countOf(snapshot, id),
+                entry == null ? null : entry.report(),
+                entry == null ? Traffic.NONE : entry.perSecond(now())));
       }
     }
     return page;
@@ -92,7 +105,8 @@ public final class InspectService {
     if (staleSince == null || !watch.isStale(session)) {
       return millis;
     }
-    return Math.max(millis, TimeUnit.SECONDS.toMillis(parts.clock().get().seconds() - staleSince.seconds()));
+    return Math.max(
+        millis, TimeUnit.SECONDS.toMillis(parts.clock().get().seconds() - staleSince.seconds()));
   }
 
   private SessionInfo.State state(SessionId session, boolean isLate) {
@@ -124,9 +138,9 @@ public final class InspectService {
   }
 
   /**
-   * {@code EVICT}: responds with the session while it exists. Ending it at once would free leases and
-   * locks that a live mount still trusts, so its keep-alives are refused until it times out. The
-   * caller repeats the request, which also informs a new leader.
+   * {@code EVICT}: responds with the session while it exists. Ending it at once would free leases
+   * and locks that a live mount still trusts, so its keep-alives are refused until it times out.
+   * The caller repeats the request, which also informs a new leader.
    */
   public void evict(Request request, Responder responder) {
     request.payload().close();
@@ -151,7 +165,8 @@ public final class InspectService {
   }
 
   private static Optional<Holder> find(MetaStore.Snapshot snapshot, SessionId session) {
-    return Optional.ofNullable(new StateFacts(snapshot).session(session)).map(identity -> new Holder(session, identity.client()));
+    return Optional.ofNullable(new StateFacts(snapshot).session(session))
+        .map(identity -> new Holder(session, identity.client()));
   }
 
   private long now() {

@@ -163,15 +163,15 @@ public final class LockService {
   }
 
   List<HeldLock> waiters(InodeId inode) {
-lock.lock();
-try {
-return queue.waiters(inode);
-} finally {
-lock.unlock();
-}
-}
+    lock.lock();
+    try {
+      return queue.waiters(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
 
-private void redirectAll() {
+  private void redirectAll() {
     List<Responder> left;
     lock.lock();
     try {

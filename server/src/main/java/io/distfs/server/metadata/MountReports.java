@@ -31,7 +31,10 @@ final class MountReports {
 
   void put(Holder holder, MountReport report, long nowNanos) {
     Entry last = entries.get(holder.session());
-    Traffic rate = last == null ? Traffic.NONE : report.traffic().perSecondSince(last.report.traffic(), nowNanos - last.nanos);
+    Traffic rate =
+        last == null
+            ? Traffic.NONE
+            : report.traffic().perSecondSince(last.report.traffic(), nowNanos - last.nanos);
     entries.put(holder.session(), new Entry(holder, report, rate, nowNanos));
   }
 
@@ -44,14 +47,37 @@ final class MountReports {
   }
 
   void exportTo(Metrics metrics) {
-    export(metrics, "operations", "Calls that a mount has served.", report -> report.traffic().operations());
-    export(metrics, "read_bytes", "Bytes read through a mount.", report -> report.traffic().readBytes());
-    export(metrics, "written_bytes", "Bytes written through a mount.", report -> report.traffic().writtenBytes());
-    export(metrics, "lost_changes", "Acknowledged changes that a mount could not deliver.", MountReport::lostChanges);
+    export(
+        metrics,
+        "operations",
+        "Calls that a mount has served.",
+        report -> report.traffic().operations());
+    export(
+        metrics,
+        "read_bytes",
+        "Bytes read through a mount.",
+        report -> report.traffic().readBytes());
+    export(
+        metrics,
+        "written_bytes",
+        "Bytes written through a mount.",
+        report -> report.traffic().writtenBytes());
+    export(
+        metrics,
+        "lost_changes",
+        "Acknowledged changes that a mount could not deliver.",
+        MountReport::lostChanges);
   }
 
-  private void export(Metrics metrics, String name, String help, ToLongFunction<MountReport> value) {
-    metrics.totals("session_" + name + "_total", help, List.of("mount"), out -> exported().forEach((mount, report) -> out.add((double) value.applyAsLong(report), mount)));
+  private void export(
+      Metrics metrics, String name, String help, ToLongFunction<MountReport> value) {
+    metrics.totals(
+        "session_" + name + "_total",
+        help,
+        List.of("mount"),
+        out ->
+            exported()
+                .forEach((mount, report) -> out.add((double) value.applyAsLong(report), mount)));
   }
 
   /** Of sessions with one name the newest counts: the others are left over from before a crash. */

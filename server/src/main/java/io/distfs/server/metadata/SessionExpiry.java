@@ -88,8 +88,8 @@ final class SessionExpiry {
       watch.revoked().forEach(this::proposeExpiry); // the log did not take the first attempt
       contended.forEach(session -> end(session, "another client needs one of its write leases"));
       Set<SessionId> evicted = watch.evicted();
-evicted.forEach(session -> end(session, "it was evicted"));
-for (SessionId session : overdue) {
+      evicted.forEach(session -> end(session, "it was evicted"));
+      for (SessionId session : overdue) {
         boolean canResume = facts.takesLeases(session) || stale.containsKey(session);
         if (!canResume || state.level() < Level.STALE_SESSIONS) {
           end(session, "no keep-alive for " + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s");

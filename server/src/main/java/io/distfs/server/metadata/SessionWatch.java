@@ -41,10 +41,10 @@ final class SessionWatch {
   private final Set<SessionId> revoked = new HashSet<>();
 
   /** Refused from now on, so that they time out. */
-@GuardedBy("lock")
-private final Set<SessionId> evicted = new HashSet<>();
+  @GuardedBy("lock")
+  private final Set<SessionId> evicted = new HashSet<>();
 
-/** Changed under the lock. */
+  /** Changed under the lock. */
   private final Set<SessionId> stale = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("lock")
@@ -105,7 +105,7 @@ private final Set<SessionId> evicted = new HashSet<>();
       heardNanos.clear();
       givenUp.clear();
       revoked.clear();
-evicted.clear();
+      evicted.clear();
       stale.clear();
       stale.addAll(staleBefore);
     } finally {
@@ -126,7 +126,7 @@ evicted.clear();
       heardNanos.keySet().retainAll(alive);
       givenUp.retainAll(alive);
       revoked.retainAll(alive);
-evicted.retainAll(alive);
+      evicted.retainAll(alive);
       for (SessionId session : alive) {
         long heard = heardNanos.computeIfAbsent(session, ignored -> nowNanos);
         if (givenUp.contains(session)
@@ -166,35 +166,35 @@ evicted.retainAll(alive);
   }
 
   /** Stops counting what a session sends; false if it is being evicted already. */
-boolean evict(SessionId session) {
-lock.lock();
-try {
-return evicted.add(session);
-} finally {
-lock.unlock();
-}
-}
+  boolean evict(SessionId session) {
+    lock.lock();
+    try {
+      return evicted.add(session);
+    } finally {
+      lock.unlock();
+    }
+  }
 
-Set<SessionId> evicted() {
-lock.lock();
-try {
-return Set.copyOf(evicted);
-} finally {
-lock.unlock();
-}
-}
+  Set<SessionId> evicted() {
+    lock.lock();
+    try {
+      return Set.copyOf(evicted);
+    } finally {
+      lock.unlock();
+    }
+  }
 
-/** Time since a session was last heard, or since this leader first looked for it. */
-long silentNanos(SessionId session, long nowNanos) {
-lock.lock();
-try {
-return Math.max(0, nowNanos - heardNanos.getOrDefault(session, nowNanos));
-} finally {
-lock.unlock();
-}
-}
+  /** Time since a session was last heard, or since this leader first looked for it. */
+  long silentNanos(SessionId session, long nowNanos) {
+    lock.lock();
+    try {
+      return Math.max(0, nowNanos - heardNanos.getOrDefault(session, nowNanos));
+    } finally {
+      lock.unlock();
+    }
+  }
 
-boolean isStale(SessionId session) {
+  boolean isStale(SessionId session) {
     return stale.contains(session);
   }
 

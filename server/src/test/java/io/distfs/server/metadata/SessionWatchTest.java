@@ -15,19 +15,19 @@ class SessionWatchTest {
   private final SessionWatch watch = new SessionWatch();
 
   /** A live mount trusts its locks for the whole timeout after its last keep-alive. */
-@Test
-void evictedSessionIsRefusedAtOnceButEndsOnlyAtItsTimeout() {
-assertThat(watch.heard(A, 0)).isTrue();
-assertThat(watch.evict(A)).isTrue();
-assertThat(watch.heard(A, 10)).isFalse();
-watch.heardIfKnown(A, 20);
-assertThat(watch.overdue(List.of(A), 30, 30)).isEmpty();
-assertThat(watch.revoke(A)).isFalse();
-assertThat(watch.overdue(List.of(A), 31, 30)).containsExactly(A);
-assertThat(watch.revoke(A)).isTrue();
-}
+  @Test
+  void evictedSessionIsRefusedAtOnceButEndsOnlyAtItsTimeout() {
+    assertThat(watch.heard(A, 0)).isTrue();
+    assertThat(watch.evict(A)).isTrue();
+    assertThat(watch.heard(A, 10)).isFalse();
+    watch.heardIfKnown(A, 20);
+    assertThat(watch.overdue(List.of(A), 30, 30)).isEmpty();
+    assertThat(watch.revoke(A)).isFalse();
+    assertThat(watch.overdue(List.of(A), 31, 30)).containsExactly(A);
+    assertThat(watch.revoke(A)).isTrue();
+  }
 
-@Test
+  @Test
   void silentSessionIsOverdueAndTheOtherIsNot() {
     assertThat(watch.overdue(List.of(A, B), 0, 30)).isEmpty();
     assertThat(watch.heard(A, 20)).isTrue();

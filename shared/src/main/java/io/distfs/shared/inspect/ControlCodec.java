@@ -35,7 +35,13 @@ public final class ControlCodec {
   }
 
   public static MountCalls decodeCalls(ByteBuffer bytes) {
-    return Decoding.decode("calls", bytes, in -> new MountCalls(Fields.readList(in, ControlCodec::readCall), Fields.readList(in, ControlCodec::readCall)));
+    return Decoding.decode(
+        "calls",
+        bytes,
+        in ->
+            new MountCalls(
+                Fields.readList(in, ControlCodec::readCall),
+                Fields.readList(in, ControlCodec::readCall)));
   }
 
   private static void writeCall(WireWriter out, SlowCall call) {
@@ -50,7 +56,14 @@ public final class ControlCodec {
   }
 
   private static SlowCall readCall(WireReader in) {
-    return new SlowCall(in.text("op"), new Caller(in.i32(), in.text("command")), IdCodec.readInode(in), in.u63("millis"), Fields.readConstant(in, WaitReason.class), Fields.readOptional(in, LockCodec::readHeld), Fields.readOptional(in, Fields::readHolder));
+    return new SlowCall(
+        in.text("op"),
+        new Caller(in.i32(), in.text("command")),
+        IdCodec.readInode(in),
+        in.u63("millis"),
+        Fields.readConstant(in, WaitReason.class),
+        Fields.readOptional(in, LockCodec::readHeld),
+        Fields.readOptional(in, Fields::readHolder));
   }
 
   public static ByteBuffer encodeInterval(Duration interval) {
@@ -64,14 +77,16 @@ public final class ControlCodec {
 
   public static ByteBuffer encodeSample(LoadSample sample) {
     WireWriter out = new WireWriter();
-    for (List<LoadSample.Row> rows : List.of(sample.operations(), sample.processes(), sample.files())) {
+    for (List<LoadSample.Row> rows :
+        List.of(sample.operations(), sample.processes(), sample.files())) {
       Fields.writeList(out, rows, ControlCodec::writeRow);
     }
     return out.toBuffer();
   }
 
   public static LoadSample decodeSample(ByteBuffer bytes) {
-    return Decoding.decode("load", bytes, in -> new LoadSample(readRows(in), readRows(in), readRows(in)));
+    return Decoding.decode(
+        "load", bytes, in -> new LoadSample(readRows(in), readRows(in), readRows(in)));
   }
 
   private static void writeRow(WireWriter out, LoadSample.Row row) {
@@ -82,6 +97,9 @@ public final class ControlCodec {
   }
 
   private static List<LoadSample.Row> readRows(WireReader reader) {
-    return Fields.readList(reader, in -> new LoadSample.Row(in.i64(), in.text("name"), Fields.readTraffic(in), in.u63("nanos")));
+    return Fields.readList(
+        reader,
+        in ->
+            new LoadSample.Row(in.i64(), in.text("name"), Fields.readTraffic(in), in.u63("nanos")));
   }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param path from the root of the filesystem; empty if the leader knows none
  */
-public record FileLocks(InodeId inode, ByteString path, List<HeldLock> granted, List<HeldLock> waiting) {
+public record FileLocks(
+    InodeId inode, ByteString path, List<HeldLock> granted, List<HeldLock> waiting) {
   public FileLocks {
     granted = List.copyOf(granted);
     waiting = List.copyOf(waiting);
@@ -23,10 +24,10 @@ public record FileLocks(InodeId inode, ByteString path, List<HeldLock> granted, 
   /** The printable path, or else the inode number. */
   public String label() {
     return path.length() == 0 ? label(inode) : Printable.of(path);
-}
+  }
 
-/** Stands for a path that is not known. */
-public static String label(InodeId inode) {
-return "(inode " + inode.value() + ")";
-}
+  /** Stands for a path that is not known. */
+  public static String label(InodeId inode) {
+    return "(inode " + inode.value() + ")";
+  }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  * @param changesHands whether mounts keep taking its write lease from each other
  * @param layout of its first {@link FileMap#SEGMENTS_MAX} extents
  */
-public record FileState(FileLocks locks, List<SessionId> leases, boolean changesHands, Layout layout) {
+public record FileState(
+    FileLocks locks, List<SessionId> leases, boolean changesHands, Layout layout) {
   public FileState {
     leases = List.copyOf(leases);
   }

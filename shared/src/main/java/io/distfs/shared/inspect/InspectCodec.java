@@ -48,13 +48,16 @@ public final class InspectCodec {
     return switch (tag) {
       case SESSIONS -> new InspectRequest.Sessions(new SessionId(in.u63("after")));
       case LOCKED_FILES -> new InspectRequest.LockedFiles(in.u63("after"));
-      case ONE_FILE -> new InspectRequest.OneFile(IdCodec.readInode(in), Fields.readList(in, BytesCodec::readName));
+      case ONE_FILE ->
+          new InspectRequest.OneFile(
+              IdCodec.readInode(in), Fields.readList(in, BytesCodec::readName));
       default -> throw in.unknown("inspect request", tag);
     };
   }
 
   public static ByteBuffer encodeSessions(List<SessionInfo> page) {
-    return Decoding.encode(page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeSession));
+    return Decoding.encode(
+        page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeSession));
   }
 
   static List<SessionInfo> decodeSessions(ByteBuffer bytes) {
@@ -71,11 +74,18 @@ public final class InspectCodec {
   }
 
   private static SessionInfo readSession(WireReader in) {
-    return new SessionInfo(Fields.readHolder(in), Fields.readConstant(in, SessionInfo.State.class), in.u63("last seen"), in.u63("locks"), Fields.readOptional(in, InspectCodec::readReport), Fields.readTraffic(in));
+    return new SessionInfo(
+        Fields.readHolder(in),
+        Fields.readConstant(in, SessionInfo.State.class),
+        in.u63("last seen"),
+        in.u63("locks"),
+        Fields.readOptional(in, InspectCodec::readReport),
+        Fields.readTraffic(in));
   }
 
   public static ByteBuffer encodeLocks(List<FileLocks> page) {
-    return Decoding.encode(page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeLocks));
+    return Decoding.encode(
+        page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeLocks));
   }
 
   static List<FileLocks> decodeLocks(ByteBuffer bytes) {
@@ -90,7 +100,11 @@ public final class InspectCodec {
   }
 
   private static FileLocks readLocks(WireReader in) {
-    return new FileLocks(IdCodec.readInode(in), Fields.readBytes(in), Fields.readList(in, LockCodec::readHeld), Fields.readList(in, LockCodec::readHeld));
+    return new FileLocks(
+        IdCodec.readInode(in),
+        Fields.readBytes(in),
+        Fields.readList(in, LockCodec::readHeld),
+        Fields.readList(in, LockCodec::readHeld));
   }
 
   public static ByteBuffer encodeFile(FileState file) {
@@ -105,7 +119,15 @@ public final class InspectCodec {
   }
 
   static FileState decodeFile(ByteBuffer bytes) {
-    return Decoding.decode("file state", bytes, in -> new FileState(readLocks(in), Fields.readList(in, IdCodec::readSession), in.flag("changes hands"), new FileState.Layout(in.u63("extents"), in.u63("bytes"), in.u63("blocks"))));
+    return Decoding.decode(
+        "file state",
+        bytes,
+        in ->
+            new FileState(
+                readLocks(in),
+                Fields.readList(in, IdCodec::readSession),
+                in.flag("changes hands"),
+                new FileState.Layout(in.u63("extents"), in.u63("bytes"), in.u63("blocks"))));
   }
 
   public static ByteBuffer encodeReport(MountReport report) {
@@ -126,7 +148,13 @@ public final class InspectCodec {
   }
 
   private static MountReport readReport(WireReader in) {
-    return new MountReport(IdCodec.readSession(in), in.text("version"), Fields.readTraffic(in), in.u63("open files"), in.u63("dirty bytes"), in.u63("lost changes"));
+    return new MountReport(
+        IdCodec.readSession(in),
+        in.text("version"),
+        Fields.readTraffic(in),
+        in.u63("open files"),
+        in.u63("dirty bytes"),
+        in.u63("lost changes"));
   }
 
   /** The response to MOUNT_REPORT and to EVICT. */
@@ -137,7 +165,8 @@ public final class InspectCodec {
   }
 
   public static Optional<Holder> decodeHolder(ByteBuffer bytes) {
-    return Decoding.decode("holder", bytes, in -> Optional.ofNullable(Fields.readOptional(in, Fields::readHolder)));
+    return Decoding.decode(
+        "holder", bytes, in -> Optional.ofNullable(Fields.readOptional(in, Fields::readHolder)));
   }
 
   public static ByteBuffer encodeEviction(SessionId session) {

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the leader's sessions and locks, page by page. Each call blocks, and may throw FsException. */
+/**
+ * Lists the leader's sessions and locks, page by page. Each call blocks, and may throw FsException.
+ */
 public final class Inspector {
   private final UnaryOperator<ByteBuffer> leader;
 

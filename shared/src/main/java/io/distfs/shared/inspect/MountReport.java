@@ -8,6 +8,12 @@ import java.time.Duration;
  *
  * @param traffic since the mount's process started, as is {@code lostChanges}
  */
-public record MountReport(SessionId session, String version, Traffic traffic, long openFiles, long dirtyBytes, long lostChanges) {
+public record MountReport(
+    SessionId session,
+    String version,
+    Traffic traffic,
+    long openFiles,
+    long dirtyBytes,
+    long lostChanges) {
   public static final Duration PERIOD = Duration.ofSeconds(2);
 }

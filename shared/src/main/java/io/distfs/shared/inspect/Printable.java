@@ -35,7 +35,11 @@ public final class Printable {
   private static String escape(int character) {
     String text = Character.toString(character);
     return switch (Character.getType(character)) {
-      case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> FileName.printable(text.getBytes(StandardCharsets.UTF_8));
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          FileName.printable(text.getBytes(StandardCharsets.UTF_8));
       default -> text;
     };
   }

@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param report its latest; null for library clients and older mounts
  * @param perSecond between its two latest reports; zero once these are old
  */
-public record SessionInfo(Holder holder, State state, long lastSeenMillis, long locks, @Nullable MountReport report, Traffic perSecond) {
+public record SessionInfo(
+    Holder holder,
+    State state,
+    long lastSeenMillis,
+    long locks,
+    @Nullable MountReport report,
+    Traffic perSecond) {
   /** The names are on the wire. */
   public enum State {
     ACTIVE,

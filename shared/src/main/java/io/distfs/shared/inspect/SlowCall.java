@@ -11,4 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param lock the lock that it wants
  * @param leaseHolder the session whose lease it needs
  */
-public record SlowCall(String op, Caller caller, InodeId inode, long millis, WaitReason reason, @Nullable HeldLock lock, @Nullable Holder leaseHolder) {}
+public record SlowCall(
+    String op,
+    Caller caller,
+    InodeId inode,
+    long millis,
+    WaitReason reason,
+    @Nullable HeldLock lock,
+    @Nullable Holder leaseHolder) {}

@@ -7,12 +7,16 @@ public record Traffic(long operations, long readBytes, long writtenBytes) {
   public static final Traffic NONE = new Traffic(0, 0, 0);
 
   public Traffic plus(Traffic more) {
-    return new Traffic(operations + more.operations, readBytes + more.readBytes, writtenBytes + more.writtenBytes);
+    return new Traffic(
+        operations + more.operations, readBytes + more.readBytes, writtenBytes + more.writtenBytes);
   }
 
   /** The rates since earlier totals, rounded up so that rare activity does not show as none. */
   public Traffic perSecondSince(Traffic earlier, long nanos) {
-    return new Traffic(rate(operations - earlier.operations, nanos), rate(readBytes - earlier.readBytes, nanos), rate(writtenBytes - earlier.writtenBytes, nanos));
+    return new Traffic(
+        rate(operations - earlier.operations, nanos),
+        rate(readBytes - earlier.readBytes, nanos),
+        rate(writtenBytes - earlier.writtenBytes, nanos));
   }
 
   private static long rate(long growth, long nanos) {

@@ -1,4 +1,7 @@
-/** What mounts, locks and calls look like to an administrator. Internal: not part of the supported client API. */
+/**
+ * What mounts, locks and calls look like to an administrator. Internal: not part of the supported
+ * client API.
+ */
 @NullMarked
 package io.distfs.shared.inspect;
 

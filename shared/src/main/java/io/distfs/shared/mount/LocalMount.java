@@ -24,7 +24,9 @@ public record LocalMount(String device, String source, int owner, Path inside) {
   private static final int SYMLINKS_MAX = 40;
 
   /** A line of /proc/self/mountinfo, see proc_pid_mountinfo(5). */
-  private static final Pattern LINE = Pattern.compile("\\d+ \\d+ (?<device>\\S+) (?<root>\\S+) (?<point>\\S+) .*? - (?<type>\\S+) (?<source>\\S*) (?:.*?user_id=(?<owner>\\d+))?.*");
+  private static final Pattern LINE =
+      Pattern.compile(
+          "\\d+ \\d+ (?<device>\\S+) (?<root>\\S+) (?<point>\\S+) .*? - (?<type>\\S+) (?<source>\\S*) (?:.*?user_id=(?<owner>\\d+))?.*");
 
   /**
    * Locates a path. Symlinks are followed only on other filesystems.
@@ -66,15 +68,21 @@ public record LocalMount(String device, String source, int owner, Path inside) {
   private static @Nullable LocalMount holding(Path path, List<Matcher> mounts) {
     Matcher top = null;
     for (Matcher mount : mounts) {
-      if (path.startsWith(field(mount, "point")) && (top == null || mount.group("point").length() >= top.group("point").length())) {
+      if (path.startsWith(field(mount, "point"))
+          && (top == null || mount.group("point").length() >= top.group("point").length())) {
         top = mount;
       }
     }
     if (top == null || !MountTable.isOurs(top.group("type"))) {
       return null;
     }
-    Path inside = Path.of(field(top, "root")).resolve(Path.of(field(top, "point")).relativize(path));
-    return new LocalMount(top.group("device"), field(top, "source"), Integer.parseUnsignedInt(top.group("owner")), inside);
+    Path inside =
+        Path.of(field(top, "root")).resolve(Path.of(field(top, "point")).relativize(path));
+    return new LocalMount(
+        top.group("device"),
+        field(top, "source"),
+        Integer.parseUnsignedInt(top.group("owner")),
+        inside);
   }
 
   private static String field(Matcher line, String name) {

@@ -33,12 +33,12 @@ public final class MountTable {
     /** Whether it is of DistFS. */
     public boolean isOurs() {
       return MountTable.isOurs(type);
-}
-}
+    }
+  }
 
-static boolean isOurs(String type) {
-return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
-}
+  static boolean isOurs(String type) {
+    return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
+  }
 
   /** The table now. Read without touching any mount: a dead one would fail or hang. */
   public static MountTable read() throws IOException {

@@ -65,22 +65,24 @@ public enum MessageKind {
   /** The leader has all mounts commit what they have acknowledged, and names those that do not. */
   FLUSH_MOUNTS(39),
   /** A mount tells the leader of its load. */
-MOUNT_REPORT(80),
-/** Asks the leader for sessions, locks and leases, without recalling any. */
-INSPECT(81),
-/** Starts or polls the eviction of a session: on the admin socket, and from there to the leader. */
-EVICT(82),
-/** The requests and bytes that one server has handled. */
-SERVER_LOAD(83),
-/** On a mount's control socket: its blocked and recent slow calls. */
-MOUNT_CALLS(84),
-/** On a mount's control socket: its calls during an interval. */
-MOUNT_LOAD(85),
-/** On a mount's control socket: its metrics. */
-MOUNT_METRICS(86),
-/** On a mount's control socket: a thread dump. */
-MOUNT_THREADS(87),
-/** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
+  MOUNT_REPORT(80),
+  /** Asks the leader for sessions, locks and leases, without recalling any. */
+  INSPECT(81),
+  /**
+   * Starts or polls the eviction of a session: on the admin socket, and from there to the leader.
+   */
+  EVICT(82),
+  /** The requests and bytes that one server has handled. */
+  SERVER_LOAD(83),
+  /** On a mount's control socket: its blocked and recent slow calls. */
+  MOUNT_CALLS(84),
+  /** On a mount's control socket: its calls during an interval. */
+  MOUNT_LOAD(85),
+  /** On a mount's control socket: its metrics. */
+  MOUNT_METRICS(86),
+  /** On a mount's control socket: a thread dump. */
+  MOUNT_THREADS(87),
+  /** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
   MAINTAIN(50),
   /** Asks the leader what background work is under way. */
   ACTIVITIES(51),

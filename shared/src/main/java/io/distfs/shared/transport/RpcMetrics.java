@@ -22,7 +22,7 @@ public final class RpcMetrics {
   private final Family<Timer> durations;
   private final Family<LongAdder> errors;
   private final LongAdder served = new LongAdder();
-private final LongAdder sent;
+  private final LongAdder sent;
   private final LongAdder received;
   private final Map<MessageKind, Timer> clientTimers = new ConcurrentHashMap<>();
 
@@ -76,18 +76,18 @@ private final LongAdder sent;
   }
 
   /** {@code SERVER_LOAD}. */
-public void load(Request request, Responder responder) {
-request.payload().close();
-Traffic totals = new Traffic(served.sum(), sent.sum(), received.sum());
-responder.reply(InspectCodec.encodeLoad(totals), Payload.empty());
-}
+  public void load(Request request, Responder responder) {
+    request.payload().close();
+    Traffic totals = new Traffic(served.sum(), sent.sum(), received.sum());
+    responder.reply(InspectCodec.encodeLoad(totals), Payload.empty());
+  }
 
-/** The same handler, measured. */
+  /** The same handler, measured. */
   public RequestHandler measured(MessageKind kind, RequestHandler handler) {
     Timer timer = durations.of("server", Metrics.label(kind));
     return (request, responder) -> {
       served.increment();
-received.add(FrameEncoder.bytes(request.header(), request.payload()));
+      received.add(FrameEncoder.bytes(request.header(), request.payload()));
       ServerConnection.handle(handler, request, new Measured(kind, timer, responder));
     };
   }

@@ -31,7 +31,8 @@ public final class Decoding {
   }
 
   /** Writes elements one after the other. */
-  public static <T> void writeAll(WireWriter writer, List<T> list, BiConsumer<WireWriter, T> element) {
+  public static <T> void writeAll(
+      WireWriter writer, List<T> list, BiConsumer<WireWriter, T> element) {
     for (T value : list) {
       element.accept(writer, value);
     }

@@ -11,6 +11,7 @@ class PrintableTest {
     assertThat(Printable.of("büro <b>")).isEqualTo("büro <b>");
     assertThat(Printable.of("a\n\033[2J")).isEqualTo("a\\x0a\\x1b[2J");
     assertThat(Printable.of(Character.toString(0x202e))).isEqualTo("\\xe2\\x80\\xae");
-    assertThat(Printable.of(ByteString.wrap(new byte[] {'a', -1, 'b', (byte) 0xc3}))).isEqualTo("a\\xffb\\xc3");
+    assertThat(Printable.of(ByteString.wrap(new byte[] {'a', -1, 'b', (byte) 0xc3})))
+        .isEqualTo("a\\xffb\\xc3");
   }
 }

@@ -39,13 +39,15 @@ final class CoherenceIT {
 
   @Test
   @Tag("full")
-void nothingIsSeenThatWasReplacedWhileAMountIsEvicted() {
-String round = Integer.toString(2 * List.of(Trouble.values()).indexOf(Trouble.EVICTED));
-Shell.Output output = OwnMachine.run(Duration.ofMinutes(10), TroublesMain.class, List.of(folder.toString(), round, "1"));
-assertThat(output.status()).as(output.text()).isZero();
-}
+  void nothingIsSeenThatWasReplacedWhileAMountIsEvicted() {
+    String round = Integer.toString(2 * List.of(Trouble.values()).indexOf(Trouble.EVICTED));
+    Shell.Output output =
+        OwnMachine.run(
+            Duration.ofMinutes(10), TroublesMain.class, List.of(folder.toString(), round, "1"));
+    assertThat(output.status()).as(output.text()).isZero();
+  }
 
-@Test
+  @Test
   @Tag("full")
   void nothingIsSeenThatWasReplacedInAnHourOfTroubles() {
     Shell.Output output =

@@ -27,8 +27,8 @@ enum Trouble {
   /** It sends 2 Mbit/s, for longer than the session timeout: nothing may fail or be lost. */
   THROTTLED(30, 4),
   LEADER_AND_MOUNT_KILLED(4, 23),
-/** An administrator ends its session while it goes on working. */
-EVICTED(0, 20);
+  /** An administrator ends its session while it goes on working. */
+  EVICTED(0, 20);
 
   private final int seconds;
   private final int waitSeconds;
@@ -81,7 +81,7 @@ EVICTED(0, 20);
       case CUT_OFF_WITHOUT_CONFLICT ->
           roster.whileOthersRest(() -> outlast(Interruption.PARTITION, mount));
       case EVICTED -> evict(leader, mount);
-case THROTTLED -> Shell.bash(throttle());
+      case THROTTLED -> Shell.bash(throttle());
       case UNMOUNTED -> {
         roster.vacateLastMount();
         mount.unmount();
@@ -90,14 +90,15 @@ case THROTTLED -> Shell.bash(throttle());
   }
 
   private static void evict(ServerProcess leader, TestMount mount) {
-Shell.bash(
+    Shell.bash(
         """
         session=$('%1$s' mounts --servers %2$s | awk '$3 == "%3$s" { last = $1 } END { print last }')
         '%1$s' mounts evict "$session" --yes --servers %2$s
-        """.formatted(Checkout.bin("distfs"), leader.address(), mount.point()));
-}
+        """
+            .formatted(Checkout.bin("distfs"), leader.address(), mount.point()));
+  }
 
-/** A script that puts the mount's packets into a slow traffic class for a while. */
+  /** A script that puts the mount's packets into a slow traffic class for a while. */
   private String throttle() {
     return """
       tc qdisc add dev lo root handle 1: htb

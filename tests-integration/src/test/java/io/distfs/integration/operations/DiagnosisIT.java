@@ -56,7 +56,16 @@ final class DiagnosisIT {
   static void mountTwice() {
     TestCluster cluster = TestCluster.start(folder, 3);
     http = "127.0.0.1:" + Ports.free(1).getFirst();
-    mounts = new TwoMounts(cluster, TestMount.of(cluster, folder.resolve("one"), "-o", "http=" + http), TestMount.of(cluster, folder.resolve("other"), "--adapter=jnr", "-o", "rescue-directory=" + folder.resolve("rescue")));
+    mounts =
+        new TwoMounts(
+            cluster,
+            TestMount.of(cluster, folder.resolve("one"), "-o", "http=" + http),
+            TestMount.of(
+                cluster,
+                folder.resolve("other"),
+                "--adapter=jnr",
+                "-o",
+                "rescue-directory=" + folder.resolve("rescue")));
   }
 
   @AfterEach
@@ -74,21 +83,34 @@ final class DiagnosisIT {
   @Test
   @Order(1)
   void topAndMetricsShowAWriter() throws Exception {
-    Process writer = python(mounts.one(), "while True: os.pwrite(os.open('busy', flags), b'x', 0); os.close(3); time.sleep(0.02)");
-    awaitAsserted(() -> {
-      JsonNode top = json(0, "top", point(mounts.one()), "--once", "--interval=500ms");
-      assertThat(top.findValuesAsText("op")).contains("write");
-      assertThat(top.findValuesAsText("pid")).contains(Long.toString(writer.pid()));
-      assertThat(top.findValuesAsText("path")).contains("/busy");
-    });
-    awaitAsserted(() -> {
-      JsonNode top = json(0, "top", "--once", "--interval=500ms");
-      assertThat(top.get("servers")).hasSize(3).allMatch(server -> server.path("operationsPerSecond").asLong() > 0);
-      assertThat(top.at("/mounts/0/mountPoint").asText()).isEqualTo(point(mounts.one()));
-      assertThat(top.at("/mounts/0/writtenBytesPerSecond").asLong()).isPositive();
-    });
-    assertThat(Shell.bash("'%s' metrics '%s' | promtool check metrics".formatted(Checkout.bin("distfs"), point(mounts.other())))).isEmpty();
-    assertThat(get("/metrics")).containsPattern("distfs_mount_written_bytes_total [1-9]").contains("op=\"write\"", "pool=\"write\"");
+    Process writer =
+        python(
+            mounts.one(),
+            "while True: os.pwrite(os.open('busy', flags), b'x', 0); os.close(3); time.sleep(0.02)");
+    awaitAsserted(
+        () -> {
+          JsonNode top = json(0, "top", point(mounts.one()), "--once", "--interval=500ms");
+          assertThat(top.findValuesAsText("op")).contains("write");
+          assertThat(top.findValuesAsText("pid")).contains(Long.toString(writer.pid()));
+          assertThat(top.findValuesAsText("path")).contains("/busy");
+        });
+    awaitAsserted(
+        () -> {
+          JsonNode top = json(0, "top", "--once", "--interval=500ms");
+          assertThat(top.get("servers"))
+              .hasSize(3)
+              .allMatch(server -> server.path("operationsPerSecond").asLong() > 0);
+          assertThat(top.at("/mounts/0/mountPoint").asText()).isEqualTo(point(mounts.one()));
+          assertThat(top.at("/mounts/0/writtenBytesPerSecond").asLong()).isPositive();
+        });
+    assertThat(
+            Shell.bash(
+                "'%s' metrics '%s' | promtool check metrics"
+                    .formatted(Checkout.bin("distfs"), point(mounts.other()))))
+        .isEmpty();
+    assertThat(get("/metrics"))
+        .containsPattern("distfs_mount_written_bytes_total [1-9]")
+        .contains("op=\"write\"", "pool=\"write\"");
     assertThat(get("/readyz")).startsWith("ok");
   }
 
@@ -104,7 +126,10 @@ final class DiagnosisIT {
     assertThat(wait.at("/holder/pid").asLong()).isEqualTo(holder.pid());
     assertThat(wait.at("/holder/mountPoint").asText()).isEqualTo(point(mounts.one()));
     assertThat(json(0, "locks")).hasSize(LOCKED_FILES + 1);
-    assertThat(distfs("locks", mounts.one().path("0").toString()).text()).hasLineCount(3).containsPattern("/0 +held +posix +write +0-511").contains("waiting");
+    assertThat(distfs("locks", mounts.one().path("0").toString()).text())
+        .hasLineCount(3)
+        .containsPattern("/0 +held +posix +write +0-511")
+        .contains("waiting");
     assertThat(session(mounts.one()).get("locks").asInt()).isEqualTo(LOCKED_FILES);
   }
 
@@ -115,13 +140,21 @@ final class DiagnosisIT {
     Shell.bash("kill -STOP " + mounts.other().pid());
     try {
       python(mounts.one(), "os.truncate('leased', 0)");
-      assertThat(json(1, "why", point(mounts.other())).findValuesAsText("code")).contains("DAEMON_UNRESPONSIVE");
+      assertThat(json(1, "why", point(mounts.other())).findValuesAsText("code"))
+          .contains("DAEMON_UNRESPONSIVE");
       // On a slow machine the lease expires first, and the call is then among the recent ones.
-      awaitAsserted(() -> assertThat(distfs("why", point(mounts.one())).text()).containsPattern("for a lease,\\s+held by .*" + Pattern.quote(point(mounts.other()))));
+      awaitAsserted(
+          () ->
+              assertThat(distfs("why", point(mounts.one())).text())
+                  .containsPattern(
+                      "for a lease,\\s+held by .*" + Pattern.quote(point(mounts.other()))));
     } finally {
       Shell.bash("kill -CONT " + mounts.other().pid());
     }
-    awaitAsserted(() -> assertThat(mounts.one().log()).anyMatch(line -> line.contains("waiting for a lease held by")));
+    awaitAsserted(
+        () ->
+            assertThat(mounts.one().log())
+                .anyMatch(line -> line.contains("waiting for a lease held by")));
   }
 
   @Test
@@ -148,38 +181,54 @@ final class DiagnosisIT {
   @Test
   @Order(5)
   void lostQuorumIsNamed() throws Exception {
-    Process program = python(mounts.one(), "print(flush=True); input(); fcntl.lockf(os.open('new', flags), fcntl.LOCK_EX)");
+    Process program =
+        python(
+            mounts.one(),
+            "print(flush=True); input(); fcntl.lockf(os.open('new', flags), fcntl.LOCK_EX)");
     assertThat(program.inputReader().readLine()).isEmpty();
     ServerProcess leader = mounts.cluster().leader();
-    mounts.cluster().servers().stream().filter(server -> server != leader && server.isStarted()).forEach(ServerProcess::kill);
+    mounts.cluster().servers().stream()
+        .filter(server -> server != leader && server.isStarted())
+        .forEach(ServerProcess::kill);
     program.outputWriter().append('\n').close();
 
-    assertThat(awaitBlocked(mounts.one().point(), "leader").get("pid").asLong()).isEqualTo(program.pid());
-    awaitAsserted(() -> assertThat(distfs("why", point(mounts.one())).text()).contains("NO_LEADER"));
+    assertThat(awaitBlocked(mounts.one().point(), "leader").get("pid").asLong())
+        .isEqualTo(program.pid());
+    awaitAsserted(
+        () -> assertThat(distfs("why", point(mounts.one())).text()).contains("NO_LEADER"));
     awaitAsserted(() -> assertThatThrownBy(() -> get("/readyz")).hasMessageContaining("503"));
   }
 
   private Process holdLocks(TestMount mount, int files) throws IOException {
-    Process holder = python(mount, "for n in range(%d): fcntl.lockf(os.open(str(n), flags), fcntl.LOCK_EX, 512)%nprint(flush=True); input()".formatted(files));
+    Process holder =
+        python(
+            mount,
+            "for n in range(%d): fcntl.lockf(os.open(str(n), flags), fcntl.LOCK_EX, 512)%nprint(flush=True); input()"
+                .formatted(files));
     assertThat(holder.inputReader().readLine()).isEmpty();
     return holder;
   }
 
   private Process python(TestMount mount, String script) throws IOException {
-    String prelude = "import fcntl, os, sys, time; os.chdir(sys.argv[1]); flags = os.O_RDWR | os.O_CREAT\n";
-    started.add(new ProcessBuilder("python3", "-c", prelude + script, point(mount)).redirectErrorStream(true).start());
+    String prelude =
+        "import fcntl, os, sys, time; os.chdir(sys.argv[1]); flags = os.O_RDWR | os.O_CREAT\n";
+    started.add(
+        new ProcessBuilder("python3", "-c", prelude + script, point(mount))
+            .redirectErrorStream(true)
+            .start());
     return started.getLast();
   }
 
   /** The first blocked call, once it has that reason and, for a lock, a holder. */
   private static JsonNode awaitBlocked(Path path, String reason) {
     AtomicReference<JsonNode> found = new AtomicReference<>();
-    awaitAsserted(() -> {
-      JsonNode wait = json(1, "why", path.toString()).at("/waits/0");
-      assertThat(wait.path("reason").asText()).isEqualTo(reason);
-      assertThat(wait.hasNonNull("holder")).isEqualTo(reason.equals("lock"));
-      found.set(wait);
-    });
+    awaitAsserted(
+        () -> {
+          JsonNode wait = json(1, "why", path.toString()).at("/waits/0");
+          assertThat(wait.path("reason").asText()).isEqualTo(reason);
+          assertThat(wait.hasNonNull("holder")).isEqualTo(reason.equals("lock"));
+          found.set(wait);
+        });
     return Objects.requireNonNull(found.get());
   }
 
@@ -188,11 +237,15 @@ final class DiagnosisIT {
   }
 
   private static JsonNode session(TestMount mount) throws IOException {
-    return json(0, "mounts").findParents("mountPoint").stream().filter(session -> session.get("mountPoint").asText().equals(point(mount))).findFirst().orElseThrow();
+    return json(0, "mounts").findParents("mountPoint").stream()
+        .filter(session -> session.get("mountPoint").asText().equals(point(mount)))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static JsonNode json(int status, String... arguments) throws IOException {
-    Shell.Output output = distfs(Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
+    Shell.Output output =
+        distfs(Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
     assertThat(output.status()).as(output.text()).isEqualTo(status);
     return new ObjectMapper().readTree(output.text());
   }
@@ -214,4 +267,3 @@ final class DiagnosisIT {
     return mount.point().toString();
   }
 }
-
