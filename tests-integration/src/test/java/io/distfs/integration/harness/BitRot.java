@@ -12,7 +12,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ToIntFunction;
-import java.util.random.RandomGenerator;
 
 /** Flips bits in the block files of a running server, as a failing disk does. Stateless. */
 public final class BitRot {
@@ -26,12 +25,12 @@ public final class BitRot {
         data, page -> page.slice(0, start.length).equals(ByteBuffer.wrap(start)) ? distance : -1);
   }
 
-  /** Flips a bit in one of so many pages of data that have been written; returns how many. */
-  public static int atRandom(Path data, RandomGenerator random, int oneIn) {
-    return flip(
-        data,
-        page ->
-            page.getLong(0) != 0 && random.nextInt(oneIn) == 0 ? random.nextInt(PAGE_BYTES) : -1);
+  /**
+   * Flips a bit in about every sixteenth written page, chosen by content and a residue below 16. So
+   * servers with different residues never lose the same page. Returns how many.
+   */
+  public static int scatter(Path data, int residue) {
+    return flip(data, page -> page.getLong(0) != 0 && (page.getLong(0) * 0x9E3779B97F4A7C15L) >>> 60 == residue ? Long.BYTES : -1);
   }
 
   private static int flip(Path data, ToIntFunction<ByteBuffer> distance) {
@@ -40,7 +39,7 @@ public final class BitRot {
       for (Path file : files) {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         int first = (int) Geometry.of(content.limit(), PAGE_BYTES).dataOffset();
-        for (int page = first; page < content.limit(); page += PAGE_BYTES) {
+        for (int page = first; page + PAGE_BYTES <= content.limit(); page += PAGE_BYTES) {
           int at = distance.applyAsInt(content.slice(page, PAGE_BYTES));
           if (at >= 0) {
             flipByte(file, page + at);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 
 /** Runs one maintenance job after the other, through all faults, until it is closed. */
 public final class ConstantMaintenance implements AutoCloseable {
@@ -23,6 +24,7 @@ public final class ConstantMaintenance implements AutoCloseable {
   private final CompletableFuture<Void> thread;
   private final Map<String, Long> totals = new ConcurrentHashMap<>();
   private volatile boolean closed;
+ private volatile long succeededFromNanos = System.nanoTime();
 
   /** Begins, over the admin sockets in these data directories. */
   public ConstantMaintenance(Operation operation, List<Path> data) {
@@ -42,6 +44,12 @@ public final class ConstantMaintenance implements AutoCloseable {
     return totals.getOrDefault(field, 0L);
   }
 
+  /** Returns when a job that began after this call has succeeded. */
+  public void awaitSuccess() {
+    long now = System.nanoTime();
+    Awaitility.await("a maintenance job that succeeds").atMost(Duration.ofMinutes(2)).until(() -> succeededFromNanos - now > 0);
+  }
+
   private void run(Operation operation, List<Path> data) {
     long id = System.nanoTime();
     int server = 0;
@@ -56,7 +64,8 @@ public final class ConstantMaintenance implements AutoCloseable {
                     Duration.ofSeconds(3)));
         if (progress.state() != JobProgress.State.RUNNING) {
           progress.counts().forEach((field, count) -> totals.merge(field, count, Long::sum));
-          id++;
+          if (progress.state() == JobProgress.State.DONE) { succeededFromNanos = id; }
+ id = System.nanoTime();
         }
       } catch (FsException | NotLeaderException e) {
         server = (server + 1) % data.size();

@@ -3,6 +3,7 @@ package io.distfs.integration.nemesis;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.machine.Enrolment;
 import io.distfs.integration.faults.ClusterCheck;
+import io.distfs.integration.harness.BitRot;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.LoopDevice;
@@ -143,6 +144,7 @@ final class Ensemble implements AutoCloseable {
       case PAUSE -> signal("STOP", server);
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, true);
       case FULL_DISK -> fill(server);
+ case BIT_ROT -> System.out.printf("%d bits flipped%n", BitRot.scatter(process(server).data(), server));
       case CLONE -> beginClone(server);
       case NEW_DISK -> {
         process(server).kill();
@@ -171,7 +173,8 @@ final class Ensemble implements AutoCloseable {
       case PAUSE -> signal("CONT", server);
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, false);
       case FULL_DISK -> remove(filler(server));
-      case CLONE -> endClone(server);
+      case BIT_ROT -> {} // the servers repair it
+case CLONE -> endClone(server);
       case NEW_DISK -> replace(server);
       case OLD_FOLDER -> {
         if (keepPromises) {

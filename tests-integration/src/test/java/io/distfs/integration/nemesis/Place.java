@@ -1,6 +1,7 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.client.access.AccessTimePolicy;
+import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
@@ -9,8 +10,12 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** A folder that the clients of one round have for themselves. Immutable. */
 record Place(List<HostPort> servers, InodeId folder) {
@@ -37,6 +42,13 @@ record Place(List<HostPort> servers, InodeId folder) {
           servers, session.makeNode(root.folder, folder, mode, 0, Client.ROOT).inode());
     } finally {
       session.close(END_MAX);
+    }
+  }
+
+  /** Turns on everything that {@code distfs set} offers, but for schedules. */
+  void enableDataServices() {
+    try (AdminSession session = new AdminSession(servers, "settings")) {
+      session.metadata().mutate(new Mutation.ChangeSettings(SettingsOwner.of(folder), Map.of(Setting.COMPRESSION, 1L, Setting.DEDUP, 1L, Setting.TRASH, 1L, Setting.QUOTA, 1L << 40)));
     }
   }
 

@@ -1,8 +1,10 @@
 package io.distfs.integration.nemesis;
 
+import io.distfs.integration.harness.ConstantMaintenance;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.history.History;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +60,12 @@ final class Round {
     List<String> wrong = new ArrayList<>();
     try {
       ensemble.start();
-      play();
+      List<Path> data = ensemble.servers().stream().map(ServerProcess::data).toList();
+      try (var compaction = new ConstantMaintenance(Operation.COMPACT, data);
+          var scrub = new ConstantMaintenance(Operation.SCRUB, data)) {
+        play(scenario.has(Fault.Kind.BIT_ROT) ? scrub::awaitSuccess : () -> {});
+        System.out.printf("%d bytes compacted, %d replicas restored by scrubs%n", compaction.total("bytesFreed"), scrub.total("repaired"));
+      }
       if (bug == null || bug.needsVerify()) {
         ensemble.awaitSound();
       }
@@ -77,36 +84,42 @@ final class Round {
     return wrong;
   }
 
-  private void play() throws InterruptedException, ExecutionException, TimeoutException {
+  private void play(Runnable awaitRepair) throws InterruptedException, ExecutionException, TimeoutException {
     SplittableRandom random = new SplittableRandom(scenario.seed());
     Place place = Place.make(ensemble.addresses(), "seed" + scenario.seed());
     Actor first = new Actor(0, place, record, random.split());
-    try {
+    boolean dataServices = bug == null && scenario.seed() % 2 == 0;
+    try (Overwriter overwriter = new Overwriter(place, record, random.split(), dataServices)) {
+      if (dataServices) { place.enableDataServices(); }
+
       if (bug != null) {
         ensemble.settle(); // if the folder were lost too, there would be no answers to judge
       }
       first.makeFiles();
-      playOthers(place, random);
+      playOthers(place, random, overwriter, awaitRepair);
       ensemble.awaitLeader(); // the last fault may have left none, and to start takes time
-      first.readAll();
+      awaitRepair.run();
+first.readAll();
+ overwriter.checkAnew();
     } finally {
       first.end();
     }
   }
 
-  private void playOthers(Place place, SplittableRandom random)
+  private void playOthers(Place place, SplittableRandom random, Overwriter overwriter, Runnable awaitRepair)
       throws InterruptedException, ExecutionException, TimeoutException {
     AtomicBoolean over = new AtomicBoolean();
-    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
     try {
       List<Future<?>> clients = new ArrayList<>();
+ clients.add(threads.submit(() -> overwriter.writeUntil(over)));
       for (int number = 1; number <= CLIENTS; number++) {
         Actor actor = new Actor(number, place, record, random.split());
         clients.add(threads.submit(() -> callAndEnd(actor, over)));
       }
       Drainer drainer = scenario.drains() ? new Drainer(ensemble) : null;
       try {
-        harm();
+        harm(awaitRepair);
         pause(REST_MILLIS);
       } finally {
         if (drainer != null) {
@@ -137,10 +150,10 @@ final class Round {
   /**
    * In the order of the scenario, each as long as it says or longer: a busy machine may be late.
    */
-  private void harm() {
+  private void harm(Runnable awaitRepair) {
     List<Turn> turns = new ArrayList<>();
     for (Fault fault : scenario.faults()) {
-      turns.add(new Turn(fault.beginMillis(), () -> begin(fault)));
+      turns.add(new Turn(fault.beginMillis(), () -> begin(fault, awaitRepair)));
       turns.add(new Turn(fault.endMillis(), () -> ensemble.end(fault)));
     }
     turns.sort(Comparator.comparingInt(Turn::millis));
@@ -152,9 +165,10 @@ final class Round {
     }
   }
 
-  private void begin(Fault fault) {
+  private void begin(Fault fault, Runnable awaitRepair) {
     if (bug == null && scenario.leavesMajority()) {
       ensemble.awaitAllBack();
+ awaitRepair.run();
     }
     ensemble.begin(fault);
   }

@@ -1,6 +1,8 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.integration.harness.OwnMachine;
+import io.distfs.integration.harness.SourceEdit;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +56,12 @@ final class Series implements AutoCloseable {
     if (bug != null || scenario.has(Fault.Kind.OLD_FOLDER)) {
       prefix.addAll(OwnMachine.java(PlantedServer.class));
       prefix.add(bug == null ? PlantedServer.NO_BUG : bug.name());
+    }
+    if (bug != null && !bug.edits().isEmpty()) {
+      Path edited = Files.createTempDirectory(folder, "classes");
+      SourceEdit.compile(bug.edits(), edited);
+      int classPath = prefix.indexOf("-cp") + 1;
+      prefix.set(classPath, edited + File.pathSeparator + prefix.get(classPath));
     }
     return new Ensemble(
         Files.createTempDirectory(folder, "cluster"), scenario.servers(), prefix, bug == null);
