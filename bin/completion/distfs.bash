@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      snapshot trash du quota mounts locks top why metrics --help --version"
+      snapshot clone trash du quota mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -40,9 +40,9 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == copies ]]; then
     _distfs_words "auto -y --yes --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
-    _distfs_words "create list delete --help"
+    _distfs_words "create list delete diff restore --help"
   elif [[ ${COMP_WORDS[1]} == snapshot && ${COMP_WORDS[COMP_CWORD]} == -* ]]; then
-    _distfs_words "--recursive --servers --json --help"
+    _distfs_words "--recursive --print0 --servers --json --help"
   elif ((COMP_CWORD == 3)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
     compopt -o dirnames
   elif [[ ${COMP_WORDS[1]} == mounts ]]; then

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # PostgreSQL on a folder: initdb, pgbench, kill -9 in the middle and recovery, some rounds.
-# usage: postgres.sh FOLDER ROUNDS SECONDS, as root; the servers run as the user postgres.
+# usage: postgres.sh FOLDER ROUNDS SECONDS [DISTFS], as root; the servers run as the user postgres.
+# Given the distfs command, each round takes a snapshot under load and goes on in a clone of it.
 #
 # After each recovery the history must hold exactly one row for each transfer that pgbench was told
 # is committed (none lost; one more for each client whose answer the kill may have swallowed), and
 # the balances must be what the history says.
 set -euo pipefail
 
-folder=$1 rounds=$2 seconds=$3
+folder=$1 rounds=$2 seconds=$3 distfs=${4-}
 clients=4
 bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1)
 logs=$(mktemp -d)
@@ -57,13 +58,22 @@ for round in $(seq "$rounds"); do
   bench -n -c "$clients" -j 2 -T "$seconds" -l --log-prefix="$logs/$round" >/dev/null 2>&1 &
   benching=$!
   sleep $((seconds / 2))
+  if [[ -n $distfs ]]; then
+    committed=$(sql -c 'select count(*) from pgbench_history')
+    "$distfs" snapshot create "$folder" busy >/dev/null
+  fi
   kill_server
   wait "$benching" || true
   told=$(cat "$logs/$round".* | wc -l)
+  if [[ -n $distfs ]]; then
+    folder=$("$distfs" clone "$folder/.snapshots/busy" "$1-$round")
+  else
+    committed=$told
+  fi
   start
   there=$(sql -c 'select count(*) from pgbench_history')
   echo "round $round: $told transfers told, $there there"
-  ((told > 0 && there >= told && there <= told + clients)) || die "transfers are missing, or too many"
+  ((committed > 0 && there >= committed && there <= told + clients)) || die "transfers are missing, or too many"
   wrong=$(sql -c "select count(*) from (values
       ((select sum(abalance) from pgbench_accounts)), ((select sum(tbalance) from pgbench_tellers)),
       ((select sum(bbalance) from pgbench_branches))) as b (total)

@@ -13,6 +13,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StoredUsage;
+import io.distfs.server.schedule.SnapshotScheduler;
 import io.distfs.server.scrub.ClusterScrub;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.scrub.Scrubber;
@@ -32,6 +33,7 @@ import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.RepackCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 
 /**
- * Wires compaction, deduplication, scrub and the evacuation of block files. All wait for their
+ * Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. All wait for their
  * feature level.
  */
 final class UpkeepServices {
@@ -60,6 +62,7 @@ final class UpkeepServices {
   private final Compactor compactor;
   private final BlockBuilder builder;
   private final Scrubber scrubber;
+ private final SnapshotScheduler schedules;
   private final Deduplicator deduplicator;
   private final LongAdder compactedBytes = new LongAdder();
   private volatile boolean stopped;
@@ -99,6 +102,8 @@ final class UpkeepServices {
     maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
     maintenance.addActivities(compactor::activities);
     maintenance.addActivities(() -> usageCount(state));
+ schedules = new SnapshotScheduler(state, metadata.commands(), () -> !stopped && core.raft().isLeader(), Instant::now);
+ maintenance.addActivities(schedules::activities);
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
@@ -142,7 +147,8 @@ final class UpkeepServices {
     Chores scrubs = closing.add("scrub", new Chores("distfs-scrub", blocks.opened()));
     scrubs.every(LOOK_PERIOD, "scrubbing", this::scrub);
     scrubs.every(EVACUATE_PERIOD, "evacuating block files", this::evacuate);
-    closing.add("upkeep", () -> stopped = true);
+    closing.add("snapshot schedules", new Chores("distfs-schedules")).every(LOOK_PERIOD, "taking scheduled snapshots", schedules::run);
+closing.add("upkeep", () -> stopped = true);
   }
 
   private boolean isEnabled() {

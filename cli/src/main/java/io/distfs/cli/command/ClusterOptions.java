@@ -79,7 +79,9 @@ final class ClusterOptions {
     }
   }
 
-  /** The servers behind a mount, unless told otherwise. */
+  boolean isJson() { return json; }
+
+/** The servers behind a mount, unless told otherwise. */
   List<HostPort> servers(LocalMount mount) throws IOException {
     return servers.isEmpty() ? HostPort.parseAll(mount.source()) : servers();
   }

@@ -44,7 +44,7 @@ import picocli.CommandLine.HelpCommand;
       VerifyCommand.class,
       ScrubCommand.class,
       CompactCommand.class,
-      SnapshotCommand.class,
+      SnapshotCommand.class, CloneCommand.class,
       UpgradeCommand.class,
       TokenCommand.class,
       KeysCommand.class,

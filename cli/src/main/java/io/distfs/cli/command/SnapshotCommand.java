@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
       SnapshotCommand.Create.class,
       SnapshotCommand.ListAll.class,
       SnapshotCommand.Delete.class
-    })
+, SnapshotDiffCommand.class, SnapshotRestoreCommand.class})
 final class SnapshotCommand {
   private static final String SESSION_NAME = "distfs snapshot";
 
@@ -95,7 +95,7 @@ final class SnapshotCommand {
     }
 
     private void indexing(int percent) {
-      options.tell("Indexing hard links after the upgrade: " + percent + " %");
+      options.tell(SnapshotView.indexing(percent));
     }
   }
 

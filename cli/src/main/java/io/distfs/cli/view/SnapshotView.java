@@ -61,7 +61,10 @@ public record SnapshotView(
         .formatted(oneLine(AwaitedView.name(mount)), mount.session());
   }
 
-  /** A name as it was typed. */
+  /** What the first snapshot after an upgrade waits for. */
+ public static String indexing(int percent) { return "Indexing hard links after the upgrade: " + percent + " %"; }
+
+/** A name as it was typed. */
   public static String name(FileName name) {
     return new String(name.bytes(), StandardCharsets.UTF_8);
   }

@@ -82,6 +82,11 @@ public final class SnapshotClient {
     return all;
   }
 
+  /** The root of a named snapshot; ENOENT. */
+  public InodeId root(InodeId directory, FileName name) {
+    return list(directory, false).stream().filter(one -> one.name().equals(name)).findAny().orElseThrow(() -> new FsException(Errno.ENOENT, "no snapshot named " + name + "; see 'distfs snapshot list'")).root();
+  }
+
   /** The path of a directory, from the root of the filesystem. */
   public String path(InodeId directory) {
     return new String(

@@ -3,6 +3,9 @@ package io.distfs.shared.fs;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
 /**
  * A named snapshot of a directory tree. Immutable.
@@ -17,6 +20,9 @@ public record SnapshotInfo(
 
   /** Names that begin with this are reserved for scheduled snapshots. */
   public static final String SCHEDULED_PREFIX = "auto-";
+
+  /** The time in generated names, in UTC. */
+  public static final DateTimeFormatter NAME_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd_HH.mm.ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** The most snapshots at a time, including those that are still being deleted. */
   public static final int COUNT_MAX = 16_384;

@@ -103,6 +103,19 @@ public sealed interface Answer {
     }
   }
 
+  /**
+   * A page of {@link Query.ChangedDirectories}; pages may overlap.
+   *
+   * @param directories their live IDs
+   * @param position from which to go on; empty at the end
+   */
+  record Changed(List<InodeId> directories, ByteString position) implements Answer {
+    /** Most directories in one page. */
+    public static final int DIRECTORIES_MAX = 65_535;
+
+    public Changed { directories = List.copyOf(directories); }
+  }
+
   /** Space and inodes. */
   record Statistics(FilesystemStatistics statistics) implements Answer {}
 

@@ -139,6 +139,15 @@ public sealed interface Query {
   /** What compression and deduplication save: {@link Answer.Savings}. */
   record GetSavings() implements Query {}
 
+  /**
+   * The directories of a snapshot below which an inode may have changed before a later one: {@link
+   * Answer.Changed}. E2BIG if a page would be too long, in a tree of extreme depth.
+   *
+   * @param older the root of the snapshot, and {@code newer} that of the later one, in either order
+   * @param position empty at first, then that of the previous response
+   */
+  record ChangedDirectories(InodeId older, InodeId newer, ByteString position) implements Query {}
+
   /** statfs: answer {@link Answer.Statistics}. */
   record StatFilesystem() implements Query {}
 

@@ -11,6 +11,7 @@ public final class AnswerCodec {
   private static final int LISTING = 4;
   private static final int BYTES = 5;
   private static final int NAMES = 6;
+ private static final int CHANGED = 40;
   private static final int MAP = 7;
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
@@ -50,7 +51,8 @@ public final class AnswerCodec {
       case Answer.Listings listings -> AnswerFields.write(writer, listings);
       case Answer.Bytes bytes ->
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
-      case Answer.Names names -> AnswerFields.write(writer, names);
+      case Answer.Changed changed -> TreeCodec.write(writer, changed);
+case Answer.Names names -> AnswerFields.write(writer, names);
       case Answer.Map map -> FileMapCodec.write(writer, map.map());
       case Answer.Savings saved -> {
         writer.i64(saved.compressionBytes());
@@ -80,7 +82,8 @@ public final class AnswerCodec {
       case LISTING -> AnswerFields.readListing(reader);
       case LISTINGS -> AnswerFields.readListings(reader);
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
-      case NAMES -> AnswerFields.readNames(reader);
+      case CHANGED -> TreeCodec.readChanged(reader);
+case NAMES -> AnswerFields.readNames(reader);
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
       case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
       case ROOM, ROOM_WITH_SETTINGS ->
@@ -104,7 +107,8 @@ public final class AnswerCodec {
       case Answer.Listing _ -> LISTING;
       case Answer.Listings _ -> LISTINGS;
       case Answer.Bytes _ -> BYTES;
-      case Answer.Names _ -> NAMES;
+      case Answer.Changed _ -> CHANGED;
+case Answer.Names _ -> NAMES;
       case Answer.Map _ -> MAP;
       case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
       case Answer.Savings _ -> SAVINGS;

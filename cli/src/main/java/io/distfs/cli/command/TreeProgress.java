@@ -1,0 +1,44 @@
+package io.distfs.cli.command;
+
+import io.distfs.cli.view.DiffWriter;
+import io.distfs.cli.view.SnapshotView;
+import io.distfs.cli.view.Units;
+import io.distfs.client.admin.SnapshotClient;
+import io.distfs.client.tree.Difference;
+import io.distfs.client.tree.TreeRestore;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What clone and restore say on standard error while they work. Not thread-safe. */
+final class TreeProgress implements TreeRestore.Listener {
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ClusterOptions options;
+  private long toldNanos = System.nanoTime();
+  private boolean warned;
+
+  TreeProgress(ClusterOptions options) { this.options = options; }
+
+  /** Takes a snapshot, temporary if it has no name, and warns of mounts that did not flush. */
+  InodeId snapshot(SnapshotClient client, InodeId directory, @Nullable FileName name) {
+    SnapshotClient.Taken taken = client.take(directory, name, percent -> options.tell(SnapshotView.indexing(percent)));
+    taken.unflushed().stream().map(SnapshotView::warning).forEach(options::tell);
+    warned = !taken.unflushed().isEmpty();
+    return taken.root();
+  }
+
+  int exitCode() { return warned ? ExitCodes.PROBLEMS : ExitCodes.OK; }
+
+  @Override
+  public void progress(long entries) {
+    if (System.nanoTime() - toldNanos >= PERIOD_NANOS) {
+      toldNanos = System.nanoTime();
+      options.tell(Units.count(entries) + " entries done");
+    }
+  }
+
+  @Override
+  public void failed(Difference entry, String reason) { options.tell("distfs: cannot restore " + SnapshotView.oneLine(DiffWriter.path(entry)) + ": " + reason); }
+}
