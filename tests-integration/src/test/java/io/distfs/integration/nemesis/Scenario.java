@@ -21,7 +21,7 @@ record Scenario(long seed, int servers, List<Fault> faults) {
 
   /** Those that may come at any time. */
   private static final List<Fault.Kind> KINDS =
-      Stream.of(Fault.Kind.values()).filter(kind -> !LAST.contains(kind)).toList();
+      Stream.of(Fault.Kind.values()).filter(kind -> !LAST.contains(kind) && kind != Fault.Kind.BIT_ROT).toList();
 
   /** The clients have begun by then. */
   private static final int FIRST_MILLIS = 2000;
@@ -63,6 +63,10 @@ record Scenario(long seed, int servers, List<Fault> faults) {
       hit.forEach(server -> free[server] = end + 100);
       faults.add(new Fault(kind, hit, begin, end));
       at = spares ? end + RETURN_MILLIS : begin + random.nextInt(QUIET_MILLIS_MAX);
+    }
+    if (Math.floorMod(seed, 3) == 2) { // first, so that the other faults meet its repair
+      int end = FIRST_MILLIS - RETURN_MILLIS;
+      faults.add(new Fault(Fault.Kind.BIT_ROT, hit(random, servers, spares), end - 1, end));
     }
     return new Scenario(seed, servers, faults);
   }
