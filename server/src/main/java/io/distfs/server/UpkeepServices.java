@@ -41,8 +41,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 
 /**
- * Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. All wait for their
- * feature level.
+ * Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. All
+ * wait for their feature level.
  */
 final class UpkeepServices {
   private static final Duration COMPACT_PERIOD = Duration.ofMillis(200);
@@ -62,7 +62,7 @@ final class UpkeepServices {
   private final Compactor compactor;
   private final BlockBuilder builder;
   private final Scrubber scrubber;
- private final SnapshotScheduler schedules;
+  private final SnapshotScheduler schedules;
   private final Deduplicator deduplicator;
   private final LongAdder compactedBytes = new LongAdder();
   private volatile boolean stopped;
@@ -102,8 +102,10 @@ final class UpkeepServices {
     maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
     maintenance.addActivities(compactor::activities);
     maintenance.addActivities(() -> usageCount(state));
- schedules = new SnapshotScheduler(state, metadata.commands(), () -> !stopped && core.raft().isLeader(), Instant::now);
- maintenance.addActivities(schedules::activities);
+    schedules =
+        new SnapshotScheduler(
+            state, metadata.commands(), () -> !stopped && core.raft().isLeader(), Instant::now);
+    maintenance.addActivities(schedules::activities);
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
@@ -147,8 +149,10 @@ final class UpkeepServices {
     Chores scrubs = closing.add("scrub", new Chores("distfs-scrub", blocks.opened()));
     scrubs.every(LOOK_PERIOD, "scrubbing", this::scrub);
     scrubs.every(EVACUATE_PERIOD, "evacuating block files", this::evacuate);
-    closing.add("snapshot schedules", new Chores("distfs-schedules")).every(LOOK_PERIOD, "taking scheduled snapshots", schedules::run);
-closing.add("upkeep", () -> stopped = true);
+    closing
+        .add("snapshot schedules", new Chores("distfs-schedules"))
+        .every(LOOK_PERIOD, "taking scheduled snapshots", schedules::run);
+    closing.add("upkeep", () -> stopped = true);
   }
 
   private boolean isEnabled() {

@@ -21,12 +21,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs clone}: a writable copy of a tree that shares its blocks. */
-@Command(name = "clone", mixinStandardHelpOptions = true, description = "Copy a directory tree as of one moment, without copying its blocks.")
+@Command(
+    name = "clone",
+    mixinStandardHelpOptions = true,
+    description = "Copy a directory tree as of one moment, without copying its blocks.")
 final class CloneCommand implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "SOURCE-DIR", description = "A directory on a DistFS mount, live or in a snapshot.")
+  @Parameters(
+      index = "0",
+      paramLabel = "SOURCE-DIR",
+      description = "A directory on a DistFS mount, live or in a snapshot.")
   private Path sourcePath = Path.of(".");
 
-  @Parameters(index = "1", paramLabel = "TARGET", description = "The new directory, on the same mount. It must not exist.")
+  @Parameters(
+      index = "1",
+      paramLabel = "TARGET",
+      description = "The new directory, on the same mount. It must not exist.")
   private Path targetPath = Path.of(".");
 
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -39,7 +48,8 @@ final class CloneCommand implements Callable<Integer> {
       throw new IOException(targetPath + " exists");
     }
     MountedDirectory parent = MountedDirectory.of(above);
-    if (!Files.getAttribute(source.path(), "unix:dev").equals(Files.getAttribute(parent.path(), "unix:dev"))) {
+    if (!Files.getAttribute(source.path(), "unix:dev")
+        .equals(Files.getAttribute(parent.path(), "unix:dev"))) {
       throw new IOException(sourcePath + " and " + targetPath + " are on different mounts");
     }
     boolean frozen = SnapshotIds.isVirtual(source.inode());
@@ -49,14 +59,23 @@ final class CloneCommand implements Callable<Integer> {
     String name = String.valueOf(targetPath.getFileName());
     String created = parent.path().resolve(name).toString();
     try (AdminSession session = new AdminSession(options.servers(source.path()), "distfs clone")) {
-      TreeClone clone = new TreeClone(TreeAccess.of(session.metadata()), parent.inode(), FileName.of(name));
+      TreeClone clone =
+          new TreeClone(TreeAccess.of(session.metadata()), parent.inode(), FileName.of(name));
       clone.requireFree();
       TreeProgress progress = new TreeProgress(options);
-      long entries = clone.from(frozen ? source.inode() : progress.snapshot(new SnapshotClient(session), source.inode(), null), progress::progress);
-      options.print(() -> new TreeMap<>(Map.of("path", created, "entries", entries)), () -> SnapshotView.oneLine(created) + "\n");
+      long entries =
+          clone.from(
+              frozen
+                  ? source.inode()
+                  : progress.snapshot(new SnapshotClient(session), source.inode(), null),
+              progress::progress);
+      options.print(
+          () -> new TreeMap<>(Map.of("path", created, "entries", entries)),
+          () -> SnapshotView.oneLine(created) + "\n");
       return progress.exitCode();
     } catch (FsException e) {
-      throw new IOException("cannot create " + SnapshotView.oneLine(created) + ": " + e.detail(), e);
+      throw new IOException(
+          "cannot create " + SnapshotView.oneLine(created) + ": " + e.detail(), e);
     }
   }
 }

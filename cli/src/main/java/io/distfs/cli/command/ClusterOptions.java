@@ -79,9 +79,11 @@ final class ClusterOptions {
     }
   }
 
-  boolean isJson() { return json; }
+  boolean isJson() {
+    return json;
+  }
 
-/** The servers behind a mount, unless told otherwise. */
+  /** The servers behind a mount, unless told otherwise. */
   List<HostPort> servers(LocalMount mount) throws IOException {
     return servers.isEmpty() ? HostPort.parseAll(mount.source()) : servers();
   }

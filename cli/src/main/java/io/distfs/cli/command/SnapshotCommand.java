@@ -31,8 +31,10 @@ import picocli.CommandLine.TypeConversionException;
     subcommands = {
       SnapshotCommand.Create.class,
       SnapshotCommand.ListAll.class,
-      SnapshotCommand.Delete.class
-, SnapshotDiffCommand.class, SnapshotRestoreCommand.class})
+      SnapshotCommand.Delete.class,
+      SnapshotDiffCommand.class,
+      SnapshotRestoreCommand.class
+    })
 final class SnapshotCommand {
   private static final String SESSION_NAME = "distfs snapshot";
 

@@ -22,18 +22,32 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs snapshot diff}: the paths that differ between two snapshots. */
-@Command(name = "diff", mixinStandardHelpOptions = true, description = "List the paths that were added (+), removed (-) or modified (M) between two snapshots.")
+@Command(
+    name = "diff",
+    mixinStandardHelpOptions = true,
+    description =
+        "List the paths that were added (+), removed (-) or modified (M) between two snapshots.")
 final class SnapshotDiffCommand implements Callable<Integer> {
-@Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
   private Path path = Path.of(".");
 
-@Parameters(index = "1", paramLabel = "OLD", converter = SnapshotCommand.NameConverter.class, description = "The snapshot to compare from.")
- private FileName before = SnapshotInfo.DIRECTORY_NAME;
+  @Parameters(
+      index = "1",
+      paramLabel = "OLD",
+      converter = SnapshotCommand.NameConverter.class,
+      description = "The snapshot to compare from.")
+  private FileName before = SnapshotInfo.DIRECTORY_NAME;
 
-@Parameters(index = "2", paramLabel = "NEW", converter = SnapshotCommand.NameConverter.class, description = "The snapshot to compare to.")
- private FileName after = SnapshotInfo.DIRECTORY_NAME;
+  @Parameters(
+      index = "2",
+      paramLabel = "NEW",
+      converter = SnapshotCommand.NameConverter.class,
+      description = "The snapshot to compare to.")
+  private FileName after = SnapshotInfo.DIRECTORY_NAME;
 
-  @Option(names = "--print0", description = "Print only the paths, NUL-terminated, for rsync --from0 --files-from.")
+  @Option(
+      names = "--print0",
+      description = "Print only the paths, NUL-terminated, for rsync --from0 --files-from.")
   private boolean print0;
 
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -45,11 +59,18 @@ final class SnapshotDiffCommand implements Callable<Integer> {
       return ExitCodes.USAGE;
     }
     MountedDirectory directory = MountedDirectory.of(path);
-    try (AdminSession session = new AdminSession(options.servers(directory.path()), "distfs snapshot diff")) {
+    try (AdminSession session =
+        new AdminSession(options.servers(directory.path()), "distfs snapshot diff")) {
       SnapshotClient snapshots = new SnapshotClient(session);
-      TreeDiff diff = new TreeDiff(TreeAccess.of(session.metadata()), snapshots.root(directory.inode(), before), snapshots.root(directory.inode(), after));
+      TreeDiff diff =
+          new TreeDiff(
+              TreeAccess.of(session.metadata()),
+              snapshots.root(directory.inode(), before),
+              snapshots.root(directory.inode(), after));
       // Not System.out, which hides write errors: a backup must not take a cut list for complete.
-      DiffWriter out = new DiffWriter(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), format());
+      DiffWriter out =
+          new DiffWriter(
+              new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), format());
       diff.forEach(out::write);
       out.finish();
       return ExitCodes.OK;

@@ -26,31 +26,54 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs snapshot restore}: returns a tree to a snapshot. */
-@Command(name = "restore", mixinStandardHelpOptions = true, description = {"Make DIR, or one path in it, equal to a snapshot. Stop programs that write there first.", "The present state is kept as the snapshot before-restore-TIME."})
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Make DIR, or one path in it, equal to a snapshot. Stop programs that write there first.",
+      "The present state is kept as the snapshot before-restore-TIME."
+    })
 final class SnapshotRestoreCommand implements Callable<Integer> {
-@Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
   private Path path = Path.of(".");
 
-@Parameters(index = "1", paramLabel = "NAME", converter = SnapshotCommand.NameConverter.class, description = "The snapshot.")
- private FileName name = SnapshotInfo.DIRECTORY_NAME;
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      converter = SnapshotCommand.NameConverter.class,
+      description = "The snapshot.")
+  private FileName name = SnapshotInfo.DIRECTORY_NAME;
 
-  @Parameters(index = "2", arity = "0..1", paramLabel = "RELATIVE-PATH", description = "Restore only this file or directory below DIR.")
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "RELATIVE-PATH",
+      description = "Restore only this file or directory below DIR.")
   private String part = ".";
 
   @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Override
   public Integer call() throws IOException {
-    List<String> names = Stream.of(part.split("/", -1)).filter(one -> !one.isEmpty() && !one.equals(".")).toList();
-    if (part.isEmpty() || part.startsWith("/") || names.contains("..")) { // an unset variable must not mean everything
+    List<String> names =
+        Stream.of(part.split("/", -1)).filter(one -> !one.isEmpty() && !one.equals(".")).toList();
+    if (part.isEmpty()
+        || part.startsWith("/")
+        || names.contains("..")) { // an unset variable must not mean everything
       options.tell("distfs: RELATIVE-PATH must be a path below DIR, without a leading slash or ..");
       return ExitCodes.USAGE;
     }
     MountedDirectory directory = MountedDirectory.of(path);
-    try (AdminSession session = new AdminSession(options.servers(directory.path()), "distfs snapshot restore")) {
+    try (AdminSession session =
+        new AdminSession(options.servers(directory.path()), "distfs snapshot restore")) {
       return restore(session, directory.inode(), names.stream().map(FileName::of).toList());
     } catch (FsException e) {
-      throw new IOException("cannot restore " + SnapshotView.oneLine(directory.path().resolve(part).normalize().toString()) + ": " + e.detail(), e);
+      throw new IOException(
+          "cannot restore "
+              + SnapshotView.oneLine(directory.path().resolve(part).normalize().toString())
+              + ": "
+              + e.detail(),
+          e);
     }
   }
 
@@ -66,16 +89,39 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     try {
       counts = new TreeRestore(access, wanted, current, progress).run(names);
     } catch (FsException e) {
-      throw new FsException(e.errno(), e.detail() + "; run it again, or restore the snapshot " + undo + " to go back", e);
+      throw new FsException(
+          e.errno(),
+          e.detail() + "; run it again, or restore the snapshot " + undo + " to go back",
+          e);
     }
     options.print(
-        () -> new TreeMap<>(Map.of("restored", counts.restored(), "removed", counts.removed(), "failed", counts.failed(), "undoSnapshot", undo.toString())),
-        () -> "%s entries restored, %s removed%s. The previous state is the snapshot %s.%n".formatted(Units.count(counts.restored()), Units.count(counts.removed()), counts.failed() > 0 ? ", " + counts.failed() + " failed" : "", undo));
+        () ->
+            new TreeMap<>(
+                Map.of(
+                    "restored",
+                    counts.restored(),
+                    "removed",
+                    counts.removed(),
+                    "failed",
+                    counts.failed(),
+                    "undoSnapshot",
+                    undo.toString())),
+        () ->
+            "%s entries restored, %s removed%s. The previous state is the snapshot %s.%n"
+                .formatted(
+                    Units.count(counts.restored()),
+                    Units.count(counts.removed()),
+                    counts.failed() > 0 ? ", " + counts.failed() + " failed" : "",
+                    undo));
     return counts.failed() > 0 ? ExitCodes.FAILED : progress.exitCode();
   }
 
   private static FileName undoName(List<SnapshotInfo> existing) {
     Set<FileName> taken = existing.stream().map(SnapshotInfo::name).collect(Collectors.toSet());
-    return Stream.iterate(Instant.now(), time -> time.plusSeconds(1)).map(time -> FileName.of("before-restore-" + SnapshotInfo.NAME_TIME.format(time))).filter(name -> !taken.contains(name)).findFirst().orElseThrow();
+    return Stream.iterate(Instant.now(), time -> time.plusSeconds(1))
+        .map(time -> FileName.of("before-restore-" + SnapshotInfo.NAME_TIME.format(time)))
+        .filter(name -> !taken.contains(name))
+        .findFirst()
+        .orElseThrow();
   }
 }

@@ -19,17 +19,22 @@ final class TreeProgress implements TreeRestore.Listener {
   private long toldNanos = System.nanoTime();
   private boolean warned;
 
-  TreeProgress(ClusterOptions options) { this.options = options; }
+  TreeProgress(ClusterOptions options) {
+    this.options = options;
+  }
 
   /** Takes a snapshot, temporary if it has no name, and warns of mounts that did not flush. */
   InodeId snapshot(SnapshotClient client, InodeId directory, @Nullable FileName name) {
-    SnapshotClient.Taken taken = client.take(directory, name, percent -> options.tell(SnapshotView.indexing(percent)));
+    SnapshotClient.Taken taken =
+        client.take(directory, name, percent -> options.tell(SnapshotView.indexing(percent)));
     taken.unflushed().stream().map(SnapshotView::warning).forEach(options::tell);
     warned = !taken.unflushed().isEmpty();
     return taken.root();
   }
 
-  int exitCode() { return warned ? ExitCodes.PROBLEMS : ExitCodes.OK; }
+  int exitCode() {
+    return warned ? ExitCodes.PROBLEMS : ExitCodes.OK;
+  }
 
   @Override
   public void progress(long entries) {
@@ -40,5 +45,8 @@ final class TreeProgress implements TreeRestore.Listener {
   }
 
   @Override
-  public void failed(Difference entry, String reason) { options.tell("distfs: cannot restore " + SnapshotView.oneLine(DiffWriter.path(entry)) + ": " + reason); }
+  public void failed(Difference entry, String reason) {
+    options.tell(
+        "distfs: cannot restore " + SnapshotView.oneLine(DiffWriter.path(entry)) + ": " + reason);
+  }
 }

@@ -16,7 +16,11 @@ public final class DiffWriter {
   private boolean begun;
 
   /** Only PRINT0 keeps every byte of a name. */
-  public enum Format { TEXT, JSON, PRINT0 }
+  public enum Format {
+    TEXT,
+    JSON,
+    PRINT0
+  }
 
   /** Writes to a stream that stays the caller's. */
   public DiffWriter(OutputStream out, Format format) {
@@ -25,16 +29,29 @@ public final class DiffWriter {
   }
 
   /** The path for people and JSON: a directory ends in a slash. */
-  public static String path(Difference entry) { return new String(entry.path(), StandardCharsets.UTF_8) + (entry.isDirectory() ? "/" : ""); }
+  public static String path(Difference entry) {
+    return new String(entry.path(), StandardCharsets.UTF_8) + (entry.isDirectory() ? "/" : "");
+  }
 
   /** Prints one; UncheckedIOException. */
   public void write(Difference entry) {
     try {
       switch (format) {
         case TEXT -> print(entry.sign() + " " + SnapshotView.oneLine(path(entry)) + "\n");
-        case JSON -> print((begun ? "," : JSON_HEAD) + "\n  {\"change\": " + JsonText.of(entry.sign()) + ", \"path\": " + JsonText.of(path(entry)) + "}");
+        case JSON ->
+            print(
+                (begun ? "," : JSON_HEAD)
+                    + "\n  {\"change\": "
+                    + JsonText.of(entry.sign())
+                    + ", \"path\": "
+                    + JsonText.of(path(entry))
+                    + "}");
         case PRINT0 -> {
-          out.write(entry.path());
+          byte[] path = entry.path();
+          if (path[0] == '#' || path[0] == ';') {
+            print("./"); // rsync would skip it as a comment, even with --from0
+          }
+          out.write(path);
           out.write(0);
         }
       }
@@ -52,5 +69,7 @@ public final class DiffWriter {
     out.flush();
   }
 
-  private void print(String text) throws IOException { out.write(text.getBytes(StandardCharsets.UTF_8)); }
+  private void print(String text) throws IOException {
+    out.write(text.getBytes(StandardCharsets.UTF_8));
+  }
 }

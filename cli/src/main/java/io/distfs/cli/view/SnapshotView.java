@@ -62,9 +62,11 @@ public record SnapshotView(
   }
 
   /** What the first snapshot after an upgrade waits for. */
- public static String indexing(int percent) { return "Indexing hard links after the upgrade: " + percent + " %"; }
+  public static String indexing(int percent) {
+    return "Indexing hard links after the upgrade: " + percent + " %";
+  }
 
-/** A name as it was typed. */
+  /** A name as it was typed. */
   public static String name(FileName name) {
     return new String(name.bytes(), StandardCharsets.UTF_8);
   }

@@ -84,7 +84,14 @@ public final class SnapshotClient {
 
   /** The root of a named snapshot; ENOENT. */
   public InodeId root(InodeId directory, FileName name) {
-    return list(directory, false).stream().filter(one -> one.name().equals(name)).findAny().orElseThrow(() -> new FsException(Errno.ENOENT, "no snapshot named " + name + "; see 'distfs snapshot list'")).root();
+    return list(directory, false).stream()
+        .filter(one -> one.name().equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new FsException(
+                    Errno.ENOENT, "no snapshot named " + name + "; see 'distfs snapshot list'"))
+        .root();
   }
 
   /** The path of a directory, from the root of the filesystem. */

@@ -47,7 +47,8 @@ final class Told {
           Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
-          Query.OrphansAfter _, Query.ChangedDirectories _,
+          Query.OrphansAfter _,
+          Query.ChangedDirectories _,
           Query.GetPath _,
           Query.GetSettings _,
           Query.FindLock _ -> {}
@@ -76,7 +77,8 @@ final class Told {
           Answer.Room _,
           Answer.Savings _,
           Answer.Statistics _,
-          Answer.Orphans _, Answer.Changed _,
+          Answer.Orphans _,
+          Answer.Changed _,
           Answer.Settings _,
           Answer.Lock _ -> {}
     }

@@ -15,7 +15,11 @@ public final class Difference {
   private final @Nullable FileName name;
 
   /** Parent and name are null at the top. */
-  Difference(@Nullable Difference parent, @Nullable FileName name, @Nullable Node before, @Nullable Node after) {
+  Difference(
+      @Nullable Difference parent,
+      @Nullable FileName name,
+      @Nullable Node before,
+      @Nullable Node after) {
     this.parent = parent;
     this.name = name;
     this.before = before;
@@ -31,7 +35,9 @@ public final class Difference {
   }
 
   /** Whether it is a directory; if its type changed, in the second snapshot. */
-  public boolean isDirectory() { return Objects.requireNonNull(after != null ? after : before).isDirectory(); }
+  public boolean isDirectory() {
+    return Objects.requireNonNull(after != null ? after : before).isDirectory();
+  }
 
   /** Relative to the top, which is {@code .}; without a trailing slash. */
   public byte[] path() {
@@ -48,11 +54,17 @@ public final class Difference {
     return path.toByteArray();
   }
 
-  FileName name() { return Objects.requireNonNull(name); }
+  FileName name() {
+    return Objects.requireNonNull(name);
+  }
 
-  boolean isChanged() { return before == null || !before.isSame(after); }
+  boolean isChanged() {
+    return before == null || !before.isSame(after);
+  }
 
-  boolean isDirectoryInBoth() { return before != null && after != null && before.isDirectory() && after.isDirectory(); }
+  boolean isDirectoryInBoth() {
+    return before != null && after != null && before.isDirectory() && after.isDirectory();
+  }
 
   /** The name as it is printed, so that whole paths come out sorted. */
   byte[] sortKey() {

@@ -25,7 +25,9 @@ final class Entries {
 
   boolean hasNext() {
     if (page.isEmpty() && directory != null) {
-      var listing = (Answer.Listing) access.query(new Query.ReadDirectory(directory, cookie, Query.PAGE_MAX, true));
+      var listing =
+          (Answer.Listing)
+              access.query(new Query.ReadDirectory(directory, cookie, Query.PAGE_MAX, true));
       page.addAll(listing.entries());
       directory = listing.end() ? null : directory;
     }
@@ -33,7 +35,9 @@ final class Entries {
   }
 
   /** The greatest number at the end. */
-  long nextCookie() { return hasNext() ? page.getFirst().cookie() : Long.MAX_VALUE; }
+  long nextCookie() {
+    return hasNext() ? page.getFirst().cookie() : Long.MAX_VALUE;
+  }
 
   /** After {@link #hasNext}. */
   DirectoryEntry next() {

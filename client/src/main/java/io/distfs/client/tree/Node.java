@@ -13,15 +13,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What the tree operations need of an inode's attributes; they may hold a great many. */
-record Node(InodeId inode, long version, boolean isDirectory, boolean isLinked, long size, int flags) {
+record Node(
+    InodeId inode, long version, boolean isDirectory, boolean isLinked, long size, int flags) {
   static Node of(Attributes attributes) {
     boolean directory = attributes.type() == FileType.DIRECTORY;
-    return new Node(attributes.inode(), attributes.version(), directory, !directory && attributes.nlink() > 1, attributes.size(), attributes.flags());
+    return new Node(
+        attributes.inode(),
+        attributes.version(),
+        directory,
+        !directory && attributes.nlink() > 1,
+        attributes.size(),
+        attributes.flags());
   }
 
-  static Node of(DirectoryEntry entry) { return of(Objects.requireNonNull(entry.attributes())); }
+  static Node of(DirectoryEntry entry) {
+    return of(Objects.requireNonNull(entry.attributes()));
+  }
 
-  static Node read(TreeAccess access, InodeId inode) { return of(((Answer.Node) access.query(new Query.GetAttributes(inode))).attributes()); }
+  static Node read(TreeAccess access, InodeId inode) {
+    return of(((Answer.Node) access.query(new Query.GetAttributes(inode))).attributes());
+  }
 
   /** Null if there is no such entry. */
   static @Nullable Node lookUp(TreeAccess access, InodeId directory, FileName name) {
@@ -29,8 +40,12 @@ record Node(InodeId inode, long version, boolean isDirectory, boolean isLinked, 
     return chain.steps().isEmpty() ? null : of(chain.steps().getFirst());
   }
 
-  InodeId live() { return SnapshotIds.live(inode); }
+  InodeId live() {
+    return SnapshotIds.live(inode);
+  }
 
   /** Whether both are one version of one inode, in whichever snapshots. */
-  boolean isSame(@Nullable Node other) { return other != null && live().equals(other.live()) && version == other.version; }
+  boolean isSame(@Nullable Node other) {
+    return other != null && live().equals(other.live()) && version == other.version;
+  }
 }

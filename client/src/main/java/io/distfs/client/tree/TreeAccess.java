@@ -33,7 +33,8 @@ public interface TreeAccess {
     return switch (errno) {
       case EPERM -> "a file or directory is immutable or append-only; see chattr(1)";
       case ENOTEMPTY -> "a directory has snapshots, or entries that were not removed";
-      case EEXIST, ENOENT, EISDIR, ENOTDIR -> "an entry is not as expected (" + errno + "); is the tree being changed?";
+      case EEXIST, ENOENT, EISDIR, ENOTDIR ->
+          "an entry is not as expected (" + errno + "); is the tree being changed?";
       case ESTALE -> "the snapshot or a directory was deleted meanwhile";
       case EROFS -> "the target is in a snapshot";
       case ENOSPC -> "the servers have no space left for metadata";
@@ -49,13 +50,18 @@ public interface TreeAccess {
       private static final int WINDOW = 64;
 
       @Override
-      public Answer query(Query query) { return metadata.query(query); }
+      public Answer query(Query query) {
+        return metadata.query(query);
+      }
 
       @Override
       public List<Outcome> send(List<Mutation> mutations) {
         List<Outcome> outcomes = new ArrayList<>();
         for (int from = 0; from < mutations.size(); from += WINDOW) {
-          var sent = mutations.subList(from, Math.min(mutations.size(), from + WINDOW)).stream().map(metadata.session()::submit).toList();
+          var sent =
+              mutations.subList(from, Math.min(mutations.size(), from + WINDOW)).stream()
+                  .map(metadata.session()::submit)
+                  .toList();
           sent.forEach(one -> outcomes.add(metadata.outcome(one, "changing the tree")));
         }
         return outcomes;

@@ -13,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Makes a writable copy of a directory in a snapshot, which appears under its name when complete. */
+/**
+ * Makes a writable copy of a directory in a snapshot, which appears under its name when complete.
+ */
 public record TreeClone(TreeAccess access, InodeId directory, FileName name) {
   private static final byte[] SUFFIX = ".partial".getBytes(StandardCharsets.US_ASCII);
   private static final int PRIVATE = 0700;
@@ -21,7 +23,8 @@ public record TreeClone(TreeAccess access, InodeId directory, FileName name) {
   /** Where the copy is built. */
   public FileName partialName() {
     int kept = Math.min(name.length(), FileName.BYTES_MAX - SUFFIX.length);
-    return FileName.of(ByteBuffer.allocate(kept + SUFFIX.length).put(name.bytes(), 0, kept).put(SUFFIX).array());
+    return FileName.of(
+        ByteBuffer.allocate(kept + SUFFIX.length).put(name.bytes(), 0, kept).put(SUFFIX).array());
   }
 
   /** Throws EEXIST unless both names are free. */
@@ -30,25 +33,40 @@ public record TreeClone(TreeAccess access, InodeId directory, FileName name) {
       throw new FsException(Errno.EEXIST, "the target exists");
     }
     if (Node.lookUp(access, directory, partialName()) != null) {
-      throw new FsException(Errno.EEXIST, partialName() + " exists; unless another clone is running, remove it");
+      throw new FsException(
+          Errno.EEXIST, partialName() + " exists; unless another clone is running, remove it");
     }
   }
 
   /** Copies, and returns the number of entries below the top. */
   public long from(InodeId source, LongConsumer progress) {
     Node top = Node.read(access, source);
-    var made = (Result.Advanced) access.mutate(new Mutation.CopyNodes(List.of(new Mutation.CopyNodes.Node(source, directory, partialName()))));
+    var made =
+        (Result.Advanced)
+            access.mutate(
+                new Mutation.CopyNodes(
+                    List.of(new Mutation.CopyNodes.Node(source, directory, partialName()))));
     InodeId target = made.attributes().inode();
     TreeCopy copy = new TreeCopy(access, _ -> false, progress);
     try {
-      access.mutate(new Mutation.SetAttributes(target, new AttributeChange(PRIVATE, 0, 0, null, null, null), Credentials.ROOT));
+      access.mutate(
+          new Mutation.SetAttributes(
+              target, new AttributeChange(PRIVATE, 0, 0, null, null, null), Credentials.ROOT));
       copy.addEntries(top, target);
       copy.run();
       copy.addAttributes(top, target);
       copy.run();
-      access.mutate(new Mutation.Rename(directory, partialName(), directory, name, Mutation.Rename.NO_REPLACE, Credentials.ROOT));
+      access.mutate(
+          new Mutation.Rename(
+              directory,
+              partialName(),
+              directory,
+              name,
+              Mutation.Rename.NO_REPLACE,
+              Credentials.ROOT));
     } catch (FsException e) {
-      throw new FsException(e.errno(), e.detail() + "; the incomplete copy is in " + partialName(), e);
+      throw new FsException(
+          e.errno(), e.detail() + "; the incomplete copy is in " + partialName(), e);
     }
     copy.protect();
     return copy.copied();

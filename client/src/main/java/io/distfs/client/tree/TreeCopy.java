@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
- * Copies trees out of a snapshot in batches, keeping hard links. Its memory grows with the directories
- * that wait and the files that have several links. Not thread-safe.
+ * Copies trees out of a snapshot in batches, keeping hard links. Its memory grows with the
+ * directories that wait and the files that have several links. Not thread-safe.
  */
 final class TreeCopy {
   private static final int BATCH = Mutation.CopyNodes.NODES_MAX;
@@ -56,7 +56,9 @@ final class TreeCopy {
     this.progress = progress;
   }
 
-  long copied() { return copied; }
+  long copied() {
+    return copied;
+  }
 
   /** Queues a copy of a file or a whole tree. */
   void add(Node source, InodeId directory, FileName name) {
@@ -66,7 +68,8 @@ final class TreeCopy {
       batch.add(wanted);
     } else if (copyOfLinked.containsKey(source.inode()) || linkedInBatch.contains(source.inode())) {
       links.add(wanted);
-    } else if (isUnchanged.test(source) && access.send(List.of(link(source.live(), wanted))).getFirst().errno() == Errno.OK) {
+    } else if (isUnchanged.test(source)
+        && access.send(List.of(link(source.live(), wanted))).getFirst().errno() == Errno.OK) {
       copyOfLinked.put(source.inode(), source.live());
     } else { // also where the live inode has just lost its last name
       linkedInBatch.add(source.inode());
@@ -78,7 +81,9 @@ final class TreeCopy {
   }
 
   /** Queues copies of a directory's entries. */
-  void addEntries(Node source, InodeId target) { open.push(new Directory(new Entries(access, source), target, () -> {})); }
+  void addEntries(Node source, InodeId target) {
+    open.push(new Directory(new Entries(access, source), target, () -> {}));
+  }
 
   /** Queues a copy of attributes, which is made after all entries queued so far. */
   void addAttributes(Node source, InodeId target) {
@@ -104,28 +109,50 @@ final class TreeCopy {
   }
 
   /** Sets the immutable and append-only flags: last, since they forbid links and renames. */
-  void protect() { protectedFlags.forEach((inode, flags) -> access.mutate(new Mutation.SetFlags(inode, flags, Credentials.ROOT))); }
+  void protect() {
+    protectedFlags.forEach(
+        (inode, flags) -> access.mutate(new Mutation.SetFlags(inode, flags, Credentials.ROOT)));
+  }
 
   private void flush() {
     while (!batch.isEmpty()) {
       copyNodes();
     }
     linkedInBatch.clear();
-    for (Outcome outcome : access.send(links.stream().map(one -> link(Objects.requireNonNull(copyOfLinked.get(one.source().inode())), one)).toList())) {
+    for (Outcome outcome :
+        access.send(
+            links.stream()
+                .map(
+                    one ->
+                        link(Objects.requireNonNull(copyOfLinked.get(one.source().inode())), one))
+                .toList())) {
       if (outcome.errno() != Errno.OK) {
         throw new FsException(outcome.errno(), TreeAccess.reason(outcome.errno()));
       }
     }
     links.clear();
     while (!attributes.isEmpty()) {
-      var result = (Result.Advanced) access.mutate(new Mutation.CopyAttributes(attributes.subList(0, Math.min(BATCH, attributes.size()))));
+      var result =
+          (Result.Advanced)
+              access.mutate(
+                  new Mutation.CopyAttributes(
+                      attributes.subList(0, Math.min(BATCH, attributes.size()))));
       attributes.subList(0, (int) result.done()).clear();
     }
     progress.accept(copied);
   }
 
   private void copyNodes() {
-    var result = (Result.Advanced) access.mutate(new Mutation.CopyNodes(batch.stream().map(one -> new Mutation.CopyNodes.Node(one.source().inode(), one.directory(), one.name())).toList()));
+    var result =
+        (Result.Advanced)
+            access.mutate(
+                new Mutation.CopyNodes(
+                    batch.stream()
+                        .map(
+                            one ->
+                                new Mutation.CopyNodes.Node(
+                                    one.source().inode(), one.directory(), one.name()))
+                        .toList()));
     List<Wanted> done = batch.subList(0, (int) result.done());
     long id = result.attributes().inode().value() - done.size();
     for (Wanted wanted : done) {
@@ -133,7 +160,8 @@ final class TreeCopy {
       InodeId copy = new InodeId(++id);
       noteFlags(source, copy);
       if (source.isDirectory()) {
-        open.push(new Directory(new Entries(access, source), copy, () -> addAttributes(source, copy)));
+        open.push(
+            new Directory(new Entries(access, source), copy, () -> addAttributes(source, copy)));
       } else if (source.isLinked()) {
         copyOfLinked.put(source.inode(), copy);
       }
@@ -146,7 +174,17 @@ final class TreeCopy {
 
   private void copyRest(Node source, Attributes copy) {
     for (long at = copy.size(); at < source.size(); ) {
-      at += ((Result.Advanced) access.mutate(new Mutation.CloneRange(source.inode(), at, copy.inode(), at, source.size() - at, copy.times().mtime()))).done();
+      at +=
+          ((Result.Advanced)
+                  access.mutate(
+                      new Mutation.CloneRange(
+                          source.inode(),
+                          at,
+                          copy.inode(),
+                          at,
+                          source.size() - at,
+                          copy.times().mtime())))
+              .done();
     }
     addAttributes(source, copy.inode()); // a write drops security.capability
   }
@@ -157,5 +195,7 @@ final class TreeCopy {
     }
   }
 
-  private static Mutation link(InodeId inode, Wanted at) { return new Mutation.Link(inode, at.directory(), at.name(), Credentials.ROOT); }
+  private static Mutation link(InodeId inode, Wanted at) {
+    return new Mutation.Link(inode, at.directory(), at.name(), Credentials.ROOT);
+  }
 }

@@ -40,7 +40,8 @@ public final class TreeDiff {
     ByteString position = ByteString.EMPTY;
     try {
       while (marked.size() < MARKED_MAX) {
-        var page = (Answer.Changed) access.query(new Query.ChangedDirectories(before, after, position));
+        var page =
+            (Answer.Changed) access.query(new Query.ChangedDirectories(before, after, position));
         marked.addAll(page.directories());
         position = page.position();
         if (position.length() == 0) {
@@ -55,7 +56,10 @@ public final class TreeDiff {
     return _ -> true;
   }
 
-  /** Visits what differs, sorted by path: an added directory with its contents, a removed one without. */
+  /**
+   * Visits what differs, sorted by path: an added directory with its contents, a removed one
+   * without.
+   */
   public void forEach(Consumer<Difference> visitor) {
     ArrayDeque<Difference> open = new ArrayDeque<>(List.of(top));
     while (!open.isEmpty()) {
@@ -69,11 +73,13 @@ public final class TreeDiff {
     }
   }
 
-  Difference top() { return top; }
+  Difference top() {
+    return top;
+  }
 
   /**
-   * The entries that differ or have a difference below them, sorted. An unchanged entry has the same
-   * cookie in both listings, so merging by cookie keeps only the others in memory.
+   * The entries that differ or have a difference below them, sorted. An unchanged entry has the
+   * same cookie in both listings, so merging by cookie keeps only the others in memory.
    */
   List<Difference> children(Difference directory) {
     if (!matters(directory)) {
@@ -88,15 +94,21 @@ public final class TreeDiff {
       Difference half = found.remove(entry.name());
       Node other = half == null ? null : isLeft ? half.after : half.before;
       Node node = Node.of(entry);
-      Difference child = new Difference(directory, entry.name(), isLeft ? node : other, isLeft ? other : node);
+      Difference child =
+          new Difference(directory, entry.name(), isLeft ? node : other, isLeft ? other : node);
       if (matters(child)) {
         found.put(entry.name(), child);
       }
     }
-    return found.values().stream().sorted(Comparator.comparing(Difference::sortKey, Arrays::compareUnsigned)).toList();
+    return found.values().stream()
+        .sorted(Comparator.comparing(Difference::sortKey, Arrays::compareUnsigned))
+        .toList();
   }
 
   private boolean matters(Difference entry) {
-    return entry.isChanged() || (entry.before != null && entry.before.isDirectory() && hasChangeBelow.test(entry.before.live()));
+    return entry.isChanged()
+        || (entry.before != null
+            && entry.before.isDirectory()
+            && hasChangeBelow.test(entry.before.live()));
   }
 }

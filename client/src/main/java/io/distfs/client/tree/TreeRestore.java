@@ -59,7 +59,8 @@ public final class TreeRestore {
     this.current = current;
     this.listener = listener;
     this.diff = new TreeDiff(access, wanted, current);
-    this.copy = new TreeCopy(access, this::isUnchanged, copied -> listener.progress(copied + removed));
+    this.copy =
+        new TreeCopy(access, this::isUnchanged, copied -> listener.progress(copied + removed));
   }
 
   /** Throws ENOENT unless a snapshot has the path. Symbolic links are not followed. */
@@ -96,26 +97,42 @@ public final class TreeRestore {
     for (FileName name : path.subList(0, path.size() - 1)) {
       at = child(at, name);
       if (at.after == null) {
-        var node = new Mutation.CopyNodes.Node(Objects.requireNonNull(at.before).inode(), live, name);
-        live = ((Result.Advanced) access.mutate(new Mutation.CopyNodes(List.of(node)))).attributes().inode();
+        var node =
+            new Mutation.CopyNodes.Node(Objects.requireNonNull(at.before).inode(), live, name);
+        live =
+            ((Result.Advanced) access.mutate(new Mutation.CopyNodes(List.of(node))))
+                .attributes()
+                .inode();
       } else if (at.after.isDirectory()) {
         live = at.after.live();
       } else {
-        throw new FsException(Errno.ENOTDIR, FileName.printable(at.path()) + " is no longer a directory; restore that path");
+        throw new FsException(
+            Errno.ENOTDIR,
+            FileName.printable(at.path()) + " is no longer a directory; restore that path");
       }
     }
     restoreEntries(live, List.of(child(at, path.getLast())));
   }
 
   private Difference child(Difference parent, FileName name) {
-    Node before = Objects.requireNonNull(Node.lookUp(access, Objects.requireNonNull(parent.before).inode(), name));
-    return new Difference(parent, name, before, parent.after == null ? null : Node.lookUp(access, parent.after.inode(), name));
+    Node before =
+        Objects.requireNonNull(
+            Node.lookUp(access, Objects.requireNonNull(parent.before).inode(), name));
+    return new Difference(
+        parent,
+        name,
+        before,
+        parent.after == null ? null : Node.lookUp(access, parent.after.inode(), name));
   }
 
   private void restoreDirectory(Difference directory) {
     Node now = Objects.requireNonNull(directory.after);
-    List<Difference> entries = diff.children(directory).stream().filter(entry -> !(now.live().equals(InodeId.ROOT) && entry.name().equals(TRASH))).toList();
-    boolean changes = directory.isChanged() || !entries.stream().allMatch(Difference::isDirectoryInBoth);
+    List<Difference> entries =
+        diff.children(directory).stream()
+            .filter(entry -> !(now.live().equals(InodeId.ROOT) && entry.name().equals(TRASH)))
+            .toList();
+    boolean changes =
+        directory.isChanged() || !entries.stream().allMatch(Difference::isDirectoryInBoth);
     if (changes && !Protection.isChangeable(now.flags())) {
       fail(directory, Errno.EPERM);
       return;
@@ -152,31 +169,51 @@ public final class TreeRestore {
     for (Difference entry : entries) {
       Node before = entry.before;
       Node after = entry.after;
-      boolean overwrites = before != null && after != null && before.isDirectory() == after.isDirectory();
+      boolean overwrites =
+          before != null && after != null && before.isDirectory() == after.isDirectory();
       if (after != null && !overwrites) {
         remove(directory, entry);
       }
       if (before != null) {
-        queue(entry, new Mutation.Rename(directory, draftName(first++), directory, entry.name(), overwrites ? 0 : Mutation.Rename.NO_REPLACE, Credentials.ROOT));
+        queue(
+            entry,
+            new Mutation.Rename(
+                directory,
+                draftName(first++),
+                directory,
+                entry.name(),
+                overwrites ? 0 : Mutation.Rename.NO_REPLACE,
+                Credentials.ROOT));
       }
     }
     send();
   }
 
-  private FileName draftName(long number) { return FileName.of(".distfs-restore-" + SnapshotIds.slot(current) + "-" + number); }
+  private FileName draftName(long number) {
+    return FileName.of(".distfs-restore-" + SnapshotIds.slot(current) + "-" + number);
+  }
 
   private void remove(InodeId directory, Difference top) {
-    ArrayDeque<Removal> open = new ArrayDeque<>(List.of(new Removal(directory, top, new Entries(access, top.after))));
+    ArrayDeque<Removal> open =
+        new ArrayDeque<>(List.of(new Removal(directory, top, new Entries(access, top.after))));
     while (!open.isEmpty()) {
       Removal at = open.getFirst();
       Node node = Objects.requireNonNull(at.entry().after);
       if (at.entries().hasNext()) {
         DirectoryEntry entry = at.entries().next();
         Node child = Node.of(entry);
-        open.push(new Removal(node.live(), new Difference(at.entry(), entry.name(), null, child), new Entries(access, child)));
+        open.push(
+            new Removal(
+                node.live(),
+                new Difference(at.entry(), entry.name(), null, child),
+                new Entries(access, child)));
       } else {
         FileName name = open.pop().entry().name();
-        queue(at.entry(), node.isDirectory() ? new Mutation.RemoveDirectory(at.parent(), name, Credentials.ROOT) : new Mutation.Unlink(at.parent(), name, Credentials.ROOT));
+        queue(
+            at.entry(),
+            node.isDirectory()
+                ? new Mutation.RemoveDirectory(at.parent(), name, Credentials.ROOT)
+                : new Mutation.Unlink(at.parent(), name, Credentials.ROOT));
       }
     }
   }
@@ -189,14 +226,17 @@ public final class TreeRestore {
   }
 
   private void send() {
-    Iterator<Outcome> outcomes = access.send(steps.stream().map(Step::mutation).toList()).iterator();
+    Iterator<Outcome> outcomes =
+        access.send(steps.stream().map(Step::mutation).toList()).iterator();
     for (Step step : steps) {
       Errno errno = outcomes.next().errno();
       if (errno == Errno.OK) {
         removed += step.mutation() instanceof Mutation.Rename ? 0 : 1;
       } else if (step.mutation() instanceof Mutation.Rename rename) {
         failed++;
-        listener.failed(step.entry(), TreeAccess.reason(errno) + "; the restored version is beside it, as " + rename.name());
+        listener.failed(
+            step.entry(),
+            TreeAccess.reason(errno) + "; the restored version is beside it, as " + rename.name());
       } else {
         fail(step.entry(), errno);
       }

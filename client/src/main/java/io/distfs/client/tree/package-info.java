@@ -1,4 +1,6 @@
-/** Compares, clones and restores the trees of snapshots. Internal: not part of the supported API. */
+/**
+ * Compares, clones and restores the trees of snapshots. Internal: not part of the supported API.
+ */
 @NullMarked
 package io.distfs.client.tree;
 

@@ -60,36 +60,52 @@ final class MemoryTree implements TreeAccess {
   MemoryTree() {
     Genesis.format(store, Clusters.ofThree(), Level.HIGHEST);
     namespace = new Namespace(store);
-    session = ((Result.SessionOpened) system(new Mutation.OpenSession(new UUID(0, 1), ByteString.EMPTY))).session();
+    session =
+        ((Result.SessionOpened) system(new Mutation.OpenSession(new UUID(0, 1), ByteString.EMPTY)))
+            .session();
     nextInode = granted(new Mutation.GrantInodes(Mutation.GRANT_MAX));
     granted(new Mutation.GrantInodes(Mutation.GRANT_MAX));
     nextBlock = granted(new Mutation.GrantBlocks(Mutation.GRANT_MAX, 0));
     upkeep();
   }
 
-  private long granted(Mutation mutation) { return ((Result.Granted) mutate(mutation)).first(); }
+  private long granted(Mutation mutation) {
+    return ((Result.Granted) mutate(mutation)).first();
+  }
 
   private Outcome apply(Command command) {
     index++;
-    return namespace.apply(index, new Timestamp(2_000_000_000L + index, 0), List.of(command)).getFirst();
+    return namespace
+        .apply(index, new Timestamp(2_000_000_000L + index, 0), List.of(command))
+        .getFirst();
   }
 
-  private Result system(Mutation mutation) { return apply(Command.system(mutation)).result(); }
+  private Result system(Mutation mutation) {
+    return apply(Command.system(mutation)).result();
+  }
 
   /** Frees orphans and purges deleted snapshots. */
   void upkeep() {
     mutate(new Mutation.ReportHeld(new StateFacts(store).orphanSequence(), List.of()));
     system(new Mutation.CollectOrphans(1024));
-    for (Mutation next = new StoredSnapshots(store).upkeep(); next != null; next = new StoredSnapshots(store).upkeep()) {
+    for (Mutation next = new StoredSnapshots(store).upkeep();
+        next != null;
+        next = new StoredSnapshots(store).upkeep()) {
       system(next);
     }
   }
 
-  long commits() { return index; }
+  long commits() {
+    return index;
+  }
 
-  long blocks() { return new StateFacts(store).blocks(); }
+  long blocks() {
+    return new StateFacts(store).blocks();
+  }
 
-  List<String> problems() { return Verifier.problems(store); }
+  List<String> problems() {
+    return Verifier.problems(store);
+  }
 
   @Override
   public Answer query(Query query) {
@@ -106,24 +122,43 @@ final class MemoryTree implements TreeAccess {
     if (sendsLeft-- == 0) {
       throw new FsException(Errno.ETIMEDOUT, "interrupted");
     }
-    return mutations.stream().map(mutation -> apply(new Command(session, ++sequence, sequence, mutation))).toList();
+    return mutations.stream()
+        .map(mutation -> apply(new Command(session, ++sequence, sequence, mutation)))
+        .toList();
   }
 
   Mutation.MakeNode node(InodeId parent, String name, FileType type) {
-    ByteString target = type == FileType.SYMLINK ? ByteString.of("to" + nextInode) : ByteString.EMPTY;
-    return new Mutation.MakeNode(parent, FileName.of(name), new InodeId(nextInode++), type.modeBits() | 0755, 5, target, Credentials.ROOT, true);
+    ByteString target =
+        type == FileType.SYMLINK ? ByteString.of("to" + nextInode) : ByteString.EMPTY;
+    return new Mutation.MakeNode(
+        parent,
+        FileName.of(name),
+        new InodeId(nextInode++),
+        type.modeBits() | 0755,
+        5,
+        target,
+        Credentials.ROOT,
+        true);
   }
 
-  InodeId make(InodeId parent, String name, FileType type) { return ((Result.Node) mutate(node(parent, name, type))).attributes().inode(); }
+  InodeId make(InodeId parent, String name, FileType type) {
+    return ((Result.Node) mutate(node(parent, name, type))).attributes().inode();
+  }
 
   /** A write of so many separate extents of one new block. */
   Mutation write(InodeId file, long offset, int extents) {
     BlockInfo block = new BlockInfo(new BlockId(nextBlock++), 4096, 0, List.of(new ServerId(1)), 1);
-    List<Segment> segments = IntStream.range(0, extents).<Segment>mapToObj(i -> new Extent(offset + 4L * i, 3, block.block(), i)).toList();
+    List<Segment> segments =
+        IntStream.range(0, extents)
+            .<Segment>mapToObj(i -> new Extent(offset + 4L * i, 3, block.block(), i))
+            .toList();
     return new Mutation.WriteData(file, segments, List.of(block), new Timestamp(index, 0));
   }
 
-  InodeId snapshot(InodeId directory, String name) { return SnapshotIds.of(granted(new Mutation.TakeSnapshot(directory, FileName.of(name))), directory); }
+  InodeId snapshot(InodeId directory, String name) {
+    return SnapshotIds.of(
+        granted(new Mutation.TakeSnapshot(directory, FileName.of(name))), directory);
+  }
 
   /** Every path of a tree; the top is ".". */
   Map<String, Attributes> walk(InodeId top) {
@@ -136,7 +171,10 @@ final class MemoryTree implements TreeAccess {
     into.put(path, node);
     for (Entries entries = new Entries(this, Node.of(node)); entries.hasNext(); ) {
       DirectoryEntry entry = entries.next();
-      walk((path.equals(".") ? "" : path + "/") + entry.name(), Objects.requireNonNull(entry.attributes()), into);
+      walk(
+          (path.equals(".") ? "" : path + "/") + entry.name(),
+          Objects.requireNonNull(entry.attributes()),
+          into);
     }
   }
 
@@ -144,7 +182,21 @@ final class MemoryTree implements TreeAccess {
   Map<String, List<Object>> image(InodeId top) {
     Map<InodeId, String> firstPath = new HashMap<>();
     Map<String, List<Object>> image = new TreeMap<>();
-    walk(top).forEach((path, node) -> image.put(path, List.of(firstPath.computeIfAbsent(node.inode(), _ -> path), node.mode(), node.uid(), node.gid(), node.flags(), node.rdev(), node.size(), node.times().mtime(), content(node))));
+    walk(top)
+        .forEach(
+            (path, node) ->
+                image.put(
+                    path,
+                    List.of(
+                        firstPath.computeIfAbsent(node.inode(), _ -> path),
+                        node.mode(),
+                        node.uid(),
+                        node.gid(),
+                        node.flags(),
+                        node.rdev(),
+                        node.size(),
+                        node.times().mtime(),
+                        content(node))));
     return image;
   }
 
@@ -157,7 +209,8 @@ final class MemoryTree implements TreeAccess {
       parts.add(query(new Query.ReadLink(node.inode())));
     }
     for (long at = 0; node.type() == FileType.REGULAR && at < node.size(); ) {
-      FileMap map = ((Answer.Map) query(new Query.GetFileMap(node.inode(), at, node.size() - at))).map();
+      FileMap map =
+          ((Answer.Map) query(new Query.GetFileMap(node.inode(), at, node.size() - at))).map();
       parts.addAll(map.segments());
       at = map.end();
     }

@@ -41,22 +41,42 @@ class TreeOperationsTest {
   private final List<String> failures = new ArrayList<>();
 
   @AfterEach
-  void stateIsSound() { assertThat(tree.problems()).isEmpty(); }
+  void stateIsSound() {
+    assertThat(tree.problems()).isEmpty();
+  }
 
-  private InodeId snapshot() { return tree.snapshot(home, "s" + tree.commits()); }
+  private InodeId snapshot() {
+    return tree.snapshot(home, "s" + tree.commits());
+  }
 
   private List<String> diff(InodeId before, InodeId after) {
     List<String> lines = new ArrayList<>();
-    new TreeDiff(tree, before, after).forEach(entry -> lines.add(entry.sign() + " " + FileName.printable(entry.path()) + (entry.isDirectory() ? "/" : "")));
+    new TreeDiff(tree, before, after)
+        .forEach(
+            entry ->
+                lines.add(
+                    entry.sign()
+                        + " "
+                        + FileName.printable(entry.path())
+                        + (entry.isDirectory() ? "/" : "")));
     return lines;
   }
 
   private void restore(InodeId wanted, String... path) {
-    new TreeRestore(tree, wanted, snapshot(), new TreeRestore.Listener() {
-      @Override public void progress(long entries) {}
+    new TreeRestore(
+            tree,
+            wanted,
+            snapshot(),
+            new TreeRestore.Listener() {
+              @Override
+              public void progress(long entries) {}
 
-      @Override public void failed(Difference entry, String reason) { failures.add(FileName.printable(entry.path())); }
-    }).run(Stream.of(path).map(FileName::of).toList());
+              @Override
+              public void failed(Difference entry, String reason) {
+                failures.add(FileName.printable(entry.path()));
+              }
+            })
+        .run(Stream.of(path).map(FileName::of).toList());
   }
 
   private InodeId cloneOf(InodeId source) {
@@ -81,8 +101,10 @@ class TreeOperationsTest {
         tree.upkeep();
       }
       InodeId earlier = any(random, snapshots);
-      assertThat(diff(earlier, snapshots.getLast())).isEqualTo(naiveDiff(earlier, snapshots.getLast()));
-      assertThat(diff(snapshots.getLast(), earlier)).isEqualTo(naiveDiff(snapshots.getLast(), earlier));
+      assertThat(diff(earlier, snapshots.getLast()))
+          .isEqualTo(naiveDiff(earlier, snapshots.getLast()));
+      assertThat(diff(snapshots.getLast(), earlier))
+          .isEqualTo(naiveDiff(snapshots.getLast(), earlier));
       if (round % 3 == 2) {
         restoreDespiteInterruption(earlier, random.nextInt(40));
         assertThat(tree.image(home)).isEqualTo(tree.image(earlier));
@@ -106,12 +128,19 @@ class TreeOperationsTest {
     tree.sendsLeft = Long.MAX_VALUE;
   }
 
-  private static <T> T any(SplittableRandom random, List<T> list) { return list.get(random.nextInt(list.size())); }
+  private static <T> T any(SplittableRandom random, List<T> list) {
+    return list.get(random.nextInt(list.size()));
+  }
 
   /** Anywhere, so that inodes also enter and leave the tree. Many are refused. */
   private Mutation anyChange(SplittableRandom random) {
-    List<Attributes> all = List.copyOf(tree.walk(random.nextInt(4) == 0 ? InodeId.ROOT : home).values());
-    List<InodeId> directories = all.stream().filter(node -> node.type() == FileType.DIRECTORY).map(Attributes::inode).toList();
+    List<Attributes> all =
+        List.copyOf(tree.walk(random.nextInt(4) == 0 ? InodeId.ROOT : home).values());
+    List<InodeId> directories =
+        all.stream()
+            .filter(node -> node.type() == FileType.DIRECTORY)
+            .map(Attributes::inode)
+            .toList();
     InodeId directory = any(random, directories);
     InodeId inode = any(random, all).inode();
     FileName name = FileName.of(any(random, NAMES));
@@ -122,11 +151,30 @@ class TreeOperationsTest {
       case 4, 5 -> new Mutation.Link(inode, directory, name, ROOT);
       case 6 -> new Mutation.Unlink(directory, name, ROOT);
       case 7 -> new Mutation.RemoveDirectory(directory, name, ROOT);
-      case 8, 9 -> new Mutation.Rename(directory, name, any(random, directories), FileName.of(any(random, NAMES)), random.nextInt(3), ROOT);
+      case 8, 9 ->
+          new Mutation.Rename(
+              directory,
+              name,
+              any(random, directories),
+              FileName.of(any(random, NAMES)),
+              random.nextInt(3),
+              ROOT);
       case 10 -> tree.write(inode, 100 + random.nextInt(9), 2);
-      case 11 -> new Mutation.WriteData(inode, List.of(new InlineSegment(0, ByteString.of("v" + random.nextInt(9)))), List.of(), Timestamp.EPOCH);
-      case 12 -> new Mutation.SetXattr(inode, ByteString.of("user." + name), ByteString.of("v" + random.nextInt()), 0, ROOT);
-      default -> new Mutation.SetAttributes(inode, new AttributeChange(random.nextInt(010000), random.nextInt(3), random.nextInt(3), null, null, null), ROOT);
+      case 11 ->
+          new Mutation.WriteData(
+              inode,
+              List.of(new InlineSegment(0, ByteString.of("v" + random.nextInt(9)))),
+              List.of(),
+              Timestamp.EPOCH);
+      case 12 ->
+          new Mutation.SetXattr(
+              inode, ByteString.of("user." + name), ByteString.of("v" + random.nextInt()), 0, ROOT);
+      default ->
+          new Mutation.SetAttributes(
+              inode,
+              new AttributeChange(
+                  random.nextInt(010000), random.nextInt(3), random.nextInt(3), null, null, null),
+              ROOT);
     };
   }
 
@@ -134,51 +182,66 @@ class TreeOperationsTest {
     Map<String, Attributes> before = tree.walk(from);
     Map<String, Attributes> after = tree.walk(to);
     List<String> lines = new ArrayList<>();
-    after.forEach((path, node) -> {
-      Attributes old = before.get(path);
-      if (old == null || !Node.of(old).isSame(Node.of(node))) {
-        lines.add((old == null ? "+ " : "M ") + path + slash(node));
-      }
-    });
-    before.forEach((path, node) -> {
-      Attributes parent = after.get(path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : ".");
-      if (!after.containsKey(path) && parent != null && parent.type() == FileType.DIRECTORY) {
-        lines.add("- " + path + slash(node));
-      }
-    });
+    after.forEach(
+        (path, node) -> {
+          Attributes old = before.get(path);
+          if (old == null || !Node.of(old).isSame(Node.of(node))) {
+            lines.add((old == null ? "+ " : "M ") + path + slash(node));
+          }
+        });
+    before.forEach(
+        (path, node) -> {
+          Attributes parent =
+              after.get(path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : ".");
+          if (!after.containsKey(path) && parent != null && parent.type() == FileType.DIRECTORY) {
+            lines.add("- " + path + slash(node));
+          }
+        });
     lines.sort(Comparator.comparing(line -> line.substring(2)));
     return lines;
   }
 
-  private static String slash(Attributes node) { return node.type() == FileType.DIRECTORY ? "/" : ""; }
+  private static String slash(Attributes node) {
+    return node.type() == FileType.DIRECTORY ? "/" : "";
+  }
 
   @Test
-  void workFollowsTheChangesNotTheTree() { tenChangesAmong(20); }
+  void workFollowsTheChangesNotTheTree() {
+    tenChangesAmong(20);
+  }
 
   @Test
   @Tag("full")
-  void tenChangesAmongAHundredThousandFiles() { tenChangesAmong(1000); }
+  void tenChangesAmongAHundredThousandFiles() {
+    tenChangesAmong(1000);
+  }
 
   private void tenChangesAmong(int filesPerDirectory) {
     List<InodeId> files = new ArrayList<>();
     for (int d = 0; d < 100; d++) {
       InodeId directory = tree.make(home, "d" + d, FileType.DIRECTORY);
-      IntStream.range(0, filesPerDirectory).forEach(f -> files.add(tree.make(directory, "f" + f, FileType.REGULAR)));
+      IntStream.range(0, filesPerDirectory)
+          .forEach(f -> files.add(tree.make(directory, "f" + f, FileType.REGULAR)));
     }
     InodeId before = snapshot();
-    IntStream.range(0, 10).forEach(d -> tree.mutate(tree.write(files.get(d * filesPerDirectory), 0, 1)));
+    IntStream.range(0, 10)
+        .forEach(d -> tree.mutate(tree.write(files.get(d * filesPerDirectory), 0, 1)));
     assertThat(diff(before, snapshot())).hasSize(10).startsWith("M d0/f0");
     assertThat(tree.listings).isEqualTo(2 * 11);
 
     restore(before);
     Set<InodeId> kept = new HashSet<>(files);
-    assertThat(tree.walk(home).values()).filteredOn(node -> kept.contains(node.inode())).hasSize(files.size() - 10);
+    assertThat(tree.walk(home).values())
+        .filteredOn(node -> kept.contains(node.inode()))
+        .hasSize(files.size() - 10);
     long commits = tree.commits();
     cloneOf(before);
     assertThat(tree.commits() - commits).isLessThan(files.size() / 50);
 
     InodeId restored = snapshot();
-    files.subList(files.size() - 1500, files.size()).forEach(file -> tree.mutate(tree.write(file, 0, 1)));
+    files
+        .subList(files.size() - 1500, files.size())
+        .forEach(file -> tree.mutate(tree.write(file, 0, 1)));
     assertThat(diff(restored, snapshot())).as("more than a page of changes").hasSize(1500);
   }
 
@@ -187,8 +250,12 @@ class TreeOperationsTest {
     InodeId file = tree.make(home, "long", FileType.REGULAR);
     IntStream.range(0, 7).forEach(part -> tree.mutate(tree.write(file, part * 10_000L, 1000)));
     tree.mutate(new Mutation.SetAttributes(file, AttributeChange.ofSize(1L << 40), ROOT));
-    tree.mutate(new Mutation.SetXattr(file, ByteString.of("security.capability"), ByteString.of("x"), 0, ROOT));
-    tree.mutate(new Mutation.Link(file, tree.make(home, "d", FileType.DIRECTORY), FileName.of("link"), ROOT));
+    tree.mutate(
+        new Mutation.SetXattr(
+            file, ByteString.of("security.capability"), ByteString.of("x"), 0, ROOT));
+    tree.mutate(
+        new Mutation.Link(
+            file, tree.make(home, "d", FileType.DIRECTORY), FileName.of("link"), ROOT));
     tree.mutate(new Mutation.SetFlags(file, InodeFlags.IMMUTABLE, ROOT));
     tree.mutate(new Mutation.SetFlags(home, InodeFlags.IMMUTABLE, ROOT));
     assertThat(tree.image(cloneOf(snapshot()))).isEqualTo(tree.image(home));
@@ -208,7 +275,9 @@ class TreeOperationsTest {
   @Test
   void whatCannotBeRemovedIsNamedAndTheRestIsRestored() {
     InodeId empty = snapshot();
-    tree.mutate(new Mutation.SetFlags(tree.make(home, "immutable", FileType.REGULAR), InodeFlags.IMMUTABLE, ROOT));
+    tree.mutate(
+        new Mutation.SetFlags(
+            tree.make(home, "immutable", FileType.REGULAR), InodeFlags.IMMUTABLE, ROOT));
     tree.snapshot(tree.make(home, "snapshotted", FileType.DIRECTORY), "own");
     tree.make(home, "usual", FileType.REGULAR);
     restore(empty);

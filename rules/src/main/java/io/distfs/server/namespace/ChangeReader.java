@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the directories that a comparison of two snapshots has to enter. Every inode of the older one
- * that changed before the newer is pinned under a number from the older up to the newer, exclusive.
- * Numbers are read downwards, because a purge between two pages moves pins that way. One page.
+ * Finds the directories that a comparison of two snapshots has to enter. Every inode of the older
+ * one that changed before the newer is pinned under a number from the older up to the newer,
+ * exclusive. Numbers are read downwards, because a purge between two pages moves pins that way. One
+ * page.
  */
 final class ChangeReader {
   private static final int INODES_MAX = 1024;
@@ -34,13 +35,17 @@ final class ChangeReader {
     long first = number(reader, query.older());
     long second = number(reader, query.newer());
     long top = Math.max(first, second) - 1;
-    byte[] position = query.position().length() == 0 ? Keys.of(top, 0) : query.position().toByteArray();
-    Refusal.when(position.length != 2 * Long.BYTES || Keys.numberAt(position, 0) > top, Errno.EINVAL);
-    return new ChangeReader(reader, Math.min(first, second)).page(Keys.numberAt(position, 0), Keys.numberAt(position, Long.BYTES));
+    byte[] position =
+        query.position().length() == 0 ? Keys.of(top, 0) : query.position().toByteArray();
+    Refusal.when(
+        position.length != 2 * Long.BYTES || Keys.numberAt(position, 0) > top, Errno.EINVAL);
+    return new ChangeReader(reader, Math.min(first, second))
+        .page(Keys.numberAt(position, 0), Keys.numberAt(position, Long.BYTES));
   }
 
   private static long number(MetaReader reader, InodeId root) {
-    SnapshotRecord snapshot = SnapshotIds.isVirtual(root) ? SnapshotTable.inSlot(reader, SnapshotIds.slot(root)) : null;
+    SnapshotRecord snapshot =
+        SnapshotIds.isVirtual(root) ? SnapshotTable.inSlot(reader, SnapshotIds.slot(root)) : null;
     if (snapshot == null || snapshot.isDeleted()) {
       throw new Refusal(Errno.ESTALE);
     }
@@ -52,7 +57,8 @@ final class ChangeReader {
     long inode = firstInode;
     for (int seeks = 0; number >= older && seeks < INODES_MAX; seeks++) {
       // A seek for each inode: a large file may have millions of pins.
-      try (MetaReader.Cursor pins = reader.scan(Table.PIN, Keys.of(number, inode), Keys.of(number + 1))) {
+      try (MetaReader.Cursor pins =
+          reader.scan(Table.PIN, Keys.of(number, inode), Keys.of(number + 1))) {
         if (pins.next()) {
           InodeId changed = HistoryKey.inode(Keys.tail(pins.key()));
           markAbove(changed);
@@ -63,7 +69,9 @@ final class ChangeReader {
         }
       }
     }
-    return new Answer.Changed(List.copyOf(marked), number < older ? ByteString.EMPTY : ByteString.wrap(Keys.of(number, inode)));
+    return new Answer.Changed(
+        List.copyOf(marked),
+        number < older ? ByteString.EMPTY : ByteString.wrap(Keys.of(number, inode)));
   }
 
   /** A directory that changed itself shows that by its version. */

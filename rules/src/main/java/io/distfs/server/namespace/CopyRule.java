@@ -32,17 +32,21 @@ final class CopyRule {
     this.reader = transition.withSnapshots().reader();
   }
 
-  Result nodes(Mutation.CopyNodes command) { return asManyAsFit(command.nodes(), this::copyNode); }
+  Result nodes(Mutation.CopyNodes command) {
+    return asManyAsFit(command.nodes(), this::copyNode);
+  }
 
   Result attributes(Mutation.CopyAttributes command) {
-    return asManyAsFit(command.pairs(), pair -> {
-      Inode source = source(pair.source());
-      Inode target = transition.named(pair.target());
-      Refusal.when(source.type() != target.type(), Errno.EINVAL);
-      FlagRule.requireChangeable(target);
-      copyAttributes(source, target);
-      return target;
-    });
+    return asManyAsFit(
+        command.pairs(),
+        pair -> {
+          Inode source = source(pair.source());
+          Inode target = transition.named(pair.target());
+          Refusal.when(source.type() != target.type(), Errno.EINVAL);
+          FlagRule.requireChangeable(target);
+          copyAttributes(source, target);
+          return target;
+        });
   }
 
   private <T> Result asManyAsFit(List<T> items, Function<T, Inode> copy) {
@@ -103,7 +107,9 @@ final class CopyRule {
       }
     }
     bytes += copy.inlineBytes;
-    Refusal.when(copy.inlineBytes > 0 && transition.counters().inlineBytes > Limits.INLINE_TOTAL_BYTES_MAX, Errno.E2BIG);
+    Refusal.when(
+        copy.inlineBytes > 0 && transition.counters().inlineBytes > Limits.INLINE_TOTAL_BYTES_MAX,
+        Errno.E2BIG);
   }
 
   private void copyAttributes(Inode source, Inode target) {
@@ -124,7 +130,8 @@ final class CopyRule {
       return;
     }
     bytes += inode.xattrBytes;
-    try (MetaReader.Cursor rows = reader.scan(Table.XATTR, Keys.of(inode.id), Keys.after(inode.id))) {
+    try (MetaReader.Cursor rows =
+        reader.scan(Table.XATTR, Keys.of(inode.id), Keys.after(inode.id))) {
       while (rows.next()) {
         bytes += ROW_BYTES;
         visitor.accept(ByteString.wrap(Keys.tail(rows.key())), Xattrs.decodeValue(rows.value()));

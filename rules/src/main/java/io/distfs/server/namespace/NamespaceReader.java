@@ -47,7 +47,7 @@ public final class NamespaceReader {
         case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ChangedDirectories changed -> ChangeReader.read(records.reader(), changed);
-case Query.ReadLink read -> readLink(read);
+        case Query.ReadLink read -> readLink(read);
         case Query.GetXattr get -> getXattr(get);
         case Query.ListXattrs list -> listXattrs(list);
         case Query.GetFileMap get -> FileMapReader.read(records, get);

@@ -46,8 +46,8 @@ final class Rules {
       case Mutation.GrantRepack _ -> RepackGrant.open(transition);
       case Mutation.Repack wish -> RepackRule.repack(transition, wish);
       case Mutation.CopyNodes copy -> new CopyRule(transition).nodes(copy);
- case Mutation.CopyAttributes copy -> new CopyRule(transition).attributes(copy);
-case Mutation.RelocateData wish -> ContentRule.relocate(transition, wish);
+      case Mutation.CopyAttributes copy -> new CopyRule(transition).attributes(copy);
+      case Mutation.RelocateData wish -> ContentRule.relocate(transition, wish);
       case Mutation.PunchHole wish -> ContentRule.punch(transition, wish);
       case Mutation.OpenSession wish -> Sessions.open(transition, wish);
       case Mutation.CloseSession _ -> Sessions.close(transition, command.session());

@@ -68,7 +68,9 @@ class ModelComparisonTest {
       kinds.removeAll( // see SnapshotModelTest
           List.of(
               Mutation.TakeSnapshot.class,
-              Mutation.DeleteSnapshot.class, Mutation.CopyNodes.class, Mutation.CopyAttributes.class,
+              Mutation.DeleteSnapshot.class,
+              Mutation.CopyNodes.class,
+              Mutation.CopyAttributes.class,
               Mutation.PurgeSnapshots.class,
               Mutation.IndexLinks.class));
       kinds.remove(Mutation.Claim.class);

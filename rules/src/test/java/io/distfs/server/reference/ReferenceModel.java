@@ -221,7 +221,9 @@ public final class ReferenceModel {
           Mutation.DeleteSnapshot _,
           Mutation.PurgeSnapshots _,
           Mutation.IndexLinks _,
-          Mutation.GrantRepack _, Mutation.CopyNodes _, Mutation.CopyAttributes _,
+          Mutation.GrantRepack _,
+          Mutation.CopyNodes _,
+          Mutation.CopyAttributes _,
           Mutation.Repack _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");

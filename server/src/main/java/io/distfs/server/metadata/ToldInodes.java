@@ -38,7 +38,8 @@ final class ToldInodes {
           Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
-          Query.OrphansAfter _, Query.ChangedDirectories _,
+          Query.OrphansAfter _,
+          Query.ChangedDirectories _,
           Query.GetPath _,
           Query.GetSettings _,
           Query.FindLock _ ->

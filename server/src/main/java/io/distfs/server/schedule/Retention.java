@@ -32,7 +32,10 @@ final class Retention {
   Retention(SnapshotSchedule schedule, List<FileName> names, Instant now) {
     this.schedule = schedule;
     this.now = now;
-    this.periods = Stream.of(SnapshotSchedule.Period.values()).filter(period -> schedule.count(period) > 0).toList();
+    this.periods =
+        Stream.of(SnapshotSchedule.Period.values())
+            .filter(period -> schedule.count(period) > 0)
+            .toList();
     for (FileName name : names) {
       timeOf(name).filter(time -> !time.isAfter(now)).ifPresent(time -> taken.put(time, name));
     }
@@ -40,11 +43,15 @@ final class Retention {
 
   /** The name of a snapshot taken in that minute. */
   static FileName nameAt(Instant time) {
-    return FileName.of(SnapshotInfo.SCHEDULED_PREFIX + SnapshotInfo.NAME_TIME.format(time.truncatedTo(ChronoUnit.MINUTES)));
+    return FileName.of(
+        SnapshotInfo.SCHEDULED_PREFIX
+            + SnapshotInfo.NAME_TIME.format(time.truncatedTo(ChronoUnit.MINUTES)));
   }
 
   /** Whether the shortest period has no snapshot yet. */
-  boolean isDue() { return taken.ceilingKey(start(periods.getFirst(), now)) == null; }
+  boolean isDue() {
+    return taken.ceilingKey(start(periods.getFirst(), now)) == null;
+  }
 
   /** The snapshots to delete, oldest first. */
   List<FileName> expired() {
@@ -52,7 +59,9 @@ final class Retention {
     for (SnapshotSchedule.Period period : periods) {
       NavigableMap<Instant, Instant> firsts = new TreeMap<>();
       taken.keySet().forEach(time -> firsts.putIfAbsent(start(period, time), time));
-      firsts.descendingMap().values().stream().limit(schedule.count(period)).forEach(expired::remove);
+      firsts.descendingMap().values().stream()
+          .limit(schedule.count(period))
+          .forEach(expired::remove);
     }
     return List.copyOf(expired.values());
   }
@@ -73,7 +82,9 @@ final class Retention {
       return Optional.empty();
     }
     try {
-      return Optional.of(SnapshotInfo.NAME_TIME.parse(name.toString().substring(SnapshotInfo.SCHEDULED_PREFIX.length()), Instant::from));
+      return Optional.of(
+          SnapshotInfo.NAME_TIME.parse(
+              name.toString().substring(SnapshotInfo.SCHEDULED_PREFIX.length()), Instant::from));
     } catch (DateTimeParseException _) {
       return Optional.empty();
     }

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the schedules while this server leads. It keeps nothing between rounds that matters: the
- * names of the snapshots say what has been done. {@link #run} is for one thread.
+ * Carries out the schedules while this server leads. It keeps nothing between rounds that matters:
+ * the names of the snapshots say what has been done. {@link #run} is for one thread.
  */
 public final class SnapshotScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
@@ -54,18 +54,20 @@ public final class SnapshotScheduler {
   private volatile @Nullable String failure;
 
   /** A scheduler that works while the condition holds. */
-  public SnapshotScheduler(MetadataState state, SystemCommands commands, BooleanSupplier isLeader, InstantSource clock) {
+  public SnapshotScheduler(
+      MetadataState state, SystemCommands commands, BooleanSupplier isLeader, InstantSource clock) {
     this.state = state;
     this.commands = commands;
     this.isLeader = isLeader;
     this.clock = clock;
-    state.onApplied((applied, _) -> {
-      for (Command command : applied) {
-        if (command.mutation() instanceof Mutation.ChangeSettings) {
-          settingsChanged.set(true);
-        }
-      }
-    });
+    state.onApplied(
+        (applied, _) -> {
+          for (Command command : applied) {
+            if (command.mutation() instanceof Mutation.ChangeSettings) {
+              settingsChanged.set(true);
+            }
+          }
+        });
   }
 
   /** A schedule that cannot be kept, for {@code distfs status}. */
@@ -82,8 +84,11 @@ public final class SnapshotScheduler {
       return;
     }
     Instant now = clock.instant();
-    boolean newMinute = !now.truncatedTo(ChronoUnit.MINUTES).equals(lastRound.truncatedTo(ChronoUnit.MINUTES));
-    if (settingsChanged.getAndSet(false) || newMinute || (failure != null && now.isAfter(lastRound.plus(RETRY)))) {
+    boolean newMinute =
+        !now.truncatedTo(ChronoUnit.MINUTES).equals(lastRound.truncatedTo(ChronoUnit.MINUTES));
+    if (settingsChanged.getAndSet(false)
+        || newMinute
+        || (failure != null && now.isAfter(lastRound.plus(RETRY)))) {
       lastRound = now;
       String reason = round(now);
       if (reason != null && !reason.equals(failure) && isLeader.getAsBoolean()) {
@@ -101,7 +106,12 @@ public final class SnapshotScheduler {
       try {
         if (retention(directory, now).filter(Retention::isDue).isPresent()) {
           if (!flushed) {
-            await(commands.flushMounts()).forEach(mount -> LOG.info("scheduled snapshots may lack the latest changes of unresponsive session {}", mount.session()));
+            await(commands.flushMounts())
+                .forEach(
+                    mount ->
+                        LOG.info(
+                            "scheduled snapshots may lack the latest changes of unresponsive session {}",
+                            mount.session()));
             flushed = true;
           }
           prune(directory, now); // at the limit of snapshots, a lowered count has to make room
@@ -127,19 +137,30 @@ public final class SnapshotScheduler {
   private List<InodeId> scheduled() {
     List<InodeId> directories = new ArrayList<>();
     try (MetaStore.Snapshot view = state.snapshot()) {
-      new StoredSettings(view).forEach((owner, values) -> {
-        if (values.containsKey(Setting.SNAPSHOTS)) {
-          directories.add(new InodeId(owner.id()));
-        }
-      });
+      new StoredSettings(view)
+          .forEach(
+              (owner, values) -> {
+                if (values.containsKey(Setting.SNAPSHOTS)) {
+                  directories.add(new InodeId(owner.id()));
+                }
+              });
     }
     return directories;
   }
 
   private Optional<Retention> retention(InodeId directory, Instant now) {
     try (MetaStore.Snapshot view = state.snapshot()) {
-      long schedule = new StoredSettings(view).own(SettingsOwner.of(directory)).getOrDefault(Setting.SNAPSHOTS, Setting.OFF);
-      return schedule == Setting.OFF ? Optional.empty() : Optional.of(new Retention(new SnapshotSchedule(schedule), new StoredSnapshots(view).of(directory).stream().map(SnapshotInfo::name).toList(), now));
+      long schedule =
+          new StoredSettings(view)
+              .own(SettingsOwner.of(directory))
+              .getOrDefault(Setting.SNAPSHOTS, Setting.OFF);
+      return schedule == Setting.OFF
+          ? Optional.empty()
+          : Optional.of(
+              new Retention(
+                  new SnapshotSchedule(schedule),
+                  new StoredSnapshots(view).of(directory).stream().map(SnapshotInfo::name).toList(),
+                  now));
     }
   }
 
@@ -153,9 +174,13 @@ public final class SnapshotScheduler {
     Errno errno = await(commands.proposeGated(mutation)).errno();
     switch (errno) {
       case OK, EEXIST, ENOENT, ESTALE -> {} // done already, or the directory is removed
-      case ENOTEMPTY -> throw new FsException(errno, "it has an entry named .snapshots; rename that");
-      case EMLINK -> throw new FsException(errno, "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some");
-      case EBUSY -> throw new FsException(errno, "hard links are still being indexed after the upgrade");
+      case ENOTEMPTY ->
+          throw new FsException(errno, "it has an entry named .snapshots; rename that");
+      case EMLINK ->
+          throw new FsException(
+              errno, "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some");
+      case EBUSY ->
+          throw new FsException(errno, "hard links are still being indexed after the upgrade");
       default -> throw new FsException(errno, "refused with " + errno);
     }
   }
@@ -167,7 +192,9 @@ public final class SnapshotScheduler {
       } catch (TimeoutException _) {
         // a recall takes its time; look again whether this server is stopping
       } catch (ExecutionException e) {
-        throw e.getCause() instanceof FsException known ? known : new FsException(Errno.EAGAIN, Reasons.of(e), e);
+        throw e.getCause() instanceof FsException known
+            ? known
+            : new FsException(Errno.EAGAIN, Reasons.of(e), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;

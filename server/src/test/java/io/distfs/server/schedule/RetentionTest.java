@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Which scheduled snapshots are taken and kept. */
 class RetentionTest {
-  private static final SnapshotSchedule HOURLY = new SnapshotSchedule(0).with(SnapshotSchedule.Period.HOURLY, 2);
+  private static final SnapshotSchedule HOURLY =
+      new SnapshotSchedule(0).with(SnapshotSchedule.Period.HOURLY, 2);
 
   private final List<FileName> names = new ArrayList<>(List.of(FileName.of("manual")));
 
@@ -23,24 +24,51 @@ class RetentionTest {
     names.removeAll(new Retention(schedule, names, now).expired());
   }
 
-  private void rounds(String... times) { Stream.of(times).map(Instant::parse).forEach(now -> round(HOURLY, now)); }
+  private void rounds(String... times) {
+    Stream.of(times).map(Instant::parse).forEach(now -> round(HOURLY, now));
+  }
 
   @Test
   void firstSnapshotOfEachRecentPeriodIsKept() {
-    SnapshotSchedule all = HOURLY.with(SnapshotSchedule.Period.DAILY, 2).with(SnapshotSchedule.Period.WEEKLY, 2).with(SnapshotSchedule.Period.MONTHLY, 2);
-    Stream.iterate(Instant.parse("2026-10-20T00:00:07Z"), Instant.parse("2026-12-23T13:45:00Z")::isAfter, now -> now.plusSeconds(1800)).forEach(now -> round(all, now));
-    assertThat(names).map(FileName::toString).containsExactly("manual", "auto-2026-11-01_00.00.00", "auto-2026-12-01_00.00.00", "auto-2026-12-14_00.00.00", "auto-2026-12-21_00.00.00", "auto-2026-12-22_00.00.00", "auto-2026-12-23_00.00.00", "auto-2026-12-23_12.00.00", "auto-2026-12-23_13.00.00");
+    SnapshotSchedule all =
+        HOURLY
+            .with(SnapshotSchedule.Period.DAILY, 2)
+            .with(SnapshotSchedule.Period.WEEKLY, 2)
+            .with(SnapshotSchedule.Period.MONTHLY, 2);
+    Stream.iterate(
+            Instant.parse("2026-10-20T00:00:07Z"),
+            Instant.parse("2026-12-23T13:45:00Z")::isAfter,
+            now -> now.plusSeconds(1800))
+        .forEach(now -> round(all, now));
+    assertThat(names)
+        .map(FileName::toString)
+        .containsExactly(
+            "manual",
+            "auto-2026-11-01_00.00.00",
+            "auto-2026-12-01_00.00.00",
+            "auto-2026-12-14_00.00.00",
+            "auto-2026-12-21_00.00.00",
+            "auto-2026-12-22_00.00.00",
+            "auto-2026-12-23_00.00.00",
+            "auto-2026-12-23_12.00.00",
+            "auto-2026-12-23_13.00.00");
   }
 
   @Test
   void outageExpiresNoMoreThanOnePeriodWould() {
     rounds("2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z", "2026-06-01T09:41:00Z");
-    assertThat(names).map(FileName::toString).containsExactly("manual", "auto-2026-01-01_02.00.00", "auto-2026-06-01_09.41.00");
+    assertThat(names)
+        .map(FileName::toString)
+        .containsExactly("manual", "auto-2026-01-01_02.00.00", "auto-2026-06-01_09.41.00");
   }
 
   @Test
   void snapshotsOfAClockThatWasAheadNeitherStopNorExpireNewOnes() {
-    rounds("2040-01-01T01:00:00Z", "2040-01-01T02:00:00Z", "2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z");
+    rounds(
+        "2040-01-01T01:00:00Z",
+        "2040-01-01T02:00:00Z",
+        "2026-01-01T01:00:00Z",
+        "2026-01-01T02:00:00Z");
     assertThat(names).hasSize(5);
   }
 }

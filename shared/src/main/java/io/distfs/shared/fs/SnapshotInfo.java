@@ -22,7 +22,8 @@ public record SnapshotInfo(
   public static final String SCHEDULED_PREFIX = "auto-";
 
   /** The time in generated names, in UTC. */
-  public static final DateTimeFormatter NAME_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd_HH.mm.ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+  public static final DateTimeFormatter NAME_TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd_HH.mm.ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** The most snapshots at a time, including those that are still being deleted. */
   public static final int COUNT_MAX = 16_384;

@@ -113,7 +113,9 @@ public sealed interface Answer {
     /** Most directories in one page. */
     public static final int DIRECTORIES_MAX = 65_535;
 
-    public Changed { directories = List.copyOf(directories); }
+    public Changed {
+      directories = List.copyOf(directories);
+    }
   }
 
   /** Space and inodes. */

@@ -186,8 +186,12 @@ public record Footprint(
           snapshots(directory, List.of(new Entry(SnapshotIds.listOf(directory), name)), Cost.NONE);
       case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ ->
           noInodes(MutationKind.SNAPSHOT_UPKEEP);
-      case Mutation.CopyNodes copy -> copying(copy.nodes().stream().map(Mutation.CopyNodes.Node::directory), copy.nodes().stream().map(node -> new Entry(node.directory(), node.name())).toList());
-      case Mutation.CopyAttributes copy -> copying(copy.pairs().stream().map(Mutation.CopyAttributes.Pair::target), List.of());
+      case Mutation.CopyNodes copy ->
+          copying(
+              copy.nodes().stream().map(Mutation.CopyNodes.Node::directory),
+              copy.nodes().stream().map(node -> new Entry(node.directory(), node.name())).toList());
+      case Mutation.CopyAttributes copy ->
+          copying(copy.pairs().stream().map(Mutation.CopyAttributes.Pair::target), List.of());
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);
       case Mutation.MergeBlocks _ -> noInodes(MutationKind.DEDUP);
       case Mutation.AdmitServer _, Mutation.SeatServer _ -> noInodes(MutationKind.ADMISSION);
@@ -325,7 +329,14 @@ public record Footprint(
 
   /** The state machine numbers the new inodes, and no lease can exist on them before. */
   private static Footprint copying(Stream<InodeId> inodes, List<Entry> entries) {
-    return new Footprint(MutationKind.COPY, inodes.distinct().toList(), List.of(), entries, List.of(), List.of(), Cost.ofRange(true, Cost.CUTS_MAX));
+    return new Footprint(
+        MutationKind.COPY,
+        inodes.distinct().toList(),
+        List.of(),
+        entries,
+        List.of(),
+        List.of(),
+        Cost.ofRange(true, Cost.CUTS_MAX));
   }
 
   private Footprint creating(InodeId inode, int payloadBytes) {

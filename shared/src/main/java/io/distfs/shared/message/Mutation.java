@@ -428,14 +428,17 @@ public sealed interface Mutation {
   /**
    * Copies inodes out of snapshots, with attributes, xattrs and segments, sharing their blocks. A
    * directory is copied empty; the immutable and append-only flags are left out. Outcome {@link
-   * Result.Advanced}: the last copy, and how many were made, since a command does bounded work. Their
-   * IDs are consecutive. If the last is shorter than its source, {@link CloneRange} has to continue it.
+   * Result.Advanced}: the last copy, and how many were made, since a command does bounded work.
+   * Their IDs are consecutive. If the last is shorter than its source, {@link CloneRange} has to
+   * continue it.
    */
   record CopyNodes(List<Node> nodes) implements Mutation {
     /** Most inodes in this command or a {@link CopyAttributes}. */
     public static final int NODES_MAX = 256;
 
-    public CopyNodes { nodes = List.copyOf(nodes); }
+    public CopyNodes {
+      nodes = List.copyOf(nodes);
+    }
 
     /** An inode in a snapshot, and the free name that its copy gets. */
     public record Node(InodeId source, InodeId directory, FileName name) {}
@@ -443,7 +446,9 @@ public sealed interface Mutation {
 
   /** Gives existing inodes what {@link CopyNodes} copies, except content. The same outcome. */
   record CopyAttributes(List<Pair> pairs) implements Mutation {
-    public CopyAttributes { pairs = List.copyOf(pairs); }
+    public CopyAttributes {
+      pairs = List.copyOf(pairs);
+    }
 
     /** An inode in a snapshot, and a live one of the same type. */
     public record Pair(InodeId source, InodeId target) {}

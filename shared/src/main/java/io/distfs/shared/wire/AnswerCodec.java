@@ -11,7 +11,7 @@ public final class AnswerCodec {
   private static final int LISTING = 4;
   private static final int BYTES = 5;
   private static final int NAMES = 6;
- private static final int CHANGED = 40;
+  private static final int CHANGED = 40;
   private static final int MAP = 7;
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
@@ -52,7 +52,7 @@ public final class AnswerCodec {
       case Answer.Bytes bytes ->
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
       case Answer.Changed changed -> TreeCodec.write(writer, changed);
-case Answer.Names names -> AnswerFields.write(writer, names);
+      case Answer.Names names -> AnswerFields.write(writer, names);
       case Answer.Map map -> FileMapCodec.write(writer, map.map());
       case Answer.Savings saved -> {
         writer.i64(saved.compressionBytes());
@@ -83,7 +83,7 @@ case Answer.Names names -> AnswerFields.write(writer, names);
       case LISTINGS -> AnswerFields.readListings(reader);
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
       case CHANGED -> TreeCodec.readChanged(reader);
-case NAMES -> AnswerFields.readNames(reader);
+      case NAMES -> AnswerFields.readNames(reader);
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
       case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
       case ROOM, ROOM_WITH_SETTINGS ->
@@ -108,7 +108,7 @@ case NAMES -> AnswerFields.readNames(reader);
       case Answer.Listings _ -> LISTINGS;
       case Answer.Bytes _ -> BYTES;
       case Answer.Changed _ -> CHANGED;
-case Answer.Names _ -> NAMES;
+      case Answer.Names _ -> NAMES;
       case Answer.Map _ -> MAP;
       case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
       case Answer.Savings _ -> SAVINGS;

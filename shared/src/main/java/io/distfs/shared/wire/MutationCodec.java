@@ -62,8 +62,8 @@ public final class MutationCodec {
   private static final int COUNT_USAGE = 64;
   private static final int GRANT_REPACK = 70;
   private static final int REPACK = 71;
- private static final int COPY_NODES = 72;
- private static final int COPY_ATTRIBUTES = 73;
+  private static final int COPY_NODES = 72;
+  private static final int COPY_ATTRIBUTES = 73;
 
   private MutationCodec() {}
 
@@ -86,8 +86,8 @@ public final class MutationCodec {
       case Mutation.GrantRepack _ -> {}
       case Mutation.Repack repack -> RepackCodec.write(writer, repack);
       case Mutation.CopyNodes copy -> TreeCodec.write(writer, copy);
- case Mutation.CopyAttributes copy -> TreeCodec.write(writer, copy);
-case Mutation.RelocateData relocate -> InodeMutationCodec.write(writer, relocate);
+      case Mutation.CopyAttributes copy -> TreeCodec.write(writer, copy);
+      case Mutation.RelocateData relocate -> InodeMutationCodec.write(writer, relocate);
       case Mutation.PunchHole punch -> InodeMutationCodec.write(writer, punch);
       case Mutation.OpenSession open -> SessionMutationCodec.write(writer, open);
       case Mutation.CloseSession _ -> {}
@@ -157,8 +157,8 @@ case Mutation.RelocateData relocate -> InodeMutationCodec.write(writer, relocate
       case GRANT_REPACK -> new Mutation.GrantRepack();
       case REPACK -> RepackCodec.readRepack(reader);
       case COPY_NODES -> TreeCodec.readNodes(reader);
- case COPY_ATTRIBUTES -> TreeCodec.readAttributes(reader);
-case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
+      case COPY_ATTRIBUTES -> TreeCodec.readAttributes(reader);
+      case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
       case PUNCH_HOLE -> InodeMutationCodec.readPunchHole(reader);
       case OPEN_SESSION -> SessionMutationCodec.readOpenSession(reader);
       case CLOSE_SESSION -> new Mutation.CloseSession();
@@ -220,8 +220,8 @@ case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
       case Mutation.GrantRepack _ -> GRANT_REPACK;
       case Mutation.Repack _ -> REPACK;
       case Mutation.CopyNodes _ -> COPY_NODES;
- case Mutation.CopyAttributes _ -> COPY_ATTRIBUTES;
-case Mutation.RelocateData _ -> RELOCATE_DATA;
+      case Mutation.CopyAttributes _ -> COPY_ATTRIBUTES;
+      case Mutation.RelocateData _ -> RELOCATE_DATA;
       case Mutation.PunchHole _ -> PUNCH_HOLE;
       case Mutation.OpenSession _ -> OPEN_SESSION;
       case Mutation.CloseSession _ -> CLOSE_SESSION;

@@ -20,7 +20,7 @@ public final class QueryCodec {
   private static final int STAT_FILESYSTEM = 8;
   private static final int ORPHANS_AFTER = 9;
   private static final int GET_PATH = 10;
- private static final int CHANGED_DIRECTORIES = 40;
+  private static final int CHANGED_DIRECTORIES = 40;
   private static final int GET_SETTINGS = 23;
   private static final int GET_USAGE = 60;
   private static final int LIST_QUOTAS = 61;
@@ -73,8 +73,11 @@ public final class QueryCodec {
         writer.count8("directories", read.directories().size(), Query.DIRECTORIES_MAX);
         Decoding.writeAll(writer, read.directories(), IdCodec::write);
       }
-      case Query.ChangedDirectories changed -> { writer.u8(CHANGED_DIRECTORIES); TreeCodec.write(writer, changed); }
-case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
+      case Query.ChangedDirectories changed -> {
+        writer.u8(CHANGED_DIRECTORIES);
+        TreeCodec.write(writer, changed);
+      }
+      case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
       case Query.GetXattr get -> {
         inode(writer, GET_XATTR, get.inode());
         BytesCodec.write(writer, "xattr name", get.name(), WireLimits.XATTR_NAME_BYTES_MAX);
@@ -130,7 +133,7 @@ case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
       case AFTER_NEXT_CHANGE -> new Query.AfterNextChange(readPage(reader));
       case READ_DIRECTORIES -> readDirectories(reader);
       case CHANGED_DIRECTORIES -> TreeCodec.readQuery(reader);
-case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
+      case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
       case GET_XATTR ->
           new Query.GetXattr(
               IdCodec.readInode(reader),

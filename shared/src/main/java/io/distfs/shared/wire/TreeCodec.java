@@ -40,21 +40,40 @@ final class TreeCodec {
   }
 
   static Mutation.CopyNodes readNodes(WireReader reader) {
-    return new Mutation.CopyNodes(Decoding.readAll(reader, nodeCount(reader), each -> new Mutation.CopyNodes.Node(IdCodec.readInode(each), IdCodec.readInode(each), BytesCodec.readName(each))));
+    return new Mutation.CopyNodes(
+        Decoding.readAll(
+            reader,
+            nodeCount(reader),
+            each ->
+                new Mutation.CopyNodes.Node(
+                    IdCodec.readInode(each), IdCodec.readInode(each), BytesCodec.readName(each))));
   }
 
   static Mutation.CopyAttributes readAttributes(WireReader reader) {
-    return new Mutation.CopyAttributes(Decoding.readAll(reader, nodeCount(reader), each -> new Mutation.CopyAttributes.Pair(IdCodec.readInode(each), IdCodec.readInode(each))));
+    return new Mutation.CopyAttributes(
+        Decoding.readAll(
+            reader,
+            nodeCount(reader),
+            each ->
+                new Mutation.CopyAttributes.Pair(
+                    IdCodec.readInode(each), IdCodec.readInode(each))));
   }
 
   static Query.ChangedDirectories readQuery(WireReader reader) {
-    return new Query.ChangedDirectories(IdCodec.readInode(reader), IdCodec.readInode(reader), BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
+    return new Query.ChangedDirectories(
+        IdCodec.readInode(reader),
+        IdCodec.readInode(reader),
+        BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
   }
 
   static Answer.Changed readChanged(WireReader reader) {
     int count = reader.count16("directories", Answer.Changed.DIRECTORIES_MAX, Long.BYTES);
-    return new Answer.Changed(Decoding.readAll(reader, count, IdCodec::readInode), BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
+    return new Answer.Changed(
+        Decoding.readAll(reader, count, IdCodec::readInode),
+        BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
   }
 
-  private static int nodeCount(WireReader reader) { return reader.count16("nodes", Mutation.CopyNodes.NODES_MAX, 2 * Long.BYTES); }
+  private static int nodeCount(WireReader reader) {
+    return reader.count16("nodes", Mutation.CopyNodes.NODES_MAX, 2 * Long.BYTES);
+  }
 }

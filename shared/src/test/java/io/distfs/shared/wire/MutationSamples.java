@@ -190,9 +190,16 @@ final class MutationSamples {
                     List.of(new ServerId(1), new ServerId(4)),
                     List.of(new ServerId(1), new ServerId(2))))));
     all.put("admit-server", new Mutation.AdmitServer(NONCE, new HostPort("127.0.0.1", 7403)));
-    all.put("copy-nodes", new Mutation.CopyNodes(List.of(new Mutation.CopyNodes.Node(new InodeId(34), new InodeId(35), FileName.of("a")))));
-all.put("copy-attributes", new Mutation.CopyAttributes(List.of(new Mutation.CopyAttributes.Pair(new InodeId(34), new InodeId(35)))));
-all.put("grant-repack", new Mutation.GrantRepack());
+    all.put(
+        "copy-nodes",
+        new Mutation.CopyNodes(
+            List.of(
+                new Mutation.CopyNodes.Node(new InodeId(34), new InodeId(35), FileName.of("a")))));
+    all.put(
+        "copy-attributes",
+        new Mutation.CopyAttributes(
+            List.of(new Mutation.CopyAttributes.Pair(new InodeId(34), new InodeId(35)))));
+    all.put("grant-repack", new Mutation.GrantRepack());
     all.put(
         "repack",
         new Mutation.Repack(

@@ -75,8 +75,10 @@ final class ReplySamples {
     all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
     all.put("get-settings", new Query.GetSettings(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
-    all.put("changed-directories", new Query.ChangedDirectories(new InodeId(34), new InodeId(35), ByteString.EMPTY));
-all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
+    all.put(
+        "changed-directories",
+        new Query.ChangedDirectories(new InodeId(34), new InodeId(35), ByteString.EMPTY));
+    all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
     all.put(
@@ -116,7 +118,7 @@ all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
                 Map.of(Setting.TRASH, new EffectiveSettings.Value(7, InodeId.ROOT)))));
     all.put("refused", new Answer.Refused(Errno.ESTALE));
     all.put("changed", new Answer.Changed(List.of(new InodeId(34)), ByteString.EMPTY));
-all.put(
+    all.put(
         "snapshots",
         new Answer.Snapshots(
             List.of(new SnapshotInfo(8, DIRECTORY_ID, NAME, new Timestamp(5, 6), 4096)), 2, 100));

@@ -51,21 +51,37 @@ final class ConstantCompactionIT {
 
   @Test
   void postgresRunsFromACloneWithEveryFeatureOnAndTheSpaceReturns() {
-    onCluster((cluster, mount) -> {
-      String distfs = Checkout.bin("distfs");
-      Shell.bash("'%s' set '%s' compression=zstd dedup=on trash=1d quota=1TiB".formatted(distfs, mount.point()));
-      postgres(mount, distfs);
-      ClusterCheck.assertClean(cluster);
-      Shell.bash("cd '%2$s'; '%1$s' set . trash=off; '%1$s' snapshot delete pg busy; rm -rf pg* .trash".formatted(distfs, mount.point()));
-      try (AdminClient admin = new AdminClient(HostPort.parseAll(cluster.addresses()))) {
-        Awaitility.await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(admin.clusterState().reports()).map(member -> member.report().blocks()).containsExactly(0L, 0L, 0L));
-      }
-    });
+    onCluster(
+        (cluster, mount) -> {
+          String distfs = Checkout.bin("distfs");
+          Shell.bash(
+              "'%s' set '%s' compression=zstd dedup=on trash=1d quota=1TiB"
+                  .formatted(distfs, mount.point()));
+          postgres(mount, distfs);
+          ClusterCheck.assertClean(cluster);
+          Shell.bash(
+              "cd '%2$s'; '%1$s' set . trash=off; '%1$s' snapshot delete pg busy; rm -rf pg* .trash"
+                  .formatted(distfs, mount.point()));
+          try (AdminClient admin = new AdminClient(HostPort.parseAll(cluster.addresses()))) {
+            Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(
+                    () ->
+                        assertThat(admin.clusterState().reports())
+                            .map(member -> member.report().blocks())
+                            .containsExactly(0L, 0L, 0L));
+          }
+        });
   }
 
   private void postgres(TestMount mount, String cloneWith) {
     Path script = Checkout.file("tests-integration/src/test/resources/tools/postgres.sh");
-    System.out.println(Shell.bash(Duration.ofMinutes(20), "chmod 755 '%s' && '%s' '%s' 1 20 '%s'".formatted(folder, script, mount.path("pg"), cloneWith)));
+    System.out.println(
+        Shell.bash(
+            Duration.ofMinutes(20),
+            "chmod 755 '%s' && '%s' '%s' 1 20 '%s'"
+                .formatted(folder, script, mount.path("pg"), cloneWith)));
   }
 
   private void onCluster(BiConsumer<TestCluster, TestMount> work) {

@@ -30,7 +30,12 @@ public final class BitRot {
    * servers with different residues never lose the same page. Returns how many.
    */
   public static int scatter(Path data, int residue) {
-    return flip(data, page -> page.getLong(0) != 0 && (page.getLong(0) * 0x9E3779B97F4A7C15L) >>> 60 == residue ? Long.BYTES : -1);
+    return flip(
+        data,
+        page ->
+            page.getLong(0) != 0 && (page.getLong(0) * 0x9E3779B97F4A7C15L) >>> 60 == residue
+                ? Long.BYTES
+                : -1);
   }
 
   private static int flip(Path data, ToIntFunction<ByteBuffer> distance) {

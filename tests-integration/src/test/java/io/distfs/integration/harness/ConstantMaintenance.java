@@ -24,7 +24,7 @@ public final class ConstantMaintenance implements AutoCloseable {
   private final CompletableFuture<Void> thread;
   private final Map<String, Long> totals = new ConcurrentHashMap<>();
   private volatile boolean closed;
- private volatile long succeededFromNanos = System.nanoTime();
+  private volatile long succeededFromNanos = System.nanoTime();
 
   /** Begins, over the admin sockets in these data directories. */
   public ConstantMaintenance(Operation operation, List<Path> data) {
@@ -47,7 +47,9 @@ public final class ConstantMaintenance implements AutoCloseable {
   /** Returns when a job that began after this call has succeeded. */
   public void awaitSuccess() {
     long now = System.nanoTime();
-    Awaitility.await("a maintenance job that succeeds").atMost(Duration.ofMinutes(2)).until(() -> succeededFromNanos - now > 0);
+    Awaitility.await("a maintenance job that succeeds")
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> succeededFromNanos - now > 0);
   }
 
   private void run(Operation operation, List<Path> data) {
@@ -64,8 +66,10 @@ public final class ConstantMaintenance implements AutoCloseable {
                     Duration.ofSeconds(3)));
         if (progress.state() != JobProgress.State.RUNNING) {
           progress.counts().forEach((field, count) -> totals.merge(field, count, Long::sum));
-          if (progress.state() == JobProgress.State.DONE) { succeededFromNanos = id; }
- id = System.nanoTime();
+          if (progress.state() == JobProgress.State.DONE) {
+            succeededFromNanos = id;
+          }
+          id = System.nanoTime();
         }
       } catch (FsException | NotLeaderException e) {
         server = (server + 1) % data.size();

@@ -22,8 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Schedules, diff, clone, restore and the backup procedure, through the command line. */
 final class SnapshotToolsIT {
-  /** {@code same A B} compares two trees in every respect; {@code exits N COMMAND} expects a status. */
-  private static final String FUNCTIONS = """
+  /**
+   * {@code same A B} compares two trees in every respect; {@code exits N COMMAND} expects a status.
+   */
+  private static final String FUNCTIONS =
+      """
       same() { rsync -aHAXnci --numeric-ids --delete "$1/" "$2/" | diff /dev/null -; }
       exits() { local status=0; "${@:2}" || status=$?; ((status == $1)); }
       populate() {
@@ -42,7 +45,9 @@ final class SnapshotToolsIT {
   private static TestMount mount;
 
   @BeforeAll
-  static void start() { mount = TestMount.embedded(folder); }
+  static void start() {
+    mount = TestMount.embedded(folder);
+  }
 
   @AfterAll
   static void stop() {
@@ -52,16 +57,26 @@ final class SnapshotToolsIT {
   }
 
   private static String bash(String script) {
-    return Shell.bash("cd '%s'; PATH='%s':$PATH scratch='%s'\n%s%s".formatted(mount.point(), Checkout.file("bin"), folder, FUNCTIONS, script));
+    return Shell.bash(
+        "cd '%s'; PATH='%s':$PATH scratch='%s'\n%s%s"
+            .formatted(mount.point(), Checkout.file("bin"), folder, FUNCTIONS, script));
   }
 
   @Test
   void backupPageWorksAsWritten() throws IOException {
-    String page = Files.readString(Checkout.file("docs/operations/backup.md")).replace("/mnt/distfs", mount.point().toString()).replace("/backup/", folder + "/");
-    List<String> steps = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1)).toList();
+    String page =
+        Files.readString(Checkout.file("docs/operations/backup.md"))
+            .replace("/mnt/distfs", mount.point().toString())
+            .replace("/backup/", folder + "/");
+    List<String> steps =
+        Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
+            .matcher(page)
+            .results()
+            .map(block -> block.group(1))
+            .toList();
     assertThat(steps).hasSize(4);
-    bash("mkdir home; (cd home; populate)\n" + steps.get(0));
-    bash("(cd home; change; touch $'not-utf8-\\xff')\n" + steps.get(1));
+    bash("mkdir home; (cd home; populate; touch '#draft#')\n" + steps.get(0));
+    bash("(cd home; change; touch '#draft#'  $'not-utf8-\\xff')\n" + steps.get(1));
     assertThat(bash(steps.get(2))).isEmpty();
     bash(steps.get(3));
     bash("same home restored");
@@ -69,7 +84,8 @@ final class SnapshotToolsIT {
 
   @Test
   void restoreReversesWhatDiffShowsAndACloneKeepsTheChanges() {
-    bash("""
+    bash(
+        """
         mkdir work; cd work; populate; inode=$(stat -c %i stays)
         distfs snapshot create . good; change
         distfs clone . ../copy; same . ../copy
@@ -79,13 +95,28 @@ final class SnapshotToolsIT {
         same .snapshots/before-restore-* ../copy; [[ $(stat -c %i stays) == "$inode" ]]
         """);
     assertThat(bash("distfs snapshot diff work good $(ls work/.snapshots | grep before)").lines())
-        .containsExactly("M ./", "M d/", "M d/e/big", "M d/hard", "+ line?break", "+ new/", "+ new/sub/", "+ new/sub/f", "- old/", "M small", "M was-dir", "M was-file/", "+ was-file/sub/");
+        .containsExactly(
+            "M ./",
+            "M d/",
+            "M d/e/big",
+            "M d/hard",
+            "+ line?break",
+            "+ new/",
+            "+ new/sub/",
+            "+ new/sub/f",
+            "- old/",
+            "M small",
+            "M was-dir",
+            "M was-file/",
+            "+ was-file/sub/");
   }
 
   @Test
   void scheduleBeginsAtOnceAndItsSnapshotCanBeCloned() {
     bash("mkdir -p daily/d; echo text >daily/d/f; distfs set daily snapshots=daily:3");
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(mount.path("daily/.snapshots")));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.exists(mount.path("daily/.snapshots")));
     bash("set -- daily/.snapshots/auto-*; distfs clone $1/d revived; same daily/d revived");
   }
 
@@ -94,11 +125,15 @@ final class SnapshotToolsIT {
   void schedulePrunesItsOwnSnapshotsOnly() {
     bash("mkdir busy; distfs snapshot create busy manual; distfs set busy snapshots=minutely:1");
     Set<String> seen = new HashSet<>();
-    Awaitility.await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
-      List<String> names = bash("ls busy/.snapshots").lines().toList();
-      seen.addAll(names);
-      assertThat(seen).hasSizeGreaterThan(2);
-      assertThat(names).hasSize(2).contains("manual");
-    });
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> {
+              List<String> names = bash("ls busy/.snapshots").lines().toList();
+              seen.addAll(names);
+              assertThat(seen).hasSizeGreaterThan(2);
+              assertThat(names).hasSize(2).contains("manual");
+            });
   }
 }

@@ -144,7 +144,8 @@ final class Ensemble implements AutoCloseable {
       case PAUSE -> signal("STOP", server);
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, true);
       case FULL_DISK -> fill(server);
- case BIT_ROT -> System.out.printf("%d bits flipped%n", BitRot.scatter(process(server).data(), server));
+      case BIT_ROT ->
+          System.out.printf("%d bits flipped%n", BitRot.scatter(process(server).data(), server));
       case CLONE -> beginClone(server);
       case NEW_DISK -> {
         process(server).kill();
@@ -174,7 +175,7 @@ final class Ensemble implements AutoCloseable {
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, false);
       case FULL_DISK -> remove(filler(server));
       case BIT_ROT -> {} // the servers repair it
-case CLONE -> endClone(server);
+      case CLONE -> endClone(server);
       case NEW_DISK -> replace(server);
       case OLD_FOLDER -> {
         if (keepPromises) {

@@ -23,7 +23,7 @@ record Fault(Kind kind, List<Integer> servers, int beginMillis, int endMillis) {
     DEAF("nothing reaches it"),
     MUTE("nothing of it reaches anybody"),
     FULL_DISK("full disk"),
- BIT_ROT("bits flip in its block files"),
+    BIT_ROT("bits flip in its block files"),
     CLONE("a clone of its folder is started on another host"),
 
     /** The last one of a round, and once: until its blocks have been copied, others must not go. */

@@ -20,8 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives compaction work: overwrites parts of one file, and has a second client compare it with a copy
- * in memory. It can also keep a snapshot, which is compared likewise. Confined to a thread.
+ * Gives compaction work: overwrites parts of one file, and has a second client compare it with a
+ * copy in memory. It can also keep a snapshot, which is compared likewise. Confined to a thread.
  */
 final class Overwriter implements AutoCloseable {
   /** In the report of a difference. */
@@ -76,7 +76,13 @@ final class Overwriter implements AutoCloseable {
   }
 
   private void overwriteNewFile(AtomicBoolean over) {
-    Vfs.OpenFile open = writer.create(place.folder(), FileName.of(NAME.toString() + files++), NewMode.of(0100644), CREATE_TO_WRITE, Client.ROOT);
+    Vfs.OpenFile open =
+        writer.create(
+            place.folder(),
+            FileName.of(NAME.toString() + files++),
+            NewMode.of(0100644),
+            CREATE_TO_WRITE,
+            Client.ROOT);
     try {
       file = open.inode();
       write(open, 0, FILE_BYTES);
@@ -102,7 +108,12 @@ final class Overwriter implements AutoCloseable {
       content[at] = (byte) ('a' + letters.nextInt(16));
     }
     for (int done = 0; done < length; done += WRITE_BYTES) {
-      int _ = writer.write(open, offset + done, ByteBuffer.wrap(content, offset + done, Math.min(WRITE_BYTES, length - done)).slice());
+      int _ =
+          writer.write(
+              open,
+              offset + done,
+              ByteBuffer.wrap(content, offset + done, Math.min(WRITE_BYTES, length - done))
+                  .slice());
     }
     writer.sync(open, false);
   }
@@ -110,7 +121,8 @@ final class Overwriter implements AutoCloseable {
   private void replaceSnapshot(AdminSession session, InodeId live) {
     Kept old = kept;
     FileName name = FileName.of("s" + snapshots++);
-    var taken = (Result.Granted) session.metadata().mutate(new Mutation.TakeSnapshot(place.folder(), name));
+    var taken =
+        (Result.Granted) session.metadata().mutate(new Mutation.TakeSnapshot(place.folder(), name));
     kept = new Kept(name, SnapshotIds.of(taken.first(), live), ByteString.wrap(content.clone()));
     if (old != null) {
       session.metadata().mutate(new Mutation.DeleteSnapshot(place.folder(), old.name()));
@@ -144,7 +156,9 @@ final class Overwriter implements AutoCloseable {
     try {
       ByteBuffer found = ByteBuffer.allocate(FILE_BYTES);
       int _ = client.read(open, 0, found);
-      assertThat(found.flip().mismatch(wanted)).as("offset at which inode %s %s", inode, WRONG).isNegative();
+      assertThat(found.flip().mismatch(wanted))
+          .as("offset at which inode %s %s", inode, WRONG)
+          .isNegative();
     } finally {
       client.release(open);
     }

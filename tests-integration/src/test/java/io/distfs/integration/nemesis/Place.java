@@ -48,7 +48,20 @@ record Place(List<HostPort> servers, InodeId folder) {
   /** Turns on everything that {@code distfs set} offers, but for schedules. */
   void enableDataServices() {
     try (AdminSession session = new AdminSession(servers, "settings")) {
-      session.metadata().mutate(new Mutation.ChangeSettings(SettingsOwner.of(folder), Map.of(Setting.COMPRESSION, 1L, Setting.DEDUP, 1L, Setting.TRASH, 1L, Setting.QUOTA, 1L << 40)));
+      session
+          .metadata()
+          .mutate(
+              new Mutation.ChangeSettings(
+                  SettingsOwner.of(folder),
+                  Map.of(
+                      Setting.COMPRESSION,
+                      1L,
+                      Setting.DEDUP,
+                      1L,
+                      Setting.TRASH,
+                      1L,
+                      Setting.QUOTA,
+                      1L << 40)));
     }
   }
 

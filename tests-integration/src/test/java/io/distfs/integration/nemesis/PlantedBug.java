@@ -57,24 +57,53 @@ enum PlantedBug {
   },
 
   /** The second time no extent matches, so the live block is deleted. */
-A_REPACK_IS_APPLIED_TWICE(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
-@Override
-List<SourceEdit> edits() { return List.of(new SourceEdit("rules", "server/namespace/RepackGrant", "!grant.contains(block)", "false"), new SourceEdit("server", "server/compaction/Repacker", "Outcome outcome =", "context.commands().propose(mutation); Outcome outcome =")); }
-},
+  A_REPACK_IS_APPLIED_TWICE(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
+    @Override
+    List<SourceEdit> edits() {
+      return List.of(
+          new SourceEdit(
+              "rules", "server/namespace/RepackGrant", "!grant.contains(block)", "false"),
+          new SourceEdit(
+              "server",
+              "server/compaction/Repacker",
+              "Outcome outcome =",
+              "context.commands().propose(mutation); Outcome outcome ="));
+    }
+  },
 
-/** It undoes a write that comes while its block is built. */
-A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK(() -> ServerParts.USUAL, Sign.WRONG_BYTES) {
-@Override
-List<SourceEdit> edits() { return List.of(new SourceEdit("rules", "server/namespace/RepackRule", "StoredExtents.isPartOf(found, source)", "found.offset() >= source.offset()")); }
-},
+  /** It undoes a write that comes while its block is built. */
+  A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK(() -> ServerParts.USUAL, Sign.WRONG_BYTES) {
+    @Override
+    List<SourceEdit> edits() {
+      return List.of(
+          new SourceEdit(
+              "rules",
+              "server/namespace/RepackRule",
+              "StoredExtents.isPartOf(found, source)",
+              "found.offset() >= source.offset()"));
+    }
+  },
 
-/** With sweeps so frequent that one meets a block between its build and its commit. */
-THE_GRANT_OF_COMPACTION_IS_SWEPT(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
-@Override
-List<SourceEdit> edits() { return List.of(new SourceEdit("rules", "server/namespace/StateFacts", "RepackGrant.read(records.reader()).contains(block)", "false"), new SourceEdit("server", "server/repair/StoreAudit", "last == null ||", "true ||"), new SourceEdit("server", "server/RepairServices", ".every(AUDIT_PERIOD,", ".every(Duration.ofMillis(5),")); }
-},
+  /** With sweeps so frequent that one meets a block between its build and its commit. */
+  THE_GRANT_OF_COMPACTION_IS_SWEPT(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
+    @Override
+    List<SourceEdit> edits() {
+      return List.of(
+          new SourceEdit(
+              "rules",
+              "server/namespace/StateFacts",
+              "RepackGrant.read(records.reader()).contains(block)",
+              "false"),
+          new SourceEdit("server", "server/repair/StoreAudit", "last == null ||", "true ||"),
+          new SourceEdit(
+              "server",
+              "server/RepairServices",
+              ".every(AUDIT_PERIOD,",
+              ".every(Duration.ofMillis(5),"));
+    }
+  },
 
-/** The state does not say how far its log went, and nobody knows such a folder. */
+  /** The state does not say how far its log went, and nobody knows such a folder. */
   AN_OLD_FOLDER_VOTES(PlantedParts.NoLogNotes::new, Sign.NO_ORDER) {
     @Override
     List<Fault> faults() {
@@ -103,7 +132,7 @@ List<SourceEdit> edits() { return List.of(new SourceEdit("rules", "server/namesp
   private enum Sign {
     NO_ORDER("no order explains"),
     WRONG_ERROR("was told E"),
- WRONG_BYTES(Overwriter.WRONG),
+    WRONG_BYTES(Overwriter.WRONG),
     UNSOUND("distfs verify said");
 
     private final String words;
@@ -139,10 +168,14 @@ List<SourceEdit> edits() { return List.of(new SourceEdit("rules", "server/namesp
   }
 
   /** By default one that only makes the round last. */
-  List<Fault> faults() { return List.of(new Fault(Fault.Kind.PAUSE, List.of(3), 20_000, 20_500)); }
+  List<Fault> faults() {
+    return List.of(new Fault(Fault.Kind.PAUSE, List.of(3), 20_000, 20_500));
+  }
 
   /** For a bug in what {@link ServerParts} cannot replace. */
-  List<SourceEdit> edits() { return List.of(); }
+  List<SourceEdit> edits() {
+    return List.of();
+  }
 
   /** What shows it; the seed is for the clients. */
   Scenario scenario(long seed) {

@@ -64,7 +64,9 @@ final class Round {
       try (var compaction = new ConstantMaintenance(Operation.COMPACT, data);
           var scrub = new ConstantMaintenance(Operation.SCRUB, data)) {
         play(scenario.has(Fault.Kind.BIT_ROT) ? scrub::awaitSuccess : () -> {});
-        System.out.printf("%d bytes compacted, %d replicas restored by scrubs%n", compaction.total("bytesFreed"), scrub.total("repaired"));
+        System.out.printf(
+            "%d bytes compacted, %d replicas restored by scrubs%n",
+            compaction.total("bytesFreed"), scrub.total("repaired"));
       }
       if (bug == null || bug.needsVerify()) {
         ensemble.awaitSound();
@@ -84,13 +86,16 @@ final class Round {
     return wrong;
   }
 
-  private void play(Runnable awaitRepair) throws InterruptedException, ExecutionException, TimeoutException {
+  private void play(Runnable awaitRepair)
+      throws InterruptedException, ExecutionException, TimeoutException {
     SplittableRandom random = new SplittableRandom(scenario.seed());
     Place place = Place.make(ensemble.addresses(), "seed" + scenario.seed());
     Actor first = new Actor(0, place, record, random.split());
     boolean dataServices = bug == null && scenario.seed() % 2 == 0;
     try (Overwriter overwriter = new Overwriter(place, record, random.split(), dataServices)) {
-      if (dataServices) { place.enableDataServices(); }
+      if (dataServices) {
+        place.enableDataServices();
+      }
 
       if (bug != null) {
         ensemble.settle(); // if the folder were lost too, there would be no answers to judge
@@ -99,20 +104,21 @@ final class Round {
       playOthers(place, random, overwriter, awaitRepair);
       ensemble.awaitLeader(); // the last fault may have left none, and to start takes time
       awaitRepair.run();
-first.readAll();
- overwriter.checkAnew();
+      first.readAll();
+      overwriter.checkAnew();
     } finally {
       first.end();
     }
   }
 
-  private void playOthers(Place place, SplittableRandom random, Overwriter overwriter, Runnable awaitRepair)
+  private void playOthers(
+      Place place, SplittableRandom random, Overwriter overwriter, Runnable awaitRepair)
       throws InterruptedException, ExecutionException, TimeoutException {
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
     try {
       List<Future<?>> clients = new ArrayList<>();
- clients.add(threads.submit(() -> overwriter.writeUntil(over)));
+      clients.add(threads.submit(() -> overwriter.writeUntil(over)));
       for (int number = 1; number <= CLIENTS; number++) {
         Actor actor = new Actor(number, place, record, random.split());
         clients.add(threads.submit(() -> callAndEnd(actor, over)));
@@ -168,7 +174,7 @@ first.readAll();
   private void begin(Fault fault, Runnable awaitRepair) {
     if (bug == null && scenario.leavesMajority()) {
       ensemble.awaitAllBack();
- awaitRepair.run();
+      awaitRepair.run();
     }
     ensemble.begin(fault);
   }

@@ -21,7 +21,9 @@ record Scenario(long seed, int servers, List<Fault> faults) {
 
   /** Those that may come at any time. */
   private static final List<Fault.Kind> KINDS =
-      Stream.of(Fault.Kind.values()).filter(kind -> !LAST.contains(kind) && kind != Fault.Kind.BIT_ROT).toList();
+      Stream.of(Fault.Kind.values())
+          .filter(kind -> !LAST.contains(kind) && kind != Fault.Kind.BIT_ROT)
+          .toList();
 
   /** The clients have begun by then. */
   private static final int FIRST_MILLIS = 2000;

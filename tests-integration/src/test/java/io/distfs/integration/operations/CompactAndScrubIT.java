@@ -156,8 +156,10 @@ final class CompactAndScrubIT {
     assertThat(distfs(1, "scrub", "--wait"))
         .contains("3 replicas damaged, 0 repaired", "/lost")
         .doesNotContain("/saved");
-    Awaitility.await().atMost(SOON).untilAsserted(() -> assertThat(distfs(1, "verify")).contains("/lost"));
-inMount("truncate -s 100000 lost");
+    Awaitility.await()
+        .atMost(SOON)
+        .untilAsserted(() -> assertThat(distfs(1, "verify")).contains("/lost"));
+    inMount("truncate -s 100000 lost");
     assertThat(distfs(1, "compact", "--wait")).contains("damaged or missing on all");
     assertThatThrownBy(() -> readAnew("lost")).isInstanceOf(FsException.class);
     inMount("truncate -s 0 lost");
@@ -193,8 +195,9 @@ inMount("truncate -s 100000 lost");
   @Tag("full")
   void thirtyPercentOfTheSpaceAreOverwrittenTenTimesBesideReaders() {
     try (TestMount other = TestMount.remote(cluster, folder.resolve("b"))) {
-      overwrite("8 4 db db " + other.path("db")); }
- overwrite("76 10 db db"); // alone, the mount writes behind at full speed
+      overwrite("8 4 db db " + other.path("db"));
+    }
+    overwrite("76 10 db db"); // alone, the mount writes behind at full speed
 
     System.out.println(distfs(0, "compact", "--wait") + usedBytes() + " bytes used");
     assertThat(usedBytes()).isLessThan(76L * MIB * 12 / 10);
