@@ -94,7 +94,7 @@ public final class MappedIo implements AutoCloseable {
    * @param write writes the same bytes as write(2) would, and responds unless it throws
    */
   public void writeBack(Request request, ByteBuffer data, Runnable write) {
-    boolean isDone = !leased.isRecalling(request.file.inode()) && attempt(write);
+    boolean isDone = !leased.isRecalling(request.file.inode()) && writeAsUsual(write);
     if (isDone || attempt(() -> buffer(request, data.duplicate()))) {
       return;
     }
@@ -109,7 +109,20 @@ public final class MappedIo implements AutoCloseable {
         });
   }
 
-  private void buffer(Request request, ByteBuffer data) {
+  /** A lack of space may be the deferred error of another file; if it is not, fsync reports it. */
+private static boolean writeAsUsual(Runnable write) {
+try {
+return attempt(write);
+} catch (FsException e) {
+if (e.errno() != Errno.ENOSPC && e.errno() != Errno.EDQUOT) {
+throw e;
+}
+LOG.debug("mapped pages stay buffered: {}", e.getMessage());
+return false;
+}
+}
+
+private void buffer(Request request, ByteBuffer data) {
     int count = data.remaining();
     vfs.writeBack(request.file, request.offset, data);
     leased.wroteBack(request.file.inode());

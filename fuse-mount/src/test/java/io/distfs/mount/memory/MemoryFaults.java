@@ -4,6 +4,7 @@ import io.distfs.client.call.BeforeWait;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ public final class MemoryFaults {
   private volatile CountDownLatch closeStall = new CountDownLatch(0);
   private volatile CountDownLatch writeStall = new CountDownLatch(0);
   private final AtomicInteger stalledWrites = new AtomicInteger();
-  private volatile boolean silent;
+  private final AtomicBoolean noSpace = new AtomicBoolean();
+private volatile boolean silent;
   private volatile boolean disconnected;
   private final AtomicInteger timeouts = new AtomicInteger();
   private volatile boolean forgetful;
@@ -81,7 +83,12 @@ public final class MemoryFaults {
     }
   }
 
-  /** The next read fails with that. */
+  /** The next write fails with ENOSPC. */
+public void refuseNextWrite() {
+noSpace.set(true);
+}
+
+/** The next read fails with that. */
   public void failOnce(Error newError) {
     error.set(newError);
   }
@@ -106,6 +113,9 @@ public final class MemoryFaults {
   }
 
   void beforeWrite() {
+if (noSpace.getAndSet(false)) {
+throw new FsException(Errno.ENOSPC, "an earlier write failed");
+}
     requireConnection();
     int _ = stalledWrites.incrementAndGet();
     try {
