@@ -110,19 +110,19 @@ public final class MappedIo implements AutoCloseable {
   }
 
   /** A lack of space may be the deferred error of another file; if it is not, fsync reports it. */
-private static boolean writeAsUsual(Runnable write) {
-try {
-return attempt(write);
-} catch (FsException e) {
-if (e.errno() != Errno.ENOSPC && e.errno() != Errno.EDQUOT) {
-throw e;
-}
-LOG.debug("mapped pages stay buffered: {}", e.getMessage());
-return false;
-}
-}
+  private static boolean writeAsUsual(Runnable write) {
+    try {
+      return attempt(write);
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENOSPC && e.errno() != Errno.EDQUOT) {
+        throw e;
+      }
+      LOG.debug("mapped pages stay buffered: {}", e.getMessage());
+      return false;
+    }
+  }
 
-private void buffer(Request request, ByteBuffer data) {
+  private void buffer(Request request, ByteBuffer data) {
     int count = data.remaining();
     vfs.writeBack(request.file, request.offset, data);
     leased.wroteBack(request.file.inode());

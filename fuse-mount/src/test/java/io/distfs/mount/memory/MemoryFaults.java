@@ -17,7 +17,7 @@ public final class MemoryFaults {
   private volatile CountDownLatch writeStall = new CountDownLatch(0);
   private final AtomicInteger stalledWrites = new AtomicInteger();
   private final AtomicBoolean noSpace = new AtomicBoolean();
-private volatile boolean silent;
+  private volatile boolean silent;
   private volatile boolean disconnected;
   private final AtomicInteger timeouts = new AtomicInteger();
   private volatile boolean forgetful;
@@ -84,11 +84,11 @@ private volatile boolean silent;
   }
 
   /** The next write fails with ENOSPC. */
-public void refuseNextWrite() {
-noSpace.set(true);
-}
+  public void refuseNextWrite() {
+    noSpace.set(true);
+  }
 
-/** The next read fails with that. */
+  /** The next read fails with that. */
   public void failOnce(Error newError) {
     error.set(newError);
   }
@@ -113,9 +113,9 @@ noSpace.set(true);
   }
 
   void beforeWrite() {
-if (noSpace.getAndSet(false)) {
-throw new FsException(Errno.ENOSPC, "an earlier write failed");
-}
+    if (noSpace.getAndSet(false)) {
+      throw new FsException(Errno.ENOSPC, "an earlier write failed");
+    }
     requireConnection();
     int _ = stalledWrites.incrementAndGet();
     try {

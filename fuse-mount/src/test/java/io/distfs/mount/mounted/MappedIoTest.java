@@ -88,17 +88,17 @@ class MappedIoTest {
   }
 
   @Test
-void deferredErrorOfAnotherFileDiscardsNoPages() throws Exception {
-mounted.vfs.faults.refuseNextWrite();
-Process program = start("pages[:] = b'y' * len(pages)", "pages.flush()");
+  void deferredErrorOfAnotherFileDiscardsNoPages() throws Exception {
+    mounted.vfs.faults.refuseNextWrite();
+    Process program = start("pages[:] = b'y' * len(pages)", "pages.flush()");
 
-program.getOutputStream().close();
+    program.getOutputStream().close();
 
-assertThat(program.waitFor()).isZero();
-assertAllStored();
-}
+    assertThat(program.waitFor()).isZero();
+    assertAllStored();
+  }
 
-@Test
+  @Test
   void recallCommitsAllDirtyPagesAtOnce() throws Exception {
     Process program = start("pages[:] = b'y' * len(pages)", "");
 

@@ -110,7 +110,7 @@ class MutantsIT {
 
   // What cannot be unmounted is detached: nobody will answer there, and cleaning up would wait.
   private static void unmount(FuseAdapter mount, Path point) {
-    Shell.Output output = Shell.run(END_MAX, List.of("umount", point.toString()));
+    Shell.Output output = Shell.run(END_MAX, List.of("umount", "-i", point.toString()));
     if (output.status() != 0) {
       Shell.ok(List.of("umount", "--lazy", point.toString()));
       throw new AssertionError("it cannot be unmounted: " + output.text());

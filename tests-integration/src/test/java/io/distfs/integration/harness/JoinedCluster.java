@@ -230,7 +230,7 @@ public final class JoinedCluster implements AutoCloseable {
     for (Path mount : mounts) {
       // By the table: mountpoint(1) takes a mount that only returns errors for none.
       Shell.bash(
-          "! grep -qF ' %1$s ' /proc/self/mounts || umount -c '%1$s' || umount -cl '%1$s'"
+          "! grep -qF ' %1$s ' /proc/self/mounts || umount -ci '%1$s' || umount -cl '%1$s'"
               .formatted(mount));
     }
     all.stream().map(Server::process).filter(ServerProcess::isStarted).forEach(ServerProcess::kill);

@@ -85,7 +85,6 @@ class LauncherIT {
         .contains("openjdk-25-jdk-headless");
   }
 
-  /** Its process has a session of its own, which no Ctrl-C reaches. */
   @Test
   void interruptedWhileItWaitsForServersItMountsNoMore() throws IOException {
     Path point = Files.createDirectory(folder.resolve("mnt"));
