@@ -258,6 +258,12 @@
         </exclusions>
       </dependency>
       <dependency>
+        <!-- StaticFiles has this version in a resource path. -->
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>1.6.30</version>
+      </dependency>
+      <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>

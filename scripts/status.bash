@@ -35,6 +35,14 @@ server_rows() {
   done
 }
 
+# The URL comes from the first server's log, because a server continues without HTTP if the port is taken.
+print_dashboard() {
+  local log url
+  log=$(server_rows | awk -F'\t' 'NR == 1 { print $4 }')
+  url=$(grep -asoE 'serving http\S+|continuing without HTTP' "$log" | tail -n 1) || true
+  [[ $url != serving* ]] || say "Dashboard: ${url#serving }"
+}
+
 print_status() {
   local address pid folder log
   printf 'state        %s\n' "$(instance_state)"

@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      snapshot clone trash du quota mounts locks top why metrics --help --version"
+      snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -37,6 +37,10 @@ _distfs() {
     _distfs_words "--user --group --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == scrub ]]; then
     _distfs_words "--server --wait --timeout --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == bench ]]; then
+    _distfs_words "--size --files --threads --json --help"
+  elif [[ ${COMP_WORDS[1]} == doctor ]]; then
+    _distfs_words "--config --bundle --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == copies ]]; then
     _distfs_words "auto -y --yes --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then

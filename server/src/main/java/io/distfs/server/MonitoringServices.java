@@ -4,11 +4,15 @@ import io.distfs.server.block.BlockStatistics;
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.cluster.ClusterService;
+import io.distfs.server.dashboard.Dashboard;
+import io.distfs.server.dashboard.History;
 import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.monitor.ClusterMetrics;
 import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.JRaftEngine;
+import io.distfs.shared.dump.ProcessDump;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.MessageKind;
@@ -20,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Wires the health checks, and the metrics of Raft, the disk and the cluster. */
 final class MonitoringServices {
@@ -30,6 +35,8 @@ final class MonitoringServices {
   private final BlockStore blocks;
   private final OwnVitals vitals;
   private final HealthMonitor health;
+  private final Dashboard dashboard;
+  private final Supplier<LeaderFigures> figures;
 
   /** Sampled, because a scrape must not wait for a disk. */
   private volatile Optional<BlockUsage> usage = Optional.empty();
@@ -42,6 +49,7 @@ final class MonitoringServices {
       BooleanSupplier isScrubOverdue) {
     this.core = core;
     this.blocks = blocks;
+    figures = () -> metadata.figures(core.state());
     vitals =
         new OwnVitals(
             List.of(core.raft().logWrites(), blocks.fsyncs()), this::diskErrors, isScrubOverdue);
@@ -50,11 +58,13 @@ final class MonitoringServices {
             new HealthMonitor.Parts(
                 cluster::state,
                 core.maintenance()::status,
-                () -> metadata.figures(core.state()),
+                figures,
                 vitals,
                 core.rpc(),
                 System::nanoTime));
     core.routes().put("/api/v1/health", _ -> WebResponse.json(health.report().json()));
+    dashboard = new Dashboard(cluster::state, health::report, core.rpc());
+    core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
     exportDisk(core.metrics());
@@ -108,16 +118,27 @@ final class MonitoringServices {
     Chores monitor = closing.add("monitor", new Chores("distfs-monitor"));
     monitor.every(PERIOD, "sampling the disk's health", () -> vitals.sample(System.nanoTime()));
     monitor.every(PERIOD, "checking the cluster's health", health::run);
+    monitor.every(History.PERIOD, "sampling the charts", () -> dashboard.sample(figures));
     chores.every(
         PERIOD,
         "sampling the disk's usage",
         () -> usage = blocks.isOpen() ? Optional.of(blocks.usage()) : Optional.empty());
   }
 
+  Map<MessageKind, RequestHandler> adminHandlers() {
+    return Map.of(
+        MessageKind.METRICS,
+        ProcessDump.metrics(core.metrics()),
+        MessageKind.THREADS,
+        ProcessDump.threads());
+  }
+
   Map<MessageKind, RequestHandler> handlers() {
     return Map.of(
         MessageKind.VITALS,
         vitals::serve,
+        MessageKind.HISTORY,
+        PooledHandler.ofHeaders(core.pools().readers(), _ -> dashboard.encodedHistory()),
         MessageKind.HEALTH,
         PooledHandler.ofHeaders(
             core.pools().readers(), _ -> HealthCodec.encodeReport(health.ownReport())));

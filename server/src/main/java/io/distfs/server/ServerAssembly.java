@@ -308,19 +308,19 @@ public final class ServerAssembly implements AutoCloseable {
         new Reporter(
             new Reporter.Parts(raft, peers::address, peers::strayed, report, board, exchange, rpc));
     Chores chores = closing.add("chores", new Chores("distfs-chores"));
-    Chores looks = closing.add("looks at the disk", new Chores("distfs-disk"));
+    Chores looks = closing.add("disk checks", new Chores("distfs-disk"));
     looks.every(
         LOOK_PERIOD,
-        "looking at the disk",
+        "checking the disk",
         () -> {
           if (disk.look() || reporter.isOverdue()) {
             reporter.run();
           }
         });
-    looks.every(LOOK_PERIOD, "looking at the servers' room", metadata::lookAtRoom);
+    looks.every(LOOK_PERIOD, "checking the servers' free space", metadata::lookAtRoom);
     Chores room = closing.add("room", new Chores("distfs-room")); // a round may take minutes
-    room.every(REPORT_PERIOD, "making room on the disk", disk::makeRoom);
-    room.every(REPORT_PERIOD, "writing out the metadata", store::flushInPause);
+    room.every(REPORT_PERIOD, "freeing disk space", disk::makeRoom);
+    room.every(REPORT_PERIOD, "flushing the metadata", store::flushInPause);
     chores.every(REPORT_PERIOD, "reporting to the leader", reporter::run);
     metadata.schedule(closing, chores);
     chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
@@ -341,6 +341,7 @@ public final class ServerAssembly implements AutoCloseable {
     adminHandlers.putAll(repairs.adminHandlers(members.relay()));
     RequestHandler evict = metadata.inspect()::evict;
     adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
+    adminHandlers.putAll(monitoring.adminHandlers());
     serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
@@ -384,7 +385,8 @@ public final class ServerAssembly implements AutoCloseable {
       closing.add("admin socket", AdminSocket.bind(socket, identity, handlers));
     } else {
       LOG.warn(
-          "no command can change the cluster here, as the path {} is longer than {} bytes",
+          "no admin socket, so the cluster cannot be changed from this server: the path"
+              + " {} is longer than {} bytes",
           socket,
           AdminSocket.PATH_BYTES_MAX);
     }

@@ -49,6 +49,8 @@ import picocli.CommandLine.HelpCommand;
       UpgradeCommand.class,
       TokenCommand.class,
       KeysCommand.class,
+      BenchCommand.class,
+      DoctorCommand.class,
       AutoComplete.GenerateCompletion.class,
       HelpCommand.class
     })

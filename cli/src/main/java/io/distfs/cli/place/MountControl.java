@@ -31,11 +31,11 @@ public record MountControl(LocalMount mount) {
 
   /** In the Prometheus text format. */
   public String metrics() {
-    return ControlCodec.decodeText(ask(MessageKind.MOUNT_METRICS));
+    return ControlCodec.decodeText(ask(MessageKind.METRICS));
   }
 
   public String threadDump() {
-    return ControlCodec.decodeText(ask(MessageKind.MOUNT_THREADS));
+    return ControlCodec.decodeText(ask(MessageKind.THREADS));
   }
 
   /** Watches the mount for that long. */

@@ -80,7 +80,10 @@ final class ClusterViewTest {
   void serverThatOpensItsBlockFilesIsAwaited() {
     ServerReport opening = new ServerReport(TWO, 0, 0, 0, 99, 0, false).withOpening(true);
     ClusterView view = view(ONE, report(ONE, 10), new ClusterState.Member(opening, 20));
-    assertThat(view.problems()).singleElement().asString().contains("still reads the tables");
+    assertThat(view.problems())
+        .singleElement()
+        .asString()
+        .contains("still loading its block tables");
     assertThat(view.serversText()).contains("opening");
   }
 

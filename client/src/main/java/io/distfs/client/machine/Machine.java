@@ -110,7 +110,7 @@ public final class Machine {
   }
 
   /** The servers a key has got to know stand beside it. */
-  private static Path serversBeside(Path key) {
+  public static Path serversBeside(Path key) {
     String name = key.getFileName().toString();
     return key.resolveSibling(name.replaceFirst("\\.p12$", "") + "-servers.json");
   }

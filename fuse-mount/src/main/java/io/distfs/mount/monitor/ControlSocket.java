@@ -1,17 +1,16 @@
 package io.distfs.mount.monitor;
 
+import io.distfs.shared.dump.ProcessDump;
 import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,17 +54,14 @@ final class ControlSocket implements AutoCloseable {
 
   private static Map<MessageKind, RequestHandler> handlers(CallMonitor calls, Metrics metrics) {
     return Map.of(
-        MessageKind.MOUNT_CALLS, replying(() -> ControlCodec.encodeCalls(calls.calls())),
-        MessageKind.MOUNT_METRICS, replying(() -> ControlCodec.encodeText(metrics.scrape())),
-        MessageKind.MOUNT_THREADS, replying(() -> ControlCodec.encodeText(threadDump())),
-        MessageKind.MOUNT_LOAD, (request, responder) -> sample(calls, request, responder));
-  }
-
-  private static RequestHandler replying(Supplier<ByteBuffer> response) {
-    return (request, responder) -> {
-      request.payload().close();
-      responder.reply(response.get(), Payload.empty());
-    };
+        MessageKind.MOUNT_CALLS,
+        ProcessDump.replying(() -> ControlCodec.encodeCalls(calls.calls())),
+        MessageKind.METRICS,
+        ProcessDump.metrics(metrics),
+        MessageKind.THREADS,
+        ProcessDump.threads(),
+        MessageKind.MOUNT_LOAD,
+        (request, responder) -> sample(calls, request, responder));
   }
 
   private static void sample(CallMonitor calls, Request request, Responder responder) {
@@ -77,19 +72,6 @@ final class ControlSocket implements AutoCloseable {
         "sampling the load",
         calls.watchUntil(end).thenApply(ControlCodec::encodeSample),
         responder);
-  }
-
-  private static String threadDump() {
-    StringBuilder text = new StringBuilder();
-    Thread.getAllStackTraces()
-        .forEach(
-            (thread, stack) -> {
-              text.append("\"%s\" %s%n".formatted(thread.getName(), thread.getState()));
-              for (StackTraceElement frame : stack) {
-                text.append("\tat ").append(frame).append('\n');
-              }
-            });
-    return text.toString();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.setup.FurtherServers;
 import io.distfs.server.setup.Unit;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.input.Terminal;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,12 @@ final class InitCommand implements Callable<Integer> {
       FirstStart.format(settings);
     }
     String arrival = Arrival.text(settings, null);
-    if (arrival == null) {
-      say(made.toRun());
-    } else {
-      say(arrival);
+    say(arrival == null ? made.toRun() : arrival);
+    HttpSettings http = ServerKeys.http(ServerKeys.load(made.config()));
+    if (http != null) {
+      say("Dashboard: " + http.url());
+    }
+    if (arrival != null) {
       say(invitation(settings));
     }
     return ExitCodes.OK;

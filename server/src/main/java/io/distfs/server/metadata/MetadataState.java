@@ -135,7 +135,8 @@ public final class MetadataState implements ReplicatedState {
     if (level > levelHighest) {
       throw new FsException(
           Errno.EPROTO,
-          "the cluster is at level %d, and this program knows levels up to %d: install the version that the other servers run"
+          ("the cluster is at level %d, but this version supports feature levels up to"
+                  + " %d: install the version that the other servers run")
               .formatted(level, levelHighest));
     }
   }

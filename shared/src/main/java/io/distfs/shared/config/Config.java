@@ -3,6 +3,7 @@ package io.distfs.shared.config;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** A configuration that was read: a valid value for every key of its schema. Immutable. */
 public final class Config {
@@ -46,5 +47,13 @@ public final class Config {
   /** Whether somebody said something for the key. */
   public boolean isGiven(ConfigKey<?> key) {
     return given.containsKey(key.name());
+  }
+
+  /** The keys that were given, as lines of {@code key: value}. */
+  public String givenText() {
+    return given.entrySet().stream()
+        .map(entry -> entry.getKey() + ": " + entry.getValue().text() + "\n")
+        .sorted()
+        .collect(Collectors.joining());
   }
 }

@@ -93,7 +93,7 @@ public final class Health {
         observed.unreachable().stream().sorted().map(this::name).collect(Collectors.joining(", "));
     add(
         HealthCode.NO_LEADER,
-        (state.leader() == null ? "no leader" : "the leader does not answer")
+        (state.leader() == null ? "no leader" : "the leader does not respond")
             + (silent.isEmpty() ? "" : "; no response from " + silent));
   }
 
@@ -110,7 +110,7 @@ public final class Health {
     } else if (member.report().diskFull()) {
       add(HealthCode.METADATA_DISK_FULL, name(id) + " has a full disk, so metadata cannot grow");
     } else if (member.report().opening()) {
-      add(HealthCode.SERVER_STARTING, name(id) + " still reads the tables of its block files");
+      add(HealthCode.SERVER_STARTING, name(id) + " is still loading its block tables");
     }
   }
 

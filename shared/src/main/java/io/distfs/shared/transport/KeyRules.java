@@ -39,6 +39,7 @@ final class KeyRules {
           MessageKind.SERVER_REPORT,
           MessageKind.HEALTH,
           MessageKind.VITALS,
+          MessageKind.HISTORY,
           MessageKind.RAFT);
 
   private static final Set<MessageKind> MOUNT =
@@ -53,6 +54,7 @@ final class KeyRules {
           MessageKind.BLOCK_READ,
           MessageKind.BLOCK_ABANDON,
           MessageKind.BLOCK_LOCATE,
+          MessageKind.VITALS,
           MessageKind.HEALTH,
           MessageKind.ACTIVITIES,
           MessageKind.VERIFY,

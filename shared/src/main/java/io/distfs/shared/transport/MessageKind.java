@@ -78,18 +78,20 @@ public enum MessageKind {
   MOUNT_CALLS(84),
   /** On a mount's control socket: its calls during an interval. */
   MOUNT_LOAD(85),
-  /** On a mount's control socket: its metrics. */
-  MOUNT_METRICS(86),
-  /** On a mount's control socket: a thread dump. */
-  MOUNT_THREADS(87),
+  /** On a process's Unix socket: its metrics. */
+  METRICS(86),
+  /** On a process's Unix socket: a thread dump. */
+  THREADS(87),
   /** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
   MAINTAIN(50),
   /** Asks the leader what background work is under way. */
   ACTIVITIES(51),
   /** Asks a server for the cluster's health as it sees it. */
   HEALTH(70),
-  /** A server asks another for its clock and the state of its disk. */
+  /** Asks a server for its clock and the state of its disk. */
   VITALS(71),
+  /** The samples of the dashboard's charts. */
+  HISTORY(79),
   /** A range of a replica as it is, damaged or not, with the checksums of the whole block. */
   BLOCK_SALVAGE(52),
   /** The leader has a server assemble a new block from ranges of others. */

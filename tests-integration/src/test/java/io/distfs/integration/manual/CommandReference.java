@@ -1,5 +1,6 @@
 package io.distfs.integration.manual;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -13,12 +14,14 @@ final class CommandReference {
 
   private static final Set<String> PICOCLI_COMMANDS = Set.of("help", "generate-completion");
 
+  private static final int COMMON_USES_MIN = 4;
+
   private CommandReference() {}
 
   static String render(CommandSpec program) {
     List<String> common = commonOptions(program);
     StringBuilder page = new StringBuilder(section("##", program, List.of()));
-    page.append(Markdown.table(List.of("option of every subcommand", "meaning"), common));
+    page.append(Markdown.table(List.of("common option", "meaning"), common));
     subcommands(program).forEach(command -> page.append(section("###", command, common)));
     return page.toString();
   }
@@ -28,28 +31,30 @@ final class CommandReference {
         command.usageMessage().exitCodeList().entrySet().stream()
             .map(status -> Markdown.row(status.getKey(), Markdown.prose(status.getValue())))
             .toList();
-    return "%s %s\n\n%s\n\n"
+    List<String> named =
+        arguments(command).stream()
+            .filter(omitted::contains)
+            .map(row -> row.replaceFirst("(?s)\\| `([\\w-]+).*", "`$1`"))
+            .toList();
+    return "%s %s\n\n%s%s\n\n"
             .formatted(
                 level,
                 command.qualifiedName(),
-                Markdown.prose(String.join("\n", command.usageMessage().description())))
+                Markdown.prose(String.join("\n", command.usageMessage().description())),
+                named.isEmpty() ? "" : "\nTakes " + String.join(", ", named) + ".")
         + Markdown.table(
             List.of("argument", "meaning"),
             arguments(command).stream().filter(row -> !omitted.contains(row)).toList())
         + Markdown.table(List.of("exit status", "meaning"), statuses);
   }
 
+  // Described once; each command then only names them.
   private static List<String> commonOptions(CommandSpec program) {
-    // A command without arguments only groups its subcommands.
-    List<List<String>> all =
-        subcommands(program)
-            .map(CommandReference::arguments)
-            .filter(rows -> !rows.isEmpty())
-            .toList();
+    List<String> all =
+        subcommands(program).flatMap(command -> arguments(command).stream()).toList();
     return all.stream()
-        .flatMap(List::stream)
         .distinct()
-        .filter(row -> all.stream().allMatch(rows -> rows.contains(row)))
+        .filter(row -> row.startsWith("| `-") && Collections.frequency(all, row) >= COMMON_USES_MIN)
         .toList();
   }
 

@@ -1,12 +1,12 @@
 package io.distfs.integration.manual;
 
-import io.distfs.mount.config.MountKeys;
 import io.distfs.shared.config.ConfigKey;
 import io.distfs.shared.config.ConfigSchema;
+import io.distfs.shared.config.ConfiguredProgram;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -43,20 +43,15 @@ final class GeneratedFiles {
       commands.append(
           CommandReference.render(new CommandLine(Class.forName(program)).getCommandSpec()));
     }
-    ConfigSchema server = serverSchema();
-    return Map.ofEntries(
-        page(root.resolve("docs/reference/commands.md"), commands.toString()),
-        page(
-            root.resolve("docs/reference/configuration.md"),
-            keys("server.yaml", server) + keys("mount.yaml", MountKeys.SCHEMA)),
-        sample(root.resolve("conf/server.yaml"), server),
-        sample(root.resolve("conf/mount.yaml"), MountKeys.SCHEMA));
-  }
-
-  private static ConfigSchema serverSchema() throws ReflectiveOperationException {
-    Field schema = Class.forName("io.distfs.server.command.ServerKeys").getDeclaredField("SCHEMA");
-    schema.setAccessible(true);
-    return (ConfigSchema) schema.get(null);
+    List<Map.Entry<Path, String>> files = new ArrayList<>();
+    StringBuilder keys = new StringBuilder();
+    for (ConfiguredProgram program : ConfiguredProgram.all()) {
+      keys.append(keys(program.fileName(), program.schema()));
+      files.add(sample(root.resolve("conf").resolve(program.fileName()), program.schema()));
+    }
+    files.add(page(root.resolve("docs/reference/commands.md"), commands.toString()));
+    files.add(page(root.resolve("docs/reference/configuration.md"), keys.toString()));
+    return files.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   private static Map.Entry<Path, String> page(Path file, String generated) throws IOException {

@@ -1,0 +1,59 @@
+package io.distfs.server.dashboard;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value that is loaded once per lifetime, however many callers want it. A failure is kept for a
+ * second. Thread-safe.
+ */
+final class Cached<T> implements Supplier<T> {
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Supplier<T> loader;
+  private final Duration lifetime;
+  private final LongSupplier nanoClock;
+
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<T> value;
+
+  @GuardedBy("this")
+  private long startedNanos;
+
+  Cached(Supplier<T> loader, Duration lifetime, LongSupplier nanoClock) {
+    this.lifetime = lifetime;
+    this.loader = loader;
+    this.nanoClock = nanoClock;
+  }
+
+  /** Starts a load unless one is running or fresh. */
+  synchronized CompletableFuture<T> load() {
+    long now = nanoClock.getAsLong();
+    Duration fresh = value != null && value.isCompletedExceptionally() ? RETRY : lifetime;
+    if (value == null || (value.isDone() && now - startedNanos >= fresh.toNanos())) {
+      startedNanos = now;
+      value = CompletableFuture.supplyAsync(loader, Thread::startVirtualThread);
+    }
+    return value;
+  }
+
+  @Override
+  public T get() {
+    return join(load());
+  }
+
+  /** The result of a load; throws what the loader threw. */
+  static <T> T join(CompletableFuture<T> load) {
+    try {
+      return load.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.distfs.server.dashboard;
+
+import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.ClusterSummary;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.http.Route;
+import io.distfs.shared.http.WebResponse;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.LockInfo;
+import io.distfs.shared.inspect.SessionInfo;
+import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.RpcClient;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The routes of the page and of the JSON API. Thread-safe. */
+public final class Dashboard {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Dashboard.class);
+  private static final int LOCKS_MAX = 1000;
+  private static final int QUOTAS_MAX = 10;
+
+  // For figures that make the leader scan a table.
+  private static final Duration SCAN_LIFETIME = Duration.ofSeconds(30);
+
+  private final LeaderReader leader;
+  private final History history = new History();
+  private final Cached<ClusterSummary> summary;
+  private final Cached<HealthReport> health;
+  private final Cached<List<SessionInfo>> mounts;
+  private final Cached<List<LockInfo>> locks;
+  private final Cached<List<QuotaRow>> quotas;
+  private final Map<String, Cached<Object>> figures;
+
+  /** {@code own} is this server's view of the cluster. */
+  public Dashboard(Supplier<ClusterState> own, Supplier<HealthReport> health, RpcClient rpc) {
+    LeaderReader reader = new LeaderReader(own, rpc);
+    this.leader = reader;
+    this.health = cached(health);
+    this.summary = cached(reader::summary);
+    this.mounts = cached(() -> reader.inspector().mounts());
+    this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
+    this.quotas = new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, System::nanoTime);
+    this.figures =
+        Map.of(
+            "space",
+            cached(reader::space),
+            "savings",
+            cached(reader::savings),
+            "snapshots",
+            new Cached<>(reader::snapshots, SCAN_LIFETIME, System::nanoTime),
+            "history",
+            cached(() -> HistoryCodec.json(reader.history())));
+  }
+
+  private static <T> Cached<T> cached(Supplier<T> loader) {
+    return new Cached<>(loader, Duration.ofSeconds(1), System::nanoTime);
+  }
+
+  /** The handler of each path. */
+  public Map<String, Route> routes() {
+    Map<String, Route> routes = new HashMap<>(StaticFiles.routes());
+    routes.put("/api/v1/status", _ -> WebResponse.json(summary.get().statusJson()));
+    routes.put("/api/v1/servers", _ -> WebResponse.json(summary.get().serversJson()));
+    routes.put("/api/v1/mounts", _ -> WebResponse.json(mountsJson(mounts.get())));
+    routes.put(
+        "/api/v1/locks",
+        request -> WebResponse.json(locksJson(locks.get(), request.isPrivileged())));
+    routes.put("/api/overview", request -> WebResponse.json(overview(request.isPrivileged())));
+    return routes;
+  }
+
+  /**
+   * All that the page shows. The parts load in parallel, and one that fails is replaced by its
+   * reason.
+   */
+  private Map<String, Object> overview(boolean withPaths) {
+    Map<String, CompletableFuture<?>> parts = new TreeMap<>();
+    CompletableFuture<ClusterSummary> cluster = summary.load();
+    parts.put("server", cluster.thenApply(loaded -> loaded.state().answering().value()));
+    parts.put("status", cluster.thenApply(ClusterSummary::statusJson));
+    parts.put("servers", cluster.thenApply(ClusterSummary::serversJson));
+    parts.put("health", health.load().thenApply(HealthReport::json));
+    parts.put("mounts", mounts.load().thenApply(Dashboard::mountsJson));
+    parts.put("locks", locks.load().thenApply(loaded -> locksJson(loaded, withPaths)));
+    parts.put(
+        "quotas",
+        quotas.load().thenApply(rows -> rows.stream().map(row -> row.json(withPaths)).toList()));
+    figures.forEach((name, figure) -> parts.put(name, figure.load()));
+
+    Map<String, Object> json = new TreeMap<>();
+    Map<String, String> unavailable = new TreeMap<>();
+    parts.forEach(
+        (name, part) -> {
+          try {
+            json.put(name, Cached.join(part));
+          } catch (FsException e) {
+            unavailable.put(name, e.detail());
+          }
+        });
+    json.put("unavailable", unavailable);
+    return json;
+  }
+
+  private static List<?> mountsJson(List<SessionInfo> sessions) {
+    return sessions.stream().map(SessionInfo::json).toList();
+  }
+
+  private static List<?> locksJson(List<LockInfo> held, boolean withPaths) {
+    return held.stream().map(lock -> lock.json(withPaths)).toList();
+  }
+
+  /** Extends the charts if this server leads. Call every {@link History#PERIOD}. */
+  public void sample(Supplier<LeaderFigures> space) {
+    ClusterState state = leader.own().get();
+    if (!state.answering().equals(state.leader())) {
+      history.clear();
+      return;
+    }
+    try {
+      Map<SessionId, Traffic> totals = new HashMap<>();
+      for (SessionInfo session : mounts.get()) {
+        if (session.report() != null) {
+          totals.put(session.holder().session(), session.report().traffic());
+        }
+      }
+      LeaderFigures now = space.get();
+      RepairStatus repair = state.local().repair();
+      history.add(
+          Instant.now().getEpochSecond(),
+          totals,
+          now.totalBytes() == 0 ? -1 : now.totalBytes() - now.freeBytes(),
+          repair == null ? -1 : repair.bytesToCopy());
+    } catch (FsException | NotLeaderException e) {
+      LOG.debug("no sample for the charts: {}", Reasons.of(e)); // usual around an election
+    }
+  }
+
+  /** The reply to HISTORY. */
+  public ByteBuffer encodedHistory() {
+    return HistoryCodec.encode(history.samples());
+  }
+}

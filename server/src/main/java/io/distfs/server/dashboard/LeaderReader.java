@@ -1,0 +1,151 @@
+package io.distfs.server.dashboard;
+
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.fs.SnapshotInfo;
+import io.distfs.shared.health.ClusterSummary;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Inspector;
+import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.AnswerCodec;
+import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.QueryCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads from the leader with the requests of the command line, also if this server leads. None of
+ * them recalls a lease. Methods block, and throw {@link FsException} if the leader does not
+ * respond. Thread-safe.
+ *
+ * @param own this server's view of the cluster
+ */
+record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
+
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  /** The leader's view, or this server's own if there is none. */
+  ClusterSummary summary() {
+    try {
+      return new ClusterSummary(
+          ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion())),
+          activities());
+    } catch (FsException _) {
+      return new ClusterSummary(own.get(), List.of()); // its lack of reports shows as NO_LEADER
+    }
+  }
+
+  private List<Activity> activities() {
+    try {
+      return MaintenanceCodec.decodeStatus(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
+          .activities();
+    } catch (FsException e) {
+      return List.of(
+          new Activity("leader", "background work not reported: " + e.detail(), 0, -1, false));
+    }
+  }
+
+  Inspector inspector() {
+    return new Inspector(request -> ask(MessageKind.INSPECT, request));
+  }
+
+  List<History.Sample> history() {
+    return HistoryCodec.decode(ask(MessageKind.HISTORY, ByteBuffer.allocate(0)));
+  }
+
+  FilesystemStatistics space() {
+    return query(new Query.StatFilesystem(), Answer.Statistics.class).statistics();
+  }
+
+  Answer.Savings savings() {
+    return query(new Query.GetSavings(), Answer.Savings.class);
+  }
+
+  Map<String, Long> snapshots() {
+    List<SnapshotInfo> all = new ArrayList<>();
+    List<SnapshotInfo> page;
+    do {
+      page =
+          query(
+                  new Query.ListSnapshots(
+                      InodeId.ROOT, true, all.isEmpty() ? 0 : all.getLast().number()),
+                  Answer.Snapshots.class)
+              .page();
+      all.addAll(page);
+    } while (page.size() == Query.PAGE_MAX);
+    return Map.of(
+        "count",
+        (long) all.size(),
+        "heldBytes",
+        all.stream().mapToLong(SnapshotInfo::heldBytes).sum(),
+        "newestSeconds",
+        all.isEmpty() ? 0 : all.getLast().created().seconds());
+  }
+
+  /** The fullest quotas. */
+  List<QuotaRow> quotas(int limit) {
+    List<Quota> fullest = List.of();
+    List<Quota> page = quotasAfter(SettingsOwner.of(new InodeId(0)));
+    while (!page.isEmpty()) {
+      fullest =
+          Stream.concat(fullest.stream(), page.stream())
+              .sorted(Comparator.comparingDouble(QuotaRow::fullness).reversed())
+              .limit(limit)
+              .toList();
+      page = quotasAfter(page.getLast().owner());
+    }
+    return fullest.stream().map(quota -> new QuotaRow(quota, path(quota.owner()))).toList();
+  }
+
+  private List<Quota> quotasAfter(SettingsOwner owner) {
+    return query(new Query.ListQuotas(owner), Answer.Usage.class).quotas();
+  }
+
+  private @Nullable String path(SettingsOwner owner) {
+    return owner.kind() == SettingsOwner.Kind.DIRECTORY
+            && query(new Query.GetPath(new InodeId(owner.id())))
+                instanceof Answer.Bytes(ByteString path)
+        ? Printable.of(path)
+        : null;
+  }
+
+  private Answer query(Query query) {
+    return AnswerCodec.decode(ask(MessageKind.QUERY, QueryCodec.encode(query)));
+  }
+
+  private <A extends Answer> A query(Query query, Class<A> type) {
+    Answer answer = query(query);
+    if (answer instanceof Answer.Refused refused) {
+      throw new FsException(refused.errno(), "the leader rejected " + query);
+    }
+    return type.cast(answer);
+  }
+
+  private ByteBuffer ask(MessageKind kind, ByteBuffer request) {
+    ClusterState state = own.get();
+    ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
+    if (leader == null) {
+      throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader");
+    }
+    return rpc.ask(leader.address(), kind, request, LIMIT);
+  }
+}
