@@ -52,7 +52,7 @@ public final class DirtyOutcomes {
   public void ended(Foreseen change, Outcome outcome) {
     if (outcome.errno() != Errno.OK) {
       if (outcome.errno() != Errno.EIO) {
-        LOG.error("refused with {}, though it was acknowledged: {}", outcome.errno(), change);
+        LOG.error("an acknowledged change was rejected with {}: {}", outcome.errno(), change);
       }
       lose(change);
       return;

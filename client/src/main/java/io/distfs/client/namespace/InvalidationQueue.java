@@ -36,7 +36,7 @@ public final class InvalidationQueue {
         try {
           cache.invalidateEverywhere(Footprint.of(next));
         } catch (RuntimeException | Error e) { // those behind it are to be forgotten too
-          LOG.warn("old names or attributes may be believed after {}: {}", next, e.toString());
+          LOG.warn("cached entries or attributes may be stale after {}: {}", next, e.toString());
         }
       }
       seen = rounds.addAndGet(-seen);

@@ -102,7 +102,7 @@ public final class Resolver {
     if (!(metadata.query(new Query.ReadDirectories(directories)) instanceof Answer.Listings all)
         || all.listings().isEmpty()
         || all.listings().size() > stamps.length) {
-      throw new FsException(Errno.EPROTO, "unexpected answer to listings of " + directories);
+      throw new FsException(Errno.EPROTO, "unexpected response to listings of " + directories);
     }
     for (int i = 0; i < all.listings().size(); i++) {
       cache.fillListing(all.listings().get(i), validity.isByLease(), stamps[i], asked);
@@ -115,14 +115,14 @@ public final class Resolver {
       return listing;
     }
     throw new FsException(
-        Errno.EPROTO, "unexpected answer to a listing of inode " + query.directory());
+        Errno.EPROTO, "unexpected response to a listing of inode " + query.directory());
   }
 
   private Attributes askAttributes(InodeId inode, long asked) {
     if (metadata.query(new Query.GetAttributes(inode)) instanceof Answer.Node node) {
       return cache.fill(node.attributes(), asked);
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer to getattr of inode " + inode);
+    throw new FsException(Errno.EPROTO, "unexpected response to getattr of inode " + inode);
   }
 
   private @Nullable Attributes cached(InodeId parent, FileName name) {
@@ -167,7 +167,7 @@ public final class Resolver {
     int baseStamp = cache.stamp(base);
     int page = path.size() == 1 ? pages.entries(base, path.getFirst()) : 0;
     if (!(metadata.query(new Query.Lookup(base, path, page)) instanceof Answer.Chain chain)) {
-      throw new FsException(Errno.EPROTO, "unexpected answer to lookup of " + path);
+      throw new FsException(Errno.EPROTO, "unexpected response to lookup of " + path);
     }
     InodeId at = base;
     for (int i = 0; i < chain.steps().size(); i++) {

@@ -31,7 +31,7 @@ public final class XattrNames {
       throw new FsException(Errno.EPERM, "settings are changed by 'distfs set'");
     }
     if (LayoutAttribute.offset(name) >= 0) {
-      throw new FsException(Errno.EPERM, "where a file lies is no attribute to change");
+      throw new FsException(Errno.EPERM, "the file map attribute is read-only");
     }
   }
 

@@ -62,7 +62,7 @@ public final class XattrValues {
     if (metadata.query(where) instanceof Answer.Map answer) {
       return LayoutAttribute.encode(answer.map());
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer about where inode " + inode + " lies");
+    throw new FsException(Errno.EPROTO, "unexpected response about where inode " + inode + " lies");
   }
 
   /** The names of all there are. */
@@ -76,7 +76,7 @@ public final class XattrValues {
     if (metadata.query(new Query.ListXattrs(inode)) instanceof Answer.Names found) {
       return found.names();
     }
-    throw new FsException(Errno.EPROTO, "unexpected answer to listxattr of inode " + inode);
+    throw new FsException(Errno.EPROTO, "unexpected response to listxattr of inode " + inode);
   }
 
   private Optional<ByteString> ask(InodeId inode, ByteString name) {

@@ -74,7 +74,7 @@ public final class Unmounter {
     try {
       return MountTable.deviceOn(point).orElse(null);
     } catch (IOException e) {
-      LOG.warn("the table of mounts cannot be read", e);
+      LOG.warn("the mount table cannot be read", e);
       return null;
     }
   }

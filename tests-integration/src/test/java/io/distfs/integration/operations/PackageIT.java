@@ -27,7 +27,8 @@ class PackageIT {
   private static final long MIB = 1L << 20;
 
   /** In a man page: at the head of its paragraph, not where a text names another command's. */
-  private static final Pattern OPTION = Pattern.compile("(?m)^(?:\\S+, )?\\\\fB(--[a-z][a-z-]+)");
+  private static final Pattern OPTION =
+      Pattern.compile("(?m)^(?:\\S+, )?\\\\fB(--[a-z][a-z0-9-]+)");
 
   private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^\\.TP\n([a-z][a-z-]+)$");
 
