@@ -3,6 +3,7 @@ package io.distfs.server.setup;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.Formatter;
+import io.distfs.server.namespace.DataServiceTotals;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.recovery.Recovery;
 import io.distfs.server.security.Neighbours;
@@ -106,14 +107,14 @@ record ExistingFilesystem(Path data, HostPort here) {
   }
 
   /**
-   * Retires the directory if its filesystem has nothing but the root directory.
+   * Retires the directory if its filesystem has only the root directory and no snapshot.
    *
    * @throws FsException EINVAL if it has more, EBUSY if its server runs
    */
   void retireEmpty() {
     refuseIfInUse();
     try (DataFolder folder = DataFolder.open(data)) {
-      if (!folder.isNew() && inScratch(this::inodesInCopy) > 1) {
+      if (!folder.isNew() && inScratch(this::copyHasFiles)) {
         throw refusal("holds files");
       }
       folder.end(
@@ -122,7 +123,7 @@ record ExistingFilesystem(Path data, HostPort here) {
   }
 
   /** In a copy: opening the store as root would leave files that the service cannot read. */
-  private long inodesInCopy(FolderLayout scratch) throws IOException {
+  private boolean copyHasFiles(FolderLayout scratch) throws IOException {
     FolderLayout layout = new FolderLayout(data);
     long bytes = 0;
     for (Path part : List.of(layout.identity(), layout.cluster(), layout.meta(), layout.raft())) {
@@ -138,7 +139,10 @@ record ExistingFilesystem(Path data, HostPort here) {
     }
     try (DataFolder copy = DataFolder.open(scratch.root())) {
       return new Recovery(copy, StoreSettings.DEFAULT)
-          .inspect(store -> new StateFacts(store).inodes());
+          .inspect(
+              store ->
+                  new StateFacts(store).inodes() > 1
+                      || DataServiceTotals.read(store).snapshots() > 0);
     }
   }
 
