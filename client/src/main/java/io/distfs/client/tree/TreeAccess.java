@@ -36,6 +36,7 @@ public interface TreeAccess {
       case EEXIST, ENOENT, EISDIR, ENOTDIR ->
           "an entry is not as expected (" + errno + "); is the tree being changed?";
       case ESTALE -> "the snapshot or a directory was deleted meanwhile";
+      case EDQUOT -> "a quota would be exceeded; see 'distfs quota list'";
       case EROFS -> "the target is in a snapshot";
       case ENOSPC -> "the servers have no space left for metadata";
       case E2BIG -> "the metadata holds as much data of small files as it can; use cp -a";

@@ -1,6 +1,7 @@
 package io.distfs.client.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -15,6 +16,8 @@ import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -283,5 +286,18 @@ class TreeOperationsTest {
     restore(empty);
     assertThat(failures).containsExactly("immutable", "snapshotted");
     assertThat(tree.walk(home)).containsOnlyKeys(".", "immutable", "snapshotted");
+  }
+
+  @Test
+  void cloneCountsTowardsQuotasAndNamesItsRemainsAtALimit() {
+    tree.mutate(tree.write(tree.make(home, "f", FileType.REGULAR), 0, 100));
+    tree.mutate(
+        new Mutation.ChangeSettings(SettingsOwner.of(InodeId.ROOT), Map.of(Setting.QUOTA, 700L)));
+    tree.mutate(new Mutation.CountUsage());
+    InodeId source = snapshot();
+    cloneOf(source);
+    assertThatThrownBy(() -> cloneOf(source))
+        .hasMessageContaining("quota")
+        .hasMessageContaining(".partial");
   }
 }
