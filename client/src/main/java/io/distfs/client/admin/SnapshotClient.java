@@ -57,7 +57,7 @@ public final class SnapshotClient {
       }
       Waiting.pause(INDEX_POLL);
     }
-    List<AwaitedMount> unflushed = session.flushMounts();
+    List<AwaitedMount> unflushed = explained(session::flushMounts);
     long number = mutate(new Mutation.TakeSnapshot(directory, name));
     return new Taken(SnapshotIds.of(number, directory), unflushed);
   }
