@@ -81,7 +81,7 @@ record JobVerdicts(RepairProgress progress, Census census) {
             : server
                 + " holds a block that mount "
                 + mount
-                + " has not committed; sync or unmount there",
+                + " has not committed; sync or unmount there, or run 'distfs mounts evict' if it is gone",
         0);
   }
 
