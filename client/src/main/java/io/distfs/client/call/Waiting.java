@@ -1,5 +1,6 @@
 package io.distfs.client.call;
 
+import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.time.Duration;
@@ -19,7 +20,9 @@ public final class Waiting {
   /** Woken so much too late, the process stood still, and with it whoever brings the answer. */
   private static final long STOOD_STILL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  static {
+  private static final ClientClock CLOCK = ClientClock.system();
+
+static {
     // Starts the thread that ends pauses: later the system may have none to give.
     var _ = new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.MILLISECONDS);
   }
@@ -36,18 +39,21 @@ public final class Waiting {
     if (!future.isDone()) {
       BeforeWait.waiting();
     }
-    long end = System.nanoTime() + limit.toNanos();
+    long end = CLOCK.runningNanos() + limit.toNanos();
     boolean interrupted = false;
     boolean stoodStill = false;
     try {
       while (true) {
         try {
-          return future.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+          return future.get(Math.max(0, end - CLOCK.runningNanos()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
           interrupted = true;
         } catch (TimeoutException e) {
-          long now = System.nanoTime();
-          if (stoodStill || now - end < STOOD_STILL_NANOS) {
+          long now = CLOCK.runningNanos();
+          if (now - end < 0) {
+continue; // the process was paused
+}
+if (stoodStill || now - end < STOOD_STILL_NANOS) {
             throw new FsException(
                 Errno.ETIMEDOUT, what + ": no response within " + limit.toMillis() + " ms", e);
           }
@@ -80,7 +86,7 @@ public final class Waiting {
 
   /** Takes the lock, in turn if it is a fair one; false if it is not to be had within the limit. */
   public static boolean toLock(Lock lock, Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+    long end = CLOCK.runningNanos() + limit.toNanos();
     boolean interrupted = false;
     try {
       while (true) {
@@ -89,7 +95,10 @@ public final class Waiting {
             return true;
           }
           BeforeWait.waiting();
-          return lock.tryLock(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+          boolean isTaken = lock.tryLock(end - CLOCK.runningNanos(), TimeUnit.NANOSECONDS);
+if (isTaken || CLOCK.runningNanos() - end >= 0) {
+return isTaken;
+}
         } catch (InterruptedException e) {
           interrupted = true;
         }

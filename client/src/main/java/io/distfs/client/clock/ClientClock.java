@@ -7,8 +7,7 @@ import java.time.Instant;
 /**
  * The time as the client sees it. Thread-safe.
  *
- * <p>Deadlines use {@link #nanos}, which stops during suspend, so that a call in flight has time
- * left when the machine resumes. Leases use {@link #bootNanos}, because the leader keeps counting.
+ * <p>Deadlines use {@link #runningNanos}, so that a call in flight has time left after a suspend or a pause. Leases use {@link #bootNanos}, because the leader keeps counting.
  */
 public interface ClientClock {
   /** Nanoseconds since some fixed point; compare by difference only. */
@@ -16,6 +15,11 @@ public interface ClientClock {
 
   /** Like {@link #nanos}, but includes the time during which the machine was suspended. */
   default long bootNanos() {
+    return nanos();
+  }
+
+  /** Like {@link #nanos}, but without the time during which this process was paused. */
+  default long runningNanos() {
     return nanos();
   }
 
@@ -34,6 +38,11 @@ public interface ClientClock {
       public long bootNanos() {
         return BootClock.nanos();
       }
+
+@Override
+public long runningNanos() {
+return RunningTime.PROCESS.nanos();
+}
 
       @Override
       public Timestamp now() {

@@ -14,7 +14,7 @@ public final class Deadline {
 
   /** So long from now. */
   public static Deadline in(ClientClock clock, Duration duration) {
-    return new Deadline(clock, clock.nanos() + duration.toNanos());
+    return new Deadline(clock, clock.runningNanos() + duration.toNanos());
   }
 
   /** This deadline, so many nanoseconds later. */
@@ -29,7 +29,7 @@ public final class Deadline {
 
   /** Nanoseconds left, zero or less when passed. */
   public long leftNanos() {
-    return endNanos - clock.nanos();
+    return endNanos - clock.runningNanos();
   }
 
   /** The time left but at most {@code limit}, at least a millisecond. */

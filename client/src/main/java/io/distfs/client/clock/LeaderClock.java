@@ -31,6 +31,11 @@ public final class LeaderClock implements ClientClock {
     return machine.bootNanos();
   }
 
+@Override
+public long runningNanos() {
+return machine.runningNanos();
+}
+
   @Override
   public Timestamp now() {
     Duration more = ahead;

@@ -143,17 +143,17 @@ public final class MetaSession {
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
     boolean isInOrder = Footprint.of(mutation).kind().isOrdered();
-    return send(pipeline.add(() -> mutation, clock.nanos() + deadline.toNanos(), isInOrder));
+    return send(pipeline.add(() -> mutation, clock.runningNanos() + deadline.toNanos(), isInOrder));
   }
 
   /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
   public CompletableFuture<Outcome> submitPatiently(Mutation mutation) {
-    return send(() -> mutation, clock.nanos() + MutationPipeline.NEVER_NANOS);
+    return send(() -> mutation, clock.runningNanos() + MutationPipeline.NEVER_NANOS);
   }
 
   /** As {@link #submit} for a mutation made up when it is numbered, briefly: under a lock. */
   public CompletableFuture<Outcome> submitNumbered(Supplier<@Nullable Mutation> make) {
-    return send(make, clock.nanos() + deadline.toNanos());
+    return send(make, clock.runningNanos() + deadline.toNanos());
   }
 
   /** As {@link #submit} for a mutation that makes an inode: called with its id when numbered. */
@@ -168,7 +168,7 @@ public final class MetaSession {
           }
           return make.apply(new InodeId(inode.getAsLong()));
         },
-        clock.nanos() + deadline.toNanos());
+        clock.runningNanos() + deadline.toNanos());
   }
 
   /** Its changes that nobody waits for. */
@@ -280,7 +280,7 @@ public final class MetaSession {
         when.thenRunAsync(
             () -> {
               try {
-                if (clock.nanos() - entry.deadlineNanos >= 0) {
+                if (clock.runningNanos() - entry.deadlineNanos >= 0) {
                   throw new FsException(
                       Errno.ETIMEDOUT, "not applied: other mounts have not released their leases");
                 }

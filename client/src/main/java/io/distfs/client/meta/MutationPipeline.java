@@ -107,7 +107,7 @@ final class MutationPipeline {
           nextSequence++;
           return entry;
         }
-        if (clock.nanos() - end >= 0) {
+        if (clock.runningNanos() - end >= 0) {
           throw new FsException(
               Errno.ETIMEDOUT, "not sent: " + open.size() + " mutations open, none resolved");
         }
@@ -181,7 +181,7 @@ final class MutationPipeline {
   private void number(PartQueue.Piece piece) {
     Mutation mutation = piece.mutation();
     PendingMutation entry =
-        new PendingMutation(nextSequence, () -> mutation, mutation, clock.nanos() + NEVER_NANOS);
+        new PendingMutation(nextSequence, () -> mutation, mutation, clock.runningNanos() + NEVER_NANOS);
     entry.piece = piece;
     var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
     open.put(nextSequence, entry);
@@ -322,7 +322,7 @@ final class MutationPipeline {
 
   /** Those past their deadline; each stays open until it is resolved, an unsent one as filler. */
   List<Late> expired() {
-    long now = clock.nanos();
+    long now = clock.runningNanos();
     List<Late> late = new ArrayList<>();
     lock.lock();
     try {
