@@ -22,7 +22,7 @@ public final class Waiting {
 
   private static final ClientClock CLOCK = ClientClock.system();
 
-static {
+  static {
     // Starts the thread that ends pauses: later the system may have none to give.
     var _ = new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.MILLISECONDS);
   }
@@ -51,9 +51,9 @@ static {
         } catch (TimeoutException e) {
           long now = CLOCK.runningNanos();
           if (now - end < 0) {
-continue; // the process was paused
-}
-if (stoodStill || now - end < STOOD_STILL_NANOS) {
+            continue; // the process was paused
+          }
+          if (stoodStill || now - end < STOOD_STILL_NANOS) {
             throw new FsException(
                 Errno.ETIMEDOUT, what + ": no response within " + limit.toMillis() + " ms", e);
           }
@@ -96,9 +96,9 @@ if (stoodStill || now - end < STOOD_STILL_NANOS) {
           }
           BeforeWait.waiting();
           boolean isTaken = lock.tryLock(end - CLOCK.runningNanos(), TimeUnit.NANOSECONDS);
-if (isTaken || CLOCK.runningNanos() - end >= 0) {
-return isTaken;
-}
+          if (isTaken || CLOCK.runningNanos() - end >= 0) {
+            return isTaken;
+          }
         } catch (InterruptedException e) {
           interrupted = true;
         }

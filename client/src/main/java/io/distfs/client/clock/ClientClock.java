@@ -7,7 +7,8 @@ import java.time.Instant;
 /**
  * The time as the client sees it. Thread-safe.
  *
- * <p>Deadlines use {@link #runningNanos}, so that a call in flight has time left after a suspend or a pause. Leases use {@link #bootNanos}, because the leader keeps counting.
+ * <p>Deadlines use {@link #runningNanos}, so that a call in flight has time left after a suspend or
+ * a pause. Leases use {@link #bootNanos}, because the leader keeps counting.
  */
 public interface ClientClock {
   /** Nanoseconds since some fixed point; compare by difference only. */
@@ -39,10 +40,10 @@ public interface ClientClock {
         return BootClock.nanos();
       }
 
-@Override
-public long runningNanos() {
-return RunningTime.PROCESS.nanos();
-}
+      @Override
+      public long runningNanos() {
+        return RunningTime.PROCESS.nanos();
+      }
 
       @Override
       public Timestamp now() {

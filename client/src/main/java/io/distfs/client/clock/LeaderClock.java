@@ -31,10 +31,10 @@ public final class LeaderClock implements ClientClock {
     return machine.bootNanos();
   }
 
-@Override
-public long runningNanos() {
-return machine.runningNanos();
-}
+  @Override
+  public long runningNanos() {
+    return machine.runningNanos();
+  }
 
   @Override
   public Timestamp now() {

@@ -20,8 +20,11 @@ final class RunningTime {
   static final RunningTime PROCESS = new RunningTime(System::nanoTime);
 
   static {
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("distfs-running-time").factory());
-    var _ = timer.scheduleWithFixedDelay(PROCESS::nanos, BEAT_NANOS, BEAT_NANOS, TimeUnit.NANOSECONDS);
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("distfs-running-time").factory());
+    var _ =
+        timer.scheduleWithFixedDelay(PROCESS::nanos, BEAT_NANOS, BEAT_NANOS, TimeUnit.NANOSECONDS);
   }
 
   private final LongSupplier monotonic;

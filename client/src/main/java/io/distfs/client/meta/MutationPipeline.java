@@ -181,7 +181,8 @@ final class MutationPipeline {
   private void number(PartQueue.Piece piece) {
     Mutation mutation = piece.mutation();
     PendingMutation entry =
-        new PendingMutation(nextSequence, () -> mutation, mutation, clock.runningNanos() + NEVER_NANOS);
+        new PendingMutation(
+            nextSequence, () -> mutation, mutation, clock.runningNanos() + NEVER_NANOS);
     entry.piece = piece;
     var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
     open.put(nextSequence, entry);

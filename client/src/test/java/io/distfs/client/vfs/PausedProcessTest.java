@@ -20,7 +20,15 @@ class PausedProcessTest {
   @Test
   void callsInFlightSucceedAfterThePause() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    Process child = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), PausedProcessTest.class.getName()).redirectErrorStream(true).start();
+    Process child =
+        new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PausedProcessTest.class.getName())
+            .redirectErrorStream(true)
+            .start();
     String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(child.waitFor()).as(output).isZero();
   }
@@ -32,21 +40,30 @@ class PausedProcessTest {
       client.create("first");
       Semaphore commands = new Semaphore(0);
       Semaphore queries = new Semaphore(0);
-      cluster.faults = message -> {
-        if (!(message instanceof Command || message instanceof Query)) {
-          return FakeCluster.Fault.NONE;
-        }
-        (message instanceof Command ? commands : queries).release();
-        return FakeCluster.Fault.LOSE_REQUEST;
-      };
-      var calls = CompletableFuture.allOf(
-          CompletableFuture.runAsync(() -> client.create("second"), Thread::startVirtualThread),
-          CompletableFuture.runAsync(() -> client.vfs.statistics(), Thread::startVirtualThread));
-      assertThat(commands.tryAcquire(1, TimeUnit.MINUTES) && queries.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-      String pause = "kill -STOP %1$d; sleep %2$d; kill -CONT %1$d".formatted(ProcessHandle.current().pid(), DEADLINE.toSeconds() + 1);
+      cluster.faults =
+          message -> {
+            if (!(message instanceof Command || message instanceof Query)) {
+              return FakeCluster.Fault.NONE;
+            }
+            (message instanceof Command ? commands : queries).release();
+            return FakeCluster.Fault.LOSE_REQUEST;
+          };
+      var calls =
+          CompletableFuture.allOf(
+              CompletableFuture.runAsync(() -> client.create("second"), Thread::startVirtualThread),
+              CompletableFuture.runAsync(
+                  () -> client.vfs.statistics(), Thread::startVirtualThread));
+      assertThat(
+              commands.tryAcquire(1, TimeUnit.MINUTES) && queries.tryAcquire(1, TimeUnit.MINUTES))
+          .isTrue();
+      String pause =
+          "kill -STOP %1$d; sleep %2$d; kill -CONT %1$d"
+              .formatted(ProcessHandle.current().pid(), DEADLINE.toSeconds() + 1);
       assertThat(new ProcessBuilder("sh", "-c", pause).start().waitFor()).isZero();
       queries.drainPermits();
-      assertThat(queries.tryAcquire(2, DEADLINE.toSeconds(), TimeUnit.SECONDS)).as("retried").isTrue();
+      assertThat(queries.tryAcquire(2, DEADLINE.toSeconds(), TimeUnit.SECONDS))
+          .as("retried")
+          .isTrue();
       cluster.faults = _ -> FakeCluster.Fault.NONE;
       calls.get(1, TimeUnit.MINUTES);
     }

@@ -159,4 +159,14 @@ class QuotaRuleTest {
             ((Answer.Usage) scenario.ask(new Query.ListQuotas(SettingsOwner.of(limited)))).quotas())
         .containsExactly(new Quota(SettingsOwner.of(inner), 30, 1, 200, 5));
   }
+
+  @Test
+  void flushIsNeverRefused() {
+    limitBytes(10);
+    limit(SettingsOwner.of(limited), Setting.QUOTA_FILES, 1);
+    assertThat(leased(write(0, 50), false)).isEqualTo(Errno.EDQUOT);
+    assertThat(leased(write(0, 50), true)).isEqualTo(Errno.OK);
+    assertThat(leased(scenario.rename(outside, "large", inner, "large", 0), true))
+        .isEqualTo(Errno.OK);
+  }
 }

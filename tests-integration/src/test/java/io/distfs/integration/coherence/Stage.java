@@ -1,5 +1,6 @@
 package io.distfs.integration.coherence;
 
+import io.distfs.client.admin.AdminSession;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.Vfs;
@@ -97,6 +98,10 @@ final class Stage implements AutoCloseable {
     first.awaitOne(); // it asks for recalls once it takes leases
     first.release();
     return player;
+  }
+
+  AdminSession admin() {
+    return new AdminSession(List.of(settings.listen()), "admin");
   }
 
   int nextMode() {

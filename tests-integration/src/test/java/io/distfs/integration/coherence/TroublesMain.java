@@ -48,12 +48,7 @@ final class TroublesMain {
         TestMount two = TestMount.remote(cluster, folder.resolve("two"))) {
       for (long round = first; round < first + Long.parseLong(arguments[2]); round++) {
         try (TestMount three =
-            TestMount.inGroup(
-                Interruption.GROUP,
-                cluster,
-                folder.resolve("three" + round),
-                "-o",
-                "rescue-directory=" + folder)) {
+            TestMount.inGroup(Interruption.GROUP, cluster, folder.resolve("three" + round))) {
           isRight &= play(round, cluster.leader(), List.of(one, two, three));
         }
       }

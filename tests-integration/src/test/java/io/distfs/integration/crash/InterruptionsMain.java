@@ -67,11 +67,9 @@ final class InterruptionsMain {
   private void play(int round) throws Exception {
     Files.createDirectory(witness.path("alone" + round));
     Files.createDirectory(witness.path("contended" + round));
-    String rescue = "rescue-directory=" + folder.resolve("rescue");
-    try (TestMount paused = TestMount.of(cluster, folder.resolve("paused"), "-o", rescue);
+    try (TestMount paused = TestMount.of(cluster, folder.resolve("paused"));
         TestMount partitioned =
-            TestMount.inGroup(
-                Interruption.GROUP, cluster, folder.resolve("partitioned"), "-o", rescue)) {
+            TestMount.inGroup(Interruption.GROUP, cluster, folder.resolve("partitioned"))) {
       AtomicBoolean over = new AtomicBoolean();
       Job contended = Job.start(round % 2 == 0 ? partitioned : paused, "contended" + round, over);
       Job alone = Job.start(round % 2 == 0 ? paused : partitioned, "alone" + round, over);
@@ -114,7 +112,7 @@ final class InterruptionsMain {
               () ->
                   assertThat(job.mount().log())
                       .anyMatch(line -> line.contains("rescued the unsent content")));
-      assertThat(folder.resolve("rescue"))
+      assertThat(job.mount().point().resolveSibling("rescue"))
           .isDirectoryRecursivelyContaining("glob:**/manifest.json");
       if (!hasFailed) {
         String touchAll =

@@ -109,6 +109,7 @@ public final class TestMount implements AutoCloseable {
     }
     List<String> command = new ArrayList<>(prefix);
     command.addAll(List.of(Checkout.bin("distfs-mount"), mount.point.toString()));
+    command.addAll(List.of("-o", "rescue-directory=" + folder.resolve("rescue")));
     command.addAll(arguments);
     command.addAll(
         List.of("--pid-file", mount.pidFile.toString(), "--log-file", mount.logFile.toString()));

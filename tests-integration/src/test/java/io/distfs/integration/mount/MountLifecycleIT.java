@@ -19,7 +19,7 @@ final class MountLifecycleIT {
   private static final String FUNCTIONS =
       """
       start() {
-        "$BIN/mount.fuse.distfs" "$SERVERS" "$PWD/mnt" -o "log-file=$PWD/log,${1-}"
+        "$BIN/mount.fuse.distfs" "$SERVERS" "$PWD/mnt" -o "log-file=$PWD/log,rescue-directory=$PWD/rescue,${1-}"
         pid=$(pgrep -nf "^distfs-mount .* $PWD/mnt ")
       }
       is_running() { grep -qs '^Threads:.*[0-9][0-9]' "/proc/$pid/status"; }
