@@ -15,17 +15,6 @@ final class WriteBuffer {
   private final TreeMap<Long, DirtyChunk> chunks = new TreeMap<>();
   private long bytes;
 
-  /** How many more chunks of memory a write there takes. */
-  int chunksMissing(long offset, int length) {
-    int missing = 0;
-    for (long base = offset / CHUNK * CHUNK; base < offset + length; base += CHUNK) {
-      if (!chunks.containsKey(base)) {
-        missing++;
-      }
-    }
-    return missing;
-  }
-
   /** Whether a write there could leave a chunk in more than so many pieces. */
   boolean isCrumbled(long offset, int length, int rangesMax) {
     for (long base = offset / CHUNK * CHUNK; base < offset + length; base += CHUNK) {

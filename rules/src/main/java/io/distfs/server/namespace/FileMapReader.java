@@ -65,10 +65,7 @@ final class FileMapReader {
 
   /** Readers see neither aliases nor the dedup flag, so older clients read deduplicated files. */
   private static BlockInfo info(Records records, BlockId block) {
-    BlockRecord record = records.resolve(block);
-    if (record == null) {
-      throw new CorruptStateException("an extent names block " + block + ", not in the table");
-    }
+    BlockRecord record = records.referenced(block);
     BlockInfo info = record.info();
     return info.withEncoding(info.encoding().withDedup(false));
   }

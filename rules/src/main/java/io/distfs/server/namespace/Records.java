@@ -53,6 +53,15 @@ final class Records {
     return value == null ? null : BlockRecord.decode(block, value);
   }
 
+  /** As {@link #resolve} for the block of a stored extent, which must exist. */
+  BlockRecord referenced(BlockId block) {
+    BlockRecord record = resolve(block);
+    if (record == null) {
+      throw new CorruptStateException("an extent names block " + block + ", not in the table");
+    }
+    return record;
+  }
+
   @Nullable OrphanRecord orphan(long sequence) {
     byte[] value = reader.get(Table.ORPHAN, Keys.of(sequence));
     return value == null ? null : OrphanRecord.decode(sequence, value);

@@ -276,11 +276,6 @@ public final class StateFacts {
   }
 
   /** Rows of the block table with greater numbers, in order. */
-  public List<BlockInfo> blocksAfter(BlockId after, int countMax) {
-    return rowsAfter(after, countMax).stream().map(BlockRow::info).toList();
-  }
-
-  /** As {@link #blocksAfter}, with the fields that mounts do not see. */
   public List<BlockRow> rowsAfter(BlockId after, int countMax) {
     List<BlockRow> blocks = new ArrayList<>();
     try (MetaReader.Cursor cursor =

@@ -49,10 +49,7 @@ public final class StoredExtents implements ExtentTable {
 
   @Override
   public Referenced referenced(BlockId block) {
-    BlockRecord record = records.resolve(block);
-    if (record == null) {
-      throw new CorruptStateException("an extent names block " + block + ", not in the table");
-    }
+    BlockRecord record = records.referenced(block);
     BlockInfo info = record.info();
     // The data of an alias is shared, so no count of its extents may seem to cover all references.
     long references = info.block().equals(block) ? record.references() : Long.MAX_VALUE;

@@ -30,13 +30,4 @@ public record BlockStoreSettings(
     }
     Geometry.of(blockFileBytes, unitBytes); // refuses what cannot be laid out
   }
-
-  /** Default sizes, with block files no larger than the capacity. */
-  public static BlockStoreSettings ofCapacity(long capacityBytes) {
-    return new BlockStoreSettings(
-        capacityBytes,
-        Math.min(capacityBytes, BLOCK_FILE_BYTES_DEFAULT),
-        UNIT_BYTES_DEFAULT,
-        RESERVE_BYTES_DEFAULT);
-  }
 }
