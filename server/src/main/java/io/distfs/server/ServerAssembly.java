@@ -299,7 +299,8 @@ public final class ServerAssembly implements AutoCloseable {
     AccessChange.AddServer key = OwnKey.of(folder, settings.address());
     Supplier<ServerReport> report =
         () ->
-            own.get()
+            parts
+                .report(own.get())
                 .withProgram(program, verify.lastSum())
                 .withSession(settings.session().toMillis())
                 .withKey(key)

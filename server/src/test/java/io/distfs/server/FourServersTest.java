@@ -51,6 +51,7 @@ class FourServersTest {
         .forEach(
             server -> Formatter.format(folder.resolve(server.id().toString()), map, server.id()));
     IntStream.rangeClosed(1, 4).forEach(this::start);
+    await(() -> assertThat(running.values()).anyMatch(ServerAssembly::isReady));
     client.open();
   }
 

@@ -7,6 +7,7 @@ import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
+import io.distfs.integration.harness.Throttle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,6 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class NothingIsLostIT {
   private static final Duration REPAIR_MAX = Duration.ofMinutes(5);
   private static final int SERVERS = 3;
+
+  /**
+   * For each of the two sources: the large file alone then takes 5 s, so that status sees the
+   * repair.
+   */
+  private static final int MEGABITS = 100;
 
   /** The machines: the first servers, those that replace them, those that mount. */
   private static final int FIRST_MOUNTING = 2 * SERVERS;
@@ -54,8 +61,11 @@ final class NothingIsLostIT {
           both.forEach(Workloads::awaitProgress);
           String place = destroy(servers.remove());
           both.forEach(Workloads::awaitProgress);
-          servers.add(cluster.join(servers.getFirst(), SERVERS + round, "--replace", place));
-          told.addAll(statusUntilWhole(cluster, servers.getFirst()));
+          try (Throttle _ = Throttle.of(servers.getFirst().host(), MEGABITS);
+              Throttle _ = Throttle.of(servers.getLast().host(), MEGABITS)) {
+            servers.add(cluster.join(servers.getFirst(), SERVERS + round, "--replace", place));
+            told.addAll(statusUntilWhole(cluster, servers.getFirst()));
+          }
         }
         both.forEach(Workloads::awaitProgress);
       }
