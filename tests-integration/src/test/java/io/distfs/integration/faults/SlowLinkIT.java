@@ -10,6 +10,7 @@ import io.distfs.integration.harness.SourceTree;
 import io.distfs.integration.harness.TestHosts;
 import io.distfs.integration.harness.Throttle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -125,15 +126,18 @@ final class SlowLinkIT {
       LongSupplier sent = () -> one.sentBytes() + two.sentBytes() + three.sentBytes();
       copy(chained, witness);
       long written = sent.getAsLong();
-      assertSentOnce(chained, written / 2); // to two other servers
+
       assertWhole(chained, remote);
-      assertSentOnce(chained, sent.getAsLong() - written);
+      long read = sent.getAsLong() - written;
 
       third.process().kill();
       copy(repaired, witness);
       third.process().start();
       cluster.awaitWhole(first, 3);
+      assertWhole(repaired, witness);
+      System.out.print(Files.readString(Path.of(witness + ".log"))); // names every abandoned block
+      assertSentOnce(chained, read);
+      assertSentOnce(chained, written / 2); // to two other servers
     }
-    assertWhole(repaired, remote);
   }
 }
