@@ -45,7 +45,7 @@ final class Blocks {
     remove(transition, info, true);
     new Alias(info.block(), original, duplicate.references()).write(transition.transaction());
     addReferences(transition, original, 1);
-    SavingsRow.add(transition.transaction(), 0, info.length(), 0);
+    SavingsRow.add(transition.transaction(), 0, info.logicalLength(), 0);
   }
 
   static void put(Transition transition, BlockRecord record) {
@@ -88,7 +88,7 @@ final class Blocks {
       throw new CorruptStateException(rest + " references a block that is not in the table");
     }
     transaction.delete(Table.ALIAS, Keys.of(rest.block().value()));
-    SavingsRow.add(transaction, 0, -original.info().length(), 0);
+    SavingsRow.add(transaction, 0, -original.info().logicalLength(), 0);
     return drop(transition, rest.original(), 1, repacked);
   }
 

@@ -67,7 +67,7 @@ final class EncodingCheck {
     if (original == null || !table.isIndexed(original.info())) {
       inspection.problem(what + " references " + alias.original() + ", which is no indexed block");
     } else {
-      dedupBytes += original.info().length();
+      dedupBytes += original.info().logicalLength();
     }
   }
 

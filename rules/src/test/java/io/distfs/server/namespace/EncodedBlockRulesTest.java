@@ -136,6 +136,14 @@ class EncodedBlockRulesTest {
   }
 
   @Test
+  void savingsAndStoredBytesAddUpToTheLogicalSize() {
+    BlockId original = write(0, 7, CHUNK);
+    merge(BlockMerge.unique(original), new BlockMerge(write(LOGICAL, 7, CHUNK), original, 0, ALL));
+
+    assertThat(savings()).isEqualTo(new Answer.Savings(LOGICAL - STORED, LOGICAL, 0));
+  }
+
+  @Test
   void unsafeMergesAreSkipped() {
     BlockId original = write(0, 7, CHUNK);
     BlockId copy = write(1000, 7, CHUNK);
@@ -198,7 +206,7 @@ class EncodedBlockRulesTest {
     }
     fs.ok(fs.change(file, AttributeChange.ofSize(0)));
 
-    assertThat(mostSaved).isGreaterThan(3 * STORED);
+    assertThat(mostSaved).isGreaterThan(3 * LOGICAL);
     assertThat(savings()).isEqualTo(Answer.Savings.NONE);
     assertThat(new StateFacts(fs.store()).blocks()).isZero();
   }
