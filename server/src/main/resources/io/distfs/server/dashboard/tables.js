@@ -55,7 +55,7 @@ export function showTables({server, status, servers, mounts, quotas, locks, unav
   list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each.id === server)));
   list('activities', isKnown && status.activities, ACTIVITY_COLUMNS, 'Repair, scrub and compaction have nothing to report.');
   list('mounts', mounts?.sort(troubledThenBusiest), MOUNT_COLUMNS, 'Nothing is mounted.');
-  list('quotas', quotas, QUOTA_COLUMNS, 'No quotas are set.');
+  list('quotas', isKnown && quotas, QUOTA_COLUMNS, 'No quotas are set.');
   list('locks', locks, LOCK_COLUMNS, 'No locks are held.');
 }
 

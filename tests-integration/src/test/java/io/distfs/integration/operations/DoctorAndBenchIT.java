@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code distfs doctor} and {@code distfs bench} on a real server and mount. */
+@Tag("alone") // doctor calls statfs on every mount of the machine, which flushes it
 final class DoctorAndBenchIT {
 
   @TempDir Path folder;
@@ -78,7 +80,7 @@ final class DoctorAndBenchIT {
     }
   }
 
-  // Other tests' mounts may be broken on purpose, so the exit status says nothing here.
+  // The machine may have findings of its own, so the exit status says nothing here.
   private void checkBundle(ServerProcess server, TestMount mount) throws IOException {
     Files.writeString(server.config(), "\n# password: hunter2\n", StandardOpenOption.APPEND);
     Path bundle = folder.resolve("bundle.zip");
