@@ -16,8 +16,7 @@ import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.AdminCodec;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -248,8 +247,9 @@ public final class Machine {
   /** Its name, for people. */
   public static String hostName() {
     try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException _) {
+      // Not InetAddress.getLocalHost, which fails for a name that does not resolve.
+      return String.join("", Files.readAllLines(Path.of("/proc/sys/kernel/hostname")));
+    } catch (IOException _) {
       return "localhost"; // it does not know its own name
     }
   }
