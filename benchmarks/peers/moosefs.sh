@@ -1,7 +1,10 @@
-# shellcheck shell=bash disable=SC2034
-# MooseFS 3 with one master, three chunk servers and goal 3. Sourced by ../compare.
+#!/usr/bin/env bash
+# MooseFS 3 with one master, three chunk servers and goal 3.
+set -e
+# shellcheck source=benchmarks/peers/lib.sh
+. "$(dirname "$0")/lib.sh"
 
-programs=(mfsmaster mfschunkserver mfsmount mfssetgoal mfscheckfile)
+need mfsmaster mfschunkserver mfsmount mfssetgoal mfscheckfile
 net=192.0.2 # MooseFS rejects loopback addresses for chunk servers
 
 daemon() { # PROGRAM DIRECTORY SETTING...
@@ -9,7 +12,7 @@ daemon() { # PROGRAM DIRECTORY SETTING...
   "$1" -c "$PWD/$2.cfg" start
 }
 
-start() {
+p_up() {
   local id
   for id in 1 2 3 10; do ip address add "$net.$id/32" dev lo; done
   mkdir master
@@ -22,7 +25,7 @@ start() {
     daemon mfschunkserver "s$id" "HDD_CONF_FILENAME=$PWD/s$id/disks" "MASTER_HOST=$net.10" \
       "BIND_HOST=$net.$id" "CSSERV_LISTEN_HOST=$net.$id"
   done
-  attach
+  p_mount "$MOUNT"
   mfssetgoal 3 mnt
   # Until all chunk servers have registered, new chunks get fewer replicas.
   until rm -f mnt/probe && echo probe >mnt/probe && [[ $(mfscheckfile mnt/probe) == *'3 copies'* ]]; do
@@ -32,4 +35,6 @@ start() {
   umount mnt
 }
 
-attach() { mfsmount "$PWD/mnt" -H "$net.10"; }
+p_mount() { mfsmount "$1" -H "$net.10"; }
+
+main "$@"

@@ -1,0 +1,41 @@
+# shellcheck shell=bash disable=SC2034
+# What the scripts beside this file need under ../compare. Each defines p_up and p_mount, then calls main.
+# compare runs them in a scratch directory and in private namespaces, whose end stops all daemons.
+
+DIR=$PWD
+MOUNT=$PWD/mnt
+NS=/proc/self/ns/net
+
+die() {
+  echo "${0##*/}: $*" >&2
+  exit 1
+}
+
+need() { # PROGRAM...
+  local program
+  for program; do command -v "$program" >/dev/null || die "$program is not installed"; done
+}
+
+ns_up() { ip link set lo up; }
+
+nsx() { "$@"; }
+
+wait_mnt() { mountpoint -q "$1" || die "$1 is not mounted"; }
+
+um() { umount "$1"; }
+
+load_env() { mountpoint -q "$MOUNT"; }
+
+main() {
+  case $* in
+    check) need ip unshare git ;;
+    up)
+      ns_up
+      mkdir "$MOUNT"
+      p_up
+      p_mount "$MOUNT"
+      ;;
+    remount) um "$MOUNT" && p_mount "$MOUNT" ;;
+    *) die "run this through benchmarks/compare" ;;
+  esac
+}
