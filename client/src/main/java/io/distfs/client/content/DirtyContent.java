@@ -153,6 +153,17 @@ final class DirtyContent {
     return batches;
   }
 
+  /** Copies of the buffered bytes that {@link #loseFrom} would drop. They need no release. */
+  List<FlushBatch> copiesFrom(long offset, FlushBatch.Written written) {
+    WriteBuffer copy = appending ? new WriteBuffer() : buffer.copyFrom(offset);
+    List<FlushBatch> batches = new ArrayList<>();
+    while (!copy.isEmpty()) {
+      List<DirtyChunk> chunks = copy.take(0, Long.MAX_VALUE, Mutation.SEGMENTS_MAX);
+      batches.add(new FlushBatch(chunks, written, queue.tail(), new ChunkPool(0)));
+    }
+    return batches;
+  }
+
   private FlushBatch take(long from, long to) {
     FlushBatch batch = detach(from, to);
     queue.add(batch);

@@ -3,6 +3,7 @@ package io.distfs.client.content;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -429,6 +430,7 @@ public final class FileContent {
     lock.lock();
     try {
       if (failure != null) {
+        batch.refused = MetadataClient.isRefusal(failure);
         surrender(batch, size());
         dropIfOver();
       }
@@ -460,7 +462,13 @@ public final class FileContent {
       long from = Math.max(committed.size(), range.from());
       List<Ranges.Range> zeros = from < range.to() ? later.gaps(from, range.to()) : List.of();
       if (!zeros.isEmpty()) {
-        return dirty.loseFrom(zeros.getFirst().from(), failure);
+        long end = zeros.getFirst().from();
+        if (!lost.refused) {
+          for (FlushBatch copy : dirty.copiesFrom(end, lost.written())) {
+            surrender(copy, size());
+          }
+        }
+        return dirty.loseFrom(end, failure);
       }
     }
     return 0;

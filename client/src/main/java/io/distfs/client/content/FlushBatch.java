@@ -49,6 +49,8 @@ public final class FlushBatch {
   volatile List<Stored> stored = List.of();
 
   private volatile boolean patient;
+
+  volatile boolean refused;
   private volatile boolean leased;
 
   /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
@@ -113,6 +115,11 @@ public final class FlushBatch {
   /** See {@link #noteLeased}. */
   public boolean wasLeased() {
     return leased;
+  }
+
+  /** Whether it has failed because the servers refused it, rather than did not respond. */
+  public boolean wasRefused() {
+    return refused;
   }
 
   /** Whether it has no deadline. */

@@ -2,6 +2,7 @@ package io.distfs.client.content;
 
 import io.distfs.shared.fs.Extent;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
@@ -126,6 +127,18 @@ final class WriteBuffer {
       taken.add(chunk);
     }
     return taken;
+  }
+
+  /** A copy on the heap of the bytes from an offset on. */
+  WriteBuffer copyFrom(long offset) {
+    WriteBuffer copy = new WriteBuffer();
+    for (DirtyChunk chunk : chunks.tailMap(offset / CHUNK * CHUNK, true).values()) {
+      Deque<ByteBuffer> spare = new ArrayDeque<>(List.of(ByteBuffer.allocate(CHUNK)));
+      for (Ranges.Range range : chunk.ranges.within(offset, Long.MAX_VALUE)) {
+        copy.write(range.from(), chunk.view(range), spare);
+      }
+    }
+    return copy;
   }
 
   /** Drops bytes from an offset on; gives back memory that is not needed any more. */

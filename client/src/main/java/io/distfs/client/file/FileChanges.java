@@ -64,7 +64,7 @@ final class FileChanges {
     Lock alone = acquire(file.order().writeLock());
     try {
       // What is cut need not be written, if it is certain to be cut. In an outage it is not.
-      Long size = change.ifNamed() || file.outlastsOutages() ? null : change.size();
+      Long size = change.ifNamed() || file.keepsUndelivered() ? null : change.size();
       long discarded = size == null ? 0 : file.content().discardFrom(size);
       file.emptyBuffer();
       try {

@@ -202,7 +202,11 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Not what the servers refuse while the file is open: its writer hears of that, as on NFS. */
   private void rescue(FlushBatch batch, long size) {
     boolean sessionEnded = !batch.session().alive();
-    if (outlastsOutages() && (sessionEnded || (closedAhead && batch.wasLeased()))) {
+    boolean isOwed =
+        outlastsOutages()
+            ? sessionEnded || (closedAhead && batch.wasLeased())
+            : rescue.canSave() && !batch.wasRefused();
+    if (isOwed) {
       rescued = true;
       rescue.add(
           new Rescue.Unsent(
@@ -210,8 +214,13 @@ final class OpenInode implements WriteBehind.Gathering {
               size,
               batch.places(content.shiftOf(batch)),
               batch.payload(0, batch.bytes()),
-              sessionEnded));
+              sessionEnded && outlastsOutages()));
     }
+  }
+
+  /** Whether bytes that cannot be delivered now are kept, in memory or by the rescue. */
+  boolean keepsUndelivered() {
+    return outlastsOutages() || rescue.canSave();
   }
 
   /** Whether the rescue reports a loss of this file. */

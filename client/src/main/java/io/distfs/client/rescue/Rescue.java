@@ -71,6 +71,11 @@ public final class Rescue {
     unsent.add(content);
   }
 
+  /** Whether there is a directory to save content in, as on every mount. */
+  public boolean canSave() {
+    return !directories.isEmpty();
+  }
+
   /** Whether content waits for a report. */
   public boolean hasUnsent() {
     return !unsent.isEmpty();

@@ -1,15 +1,20 @@
 package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import java.io.IOException;
@@ -17,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -124,6 +130,52 @@ class RescueTest {
                         "./out/inline: 3000 bytes not saved",
                         "./out/in flight: 200000 bytes not saved")
                     .noneMatch(line -> line.contains(" 0 bytes")));
+  }
+
+  @Test
+  void closedFileThatFindsNoSpaceIsSaved() {
+    drop(BlockPiece.class);
+    put("copy", LARGE);
+    cluster.blocks.full.add(new ServerId(1));
+    drop(Void.class);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> find("manifest.json").isPresent() && !vfs.unsavedFiles().isEmpty());
+
+    assertThat(saved("-copy")).hasBinaryContent(LARGE);
+    assertThat(vfs.unsavedFiles()).contains("./out/copy: 200000 bytes not saved");
+  }
+
+  @Test
+  void mountWithoutLeasesSavesWhatItGivesUpAtTheDeadline() throws IOException {
+    FakeCluster old = new FakeCluster(1);
+    HurriedClock clock = new HurriedClock();
+    byte[] bytes = TestClient.random(3, Extent.BLOCK_BYTES_MAX + 1000);
+    try (TestClient plain = new TestClient(old, List.of(rescue), clock)) {
+      Vfs.OpenFile file = plain.create("late");
+      old.faults =
+          message ->
+              message instanceof BlockPiece
+                  ? FakeCluster.Fault.LOSE_REQUEST
+                  : FakeCluster.Fault.NONE;
+      plain.write(file, 0, bytes);
+      clock.run(20);
+      assertThatThrownBy(() -> plain.vfs.flush(file)).isInstanceOf(FsException.class);
+      clock.run(1);
+      plain.vfs.release(file);
+    }
+
+    // The two batches may be reported separately; each file has holes for the other's bytes.
+    BitSet found = new BitSet();
+    for (Path part :
+        list(rescue)
+            .flatMap(RescueTest::list)
+            .filter(path -> path.toString().endsWith("-late"))
+            .toList()) {
+      found.or(BitSet.valueOf(Files.readAllBytes(part)));
+    }
+    found.xor(BitSet.valueOf(bytes));
+    assertThat(found.cardinality()).isZero();
   }
 
   @Test

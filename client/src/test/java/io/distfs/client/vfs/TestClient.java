@@ -71,12 +71,15 @@ final class TestClient implements AutoCloseable {
 
   /** One that saves what it cannot deliver. */
   TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
+    this(cluster, rescueDirectories, ClientClock.system());
+  }
+
+  TestClient(FakeCluster cluster, List<Path> rescueDirectories, ClientClock clock) {
     ClientSettings settings =
         ClientSettings.defaults(cluster.addresses(), "test")
             .withWriteBehind(true)
             .withRescueDirectories(rescueDirectories);
-    this.vfs =
-        DistfsClient.connect(settings, cluster, FakeCluster.placement(), ClientClock.system());
+    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock);
   }
 
   /** One that believes what it knows for an hour. */
