@@ -55,7 +55,8 @@ bench -i -s 5 -q 2>/dev/null
 for round in $(seq "$rounds"); do
   sql -c 'truncate pgbench_history' -c 'update pgbench_accounts set abalance = 0' \
     -c 'update pgbench_tellers set tbalance = 0' -c 'update pgbench_branches set bbalance = 0'
-  bench -n -c "$clients" -j 2 -T "$seconds" -l --log-prefix="$logs/$round" >/dev/null 2>&1 &
+  # Only the kill ends the load, however long a snapshot takes.
+  bench -n -c "$clients" -j 2 -T 3600 -l --log-prefix="$logs/$round" >/dev/null 2>&1 &
   benching=$!
   sleep $((seconds / 2))
   if [[ -n $distfs ]]; then
