@@ -304,11 +304,14 @@ final class Ensemble implements AutoCloseable {
   private void endClone(int server) {
     ServerProcess clone = Objects.requireNonNull(clones.remove(server));
     boolean ended = clone.endsWithin(LIMIT);
+    if (!ended) {
+      String jstack = Path.of(System.getProperty("java.home"), "bin", "jstack").toString();
+      String threads = Shell.run(LIMIT, List.of(jstack, Long.toString(clone.pid()))).text();
+      throw new AssertionError(
+          "a clone runs beside its original:\n" + clone.logTail() + "\n" + threads);
+    }
     clone.kill();
     remove(aside(server));
-    if (!ended) {
-      throw new AssertionError("a clone runs beside its original");
-    }
   }
 
   /** For good: a power cut would bring it back. */
