@@ -43,7 +43,8 @@ public final class WebServer implements AutoCloseable {
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final Semaphore workers = new Semaphore(CONNECTIONS_MAX);
   private final String url;
-  private volatile AccessPolicy policy;
+  private final Channel listener;
+private volatile AccessPolicy policy;
 
   WebServer(HttpSettings settings, Supplier<Map<String, Route>> routes, Duration requestLimit) {
     this.host = resolve(settings.address());
@@ -54,7 +55,7 @@ public final class WebServer implements AutoCloseable {
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("distfs-http", true), NioIoHandler.newFactory());
-    listen(settings.address());
+    this.listener = listen(settings.address());
   }
 
   /**
@@ -96,7 +97,7 @@ public final class WebServer implements AutoCloseable {
     }
   }
 
-  private void listen(HostPort address) {
+  private Channel listen(HostPort address) {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loop)
@@ -112,8 +113,7 @@ public final class WebServer implements AutoCloseable {
                 })
             .bind(host, address.port())
             .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      close();
+    if (!bound.isSuccess()) { stopLoop();
       throw new FsException(
           Errno.ENXIO,
           "cannot serve HTTP on %s (%s): set 'http' to another address, or to off"
@@ -121,6 +121,7 @@ public final class WebServer implements AutoCloseable {
           bound.cause());
     }
     LOG.info("serving {}", url);
+return bound.channel();
   }
 
   private void accept(Channel channel) {
@@ -175,6 +176,12 @@ public final class WebServer implements AutoCloseable {
 
   @Override
   public void close() {
+// Stopping the loop alone does not always free the port.
+if (listener.isOpen()) { listener.close().awaitUninterruptibly(STOP_MILLIS_MAX); }
+stopLoop();
+}
+
+private void stopLoop() {
     loop.shutdownGracefully(0, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(STOP_MILLIS_MAX);
   }

@@ -202,4 +202,10 @@ class WebServerTest {
           .isNull();
     }
   }
+
+@Test
+void portIsFreeWhenCloseReturns() throws IOException {
+for (int i = 0; i < 100; i++) {
+try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) { connect().close(); }
+}}
 }
