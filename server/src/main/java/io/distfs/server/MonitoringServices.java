@@ -13,10 +13,14 @@ import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.shared.dump.ProcessDump;
+import io.distfs.shared.health.Vitals;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.HealthCodec;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +63,7 @@ final class MonitoringServices {
                 cluster::state,
                 core.maintenance()::status,
                 figures,
-                vitals,
+                this::ownVitals,
                 core.rpc(),
                 System::nanoTime));
     core.routes().put("/api/v1/health", _ -> WebResponse.json(health.report().json()));
@@ -68,6 +72,15 @@ final class MonitoringServices {
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
     exportDisk(core.metrics());
+  }
+
+  private Vitals ownVitals() {
+    return core.parts().vitals(vitals.get());
+  }
+
+  private void serveVitals(Request request, Responder responder) {
+    request.payload().close();
+    responder.reply(HealthCodec.encodeVitals(ownVitals()), Payload.empty());
   }
 
   private long diskErrors() {
@@ -136,7 +149,7 @@ final class MonitoringServices {
   Map<MessageKind, RequestHandler> handlers() {
     return Map.of(
         MessageKind.VITALS,
-        vitals::serve,
+        this::serveVitals,
         MessageKind.HISTORY,
         PooledHandler.ofHeaders(core.pools().readers(), _ -> dashboard.encodedHistory()),
         MessageKind.HEALTH,

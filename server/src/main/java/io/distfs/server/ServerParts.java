@@ -4,6 +4,7 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.repair.CopyClient;
+import io.distfs.shared.health.Vitals;
 import io.distfs.shared.message.ServerReport;
 import java.time.Duration;
 
@@ -44,6 +45,11 @@ public interface ServerParts {
 
   /** What the server reports of its space and blocks. */
   default ServerReport report(ServerReport usual) {
+    return usual;
+  }
+
+  /** What the server reports of its disk and clock. */
+  default Vitals vitals(Vitals usual) {
     return usual;
   }
 }

@@ -174,4 +174,17 @@ class LazyExpiryTest {
         .until(() -> holderOf(other, holder.file()).equals(new Answer.Lock(null)));
     assertEnded(holder);
   }
+
+  @Test
+  void staleSessionsAreCountedInTheMetrics() {
+    format(Level.HIGHEST);
+    start(Level.HIGHEST, TIMEOUT);
+    writer("file");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(running.getFirst().metrics().scrape())
+                    .contains("distfs_sessions_stale 1.0"));
+  }
 }

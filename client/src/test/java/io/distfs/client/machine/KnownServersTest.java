@@ -62,4 +62,18 @@ class KnownServersTest {
     load().follow(OTHER, List.of(server(1, "a"), server(4, "d")));
     assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,d"));
   }
+
+  @Test
+  void commandsUseTheLearnedAddresses() {
+    Path key = folder.resolve("key.p12");
+    List<HostPort> old = HostPort.parseAll("203.0.113.1");
+    load().learn(ONE, List.of(server(1, "203.0.113.1")));
+    load().follow(ONE, List.of(server(2, "203.0.113.2")));
+
+    assertThat(new Machine(key, old, "root").withLearned(old))
+        .isEqualTo(HostPort.parseAll("203.0.113.1,203.0.113.2"));
+    assertThat(Machine.onlyCluster(key)).isEqualTo(HostPort.parseAll("203.0.113.2"));
+    load().learn(OTHER, List.of(server(9, "203.0.113.9")));
+    assertThat(Machine.onlyCluster(key)).isEmpty();
+  }
 }

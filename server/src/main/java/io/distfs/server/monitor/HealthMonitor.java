@@ -65,7 +65,7 @@ public final class HealthMonitor {
       Supplier<ClusterState> state,
       Supplier<MaintenanceStatus> maintenance,
       Supplier<LeaderFigures> figures,
-      OwnVitals own,
+      Supplier<Vitals> own,
       RpcClient rpc,
       LongSupplier nanoClock) {}
 

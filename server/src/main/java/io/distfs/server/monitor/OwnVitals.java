@@ -2,10 +2,6 @@ package io.distfs.server.monitor;
 
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.metrics.Timer;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.HealthCodec;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -48,14 +44,9 @@ public final class OwnVitals {
     isSlow = any;
   }
 
-  Vitals get() {
+  /** As of the last sample, with the current time. */
+  public Vitals get() {
     return new Vitals(
         System.currentTimeMillis(), recentErrors, isSlow, isScrubOverdue.getAsBoolean());
-  }
-
-  /** Serves {@code VITALS}. */
-  public void serve(Request request, Responder responder) {
-    request.payload().close();
-    responder.reply(HealthCodec.encodeVitals(get()), Payload.empty());
   }
 }

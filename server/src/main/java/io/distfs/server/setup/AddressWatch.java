@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,12 +17,18 @@ public final class AddressWatch implements Runnable {
 
   private final HostPort announced;
   private final BooleanSupplier hasLeader;
+  private final Supplier<List<String>> ownAddresses;
   private boolean wasAssigned;
   private boolean wasSuspect;
   private List<String> reported = List.of();
 
   /** Watches the address that the server announces. */
   public AddressWatch(HostPort announced, BooleanSupplier hasLeader) {
+    this(announced, hasLeader, OwnAddress::all);
+  }
+
+  AddressWatch(HostPort announced, BooleanSupplier hasLeader, Supplier<List<String>> ownAddresses) {
+    this.ownAddresses = ownAddresses;
     this.announced = announced;
     this.hasLeader = hasLeader;
   }
@@ -35,7 +42,7 @@ public final class AddressWatch implements Runnable {
     wasAssigned |= isAssigned;
     // Behind NAT the address is never assigned, and the leader gets through all the same.
     boolean isSuspect = !isAssigned && (wasAssigned || !hasLeader.getAsBoolean());
-    List<String> actual = isSuspect && wasSuspect ? OwnAddress.all() : List.of();
+    List<String> actual = isSuspect && wasSuspect ? ownAddresses.get() : List.of();
     if (!actual.isEmpty() && !actual.equals(reported)) {
       LOG.warn(
           "this server announces {}, but this machine has {}. If its address has changed, set 'address:' in server.yaml to the new one or to auto, and restart the server",

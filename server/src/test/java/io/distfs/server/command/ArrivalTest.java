@@ -1,18 +1,28 @@
 package io.distfs.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.ServerAssembly;
+import io.distfs.server.ServerSettings;
+import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.transport.FreePort;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code join} prints while the membership changes. */
 class ArrivalTest {
@@ -58,5 +68,27 @@ class ArrivalTest {
   void serverThatIsStillAMemberIsNotCalledReplaced() {
     assertThat(Arrival.outcome(state(3), SECOND, new ServerId(3))).doesNotContain("in place of");
     assertThat(Arrival.outcome(state(3), SECOND, new ServerId(9))).contains("in place of server 9");
+  }
+
+  @Test
+  void changedAddressIsNotReportedAsDoneBeforeTheRestart(@TempDir Path data) {
+    HostPort address = FreePort.next();
+    HostPort moved = FreePort.next();
+    ServerId id = new ServerId(1);
+    Formatter.format(data, Formatter.newCluster(List.of(address), 1, Instant.EPOCH), id);
+    NodeKey.loadOrMake(new FolderLayout(data).key());
+    ServerSettings settings = ServerSettings.of(data, address);
+    try (ServerAssembly _ = ServerAssembly.start(settings, _ -> {})) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(Arrival.text(settings.withAddress(moved), null))
+                      .isEqualTo(
+                          "Server 1 still runs at %s. Restart it to move it to %s.",
+                          address, moved));
+      assertThatThrownBy(() -> Arrival.requireReplaced(settings, id))
+          .hasMessageContaining("is server 1 already");
+    }
   }
 }

@@ -162,4 +162,14 @@ class ScrubberTest {
     assertThat(reported).containsExactly(new BlockId(1));
     assertThat(store.contains(new BlockId(2))).isTrue();
   }
+
+  @Test
+  void passIsOverdueFromTheEndOfThePeriodUntilItFinishes() {
+    blocksReadAt(40);
+    assertThat(scrubber.isOverdue()).isFalse();
+    blocksReadAt(101);
+    assertThat(scrubber.isOverdue()).isTrue();
+    blocksReadAt(102);
+    assertThat(scrubber.isOverdue()).isFalse();
+  }
 }

@@ -44,7 +44,7 @@ public final class WebServer implements AutoCloseable {
   private final Semaphore workers = new Semaphore(CONNECTIONS_MAX);
   private final String url;
   private final Channel listener;
-private volatile AccessPolicy policy;
+  private volatile AccessPolicy policy;
 
   WebServer(HttpSettings settings, Supplier<Map<String, Route>> routes, Duration requestLimit) {
     this.host = resolve(settings.address());
@@ -113,7 +113,8 @@ private volatile AccessPolicy policy;
                 })
             .bind(host, address.port())
             .awaitUninterruptibly();
-    if (!bound.isSuccess()) { stopLoop();
+    if (!bound.isSuccess()) {
+      stopLoop();
       throw new FsException(
           Errno.ENXIO,
           "cannot serve HTTP on %s (%s): set 'http' to another address, or to off"
@@ -121,7 +122,7 @@ private volatile AccessPolicy policy;
           bound.cause());
     }
     LOG.info("serving {}", url);
-return bound.channel();
+    return bound.channel();
   }
 
   private void accept(Channel channel) {
@@ -176,12 +177,14 @@ return bound.channel();
 
   @Override
   public void close() {
-// Stopping the loop alone does not always free the port.
-if (listener.isOpen()) { listener.close().awaitUninterruptibly(STOP_MILLIS_MAX); }
-stopLoop();
-}
+    // Stopping the loop alone does not always free the port.
+    if (listener.isOpen()) {
+      listener.close().awaitUninterruptibly(STOP_MILLIS_MAX);
+    }
+    stopLoop();
+  }
 
-private void stopLoop() {
+  private void stopLoop() {
     loop.shutdownGracefully(0, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(STOP_MILLIS_MAX);
   }

@@ -203,9 +203,12 @@ class WebServerTest {
     }
   }
 
-@Test
-void portIsFreeWhenCloseReturns() throws IOException {
-for (int i = 0; i < 100; i++) {
-try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) { connect().close(); }
-}}
+  @Test
+  void portIsFreeWhenCloseReturns() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
+        connect().close();
+      }
+    }
+  }
 }
