@@ -2,6 +2,7 @@ package io.distfs.server;
 
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.server.setup.OwnAddress;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -46,12 +47,11 @@ final class ServerNetwork {
   ServerNetwork(ServerSettings settings, FolderLayout layout) {
     this.settings = settings;
     InetAddress listen = settings.listenOn();
-    if (listen.isAnyLocalAddress() && settings.address().equals(settings.listen())) {
+    if (OwnAddress.isWildcard(settings.address())) {
       throw new FsException(
           Errno.EINVAL,
-          ("%s cannot be advertised: set 'address:' to this machine's address, or run"
-                  + " 'distfs-server init'")
-              .formatted(settings.listen()));
+          settings.address()
+              + " cannot be advertised: set 'address:' to this machine's address, or to auto");
     }
     this.key = listen.isLoopbackAddress() ? null : NodeKey.loadOrMake(layout.key());
   }

@@ -50,8 +50,7 @@ public final class OwnAddress {
    * @throws FsException as {@link #find}, if the data directory has never announced one
    */
   public static HostPort detect(Path data, HostPort listen) {
-    InetAddress bound = literal(listen.host());
-    if (bound == null || !bound.isAnyLocalAddress()) {
+    if (!isWildcard(listen)) {
       return listen;
     }
     FolderLayout layout = new FolderLayout(data);
@@ -129,6 +128,12 @@ public final class OwnAddress {
 
   private static String withoutZone(String host) {
     return host.replaceFirst("%.*", "");
+  }
+
+  /** Whether it stands for all interfaces, so that nobody can connect to it. */
+  public static boolean isWildcard(HostPort address) {
+    InetAddress literal = literal(address.host());
+    return literal != null && literal.isAnyLocalAddress();
   }
 
   /** Null for a name. */

@@ -64,10 +64,10 @@ final class BadInputIT {
   }
 
   @Test
-  void listeningWhereNobodyCanConnectIsRefused() throws IOException {
+  void announcingAWildcardAddressIsRefused() throws IOException {
     assertThat(server(data(), "format").status()).isZero();
     assertRefused(
-        server(data() + "listen: 0.0.0.0:7499\n"), "0.0.0.0", "address:", "distfs-server init");
+        server(data() + "listen: 127.0.0.1:7499\naddress: 0.0.0.0:7499\n"), "0.0.0.0", "address:");
   }
 
   @Test
