@@ -26,7 +26,6 @@ import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.ClusterCodec;
@@ -72,7 +71,7 @@ public final class AdminClient implements AutoCloseable {
   private static final Duration RECONNECT_PAUSE = Duration.ofMillis(500);
 
   private final List<HostPort> servers;
-  private final RpcClient rpc;
+  private final NettyRpcClient rpc;
   private final QueryNegotiation negotiation = new QueryNegotiation(this::queryAsGiven);
 
   private final Machine machine;
@@ -112,6 +111,7 @@ public final class AdminClient implements AutoCloseable {
 
   private ClusterState askAll() {
     prepareFor(servers);
+    machine.meetGivenFirst(rpc);
     // All at once: one that hangs holds up nobody who leads, and many no longer than one.
     CompletableFuture<ClusterState> leading = new CompletableFuture<>();
     Map<HostPort, CompletableFuture<ClusterState>> asked = new LinkedHashMap<>();

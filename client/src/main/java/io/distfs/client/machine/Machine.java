@@ -16,10 +16,13 @@ import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.wire.ClusterCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -45,6 +48,8 @@ public final class Machine {
 
   /** So long the server beside this program may need to begin, and its cluster to have a leader. */
   private static final int TRIES_MAX = 200;
+
+  private static final Duration HEAD_START = Duration.ofSeconds(3);
 
   private static final String NO_KEY =
       "run 'distfs token mount' on a server, and pass the token to 'distfs-mount"
@@ -124,6 +129,28 @@ public final class Machine {
                 given.stream(), learned.stream().filter(server -> !ServersHere.isHere(server)))
             .distinct()
             .toList();
+  }
+
+  /**
+   * Contacts the given servers before the learned ones; blocks for a few seconds at most. A
+   * transport keeps to the first cluster it meets, and after a recovery a learned address may still
+   * serve the old one.
+   */
+  public void meetGivenFirst(NettyRpcClient rpc) {
+    if (rpc.cluster() != null || servers.containsAll(withLearned(servers))) {
+      return;
+    }
+    CompletableFuture<Boolean> met = new CompletableFuture<>();
+    CompletableFuture<?>[] asked =
+        servers.stream()
+            .map(
+                server ->
+                    rpc.question(
+                            server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), HEAD_START)
+                        .thenRun(() -> met.complete(true)))
+            .toArray(CompletableFuture[]::new);
+    Object _ =
+        CompletableFuture.anyOf(met, CompletableFuture.allOf(asked).handle((_, _) -> false)).join();
   }
 
   /** The servers of the only cluster that a key is registered with; empty if none or several. */

@@ -36,6 +36,7 @@ import io.distfs.client.rescue.Rescue;
 import io.distfs.client.trace.ClientProbe;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
@@ -66,7 +67,10 @@ public final class DistfsClient {
     return connect(
         settings,
         new Outside(
-            calls(settings, transport(settings)), new RingPlacement(), ClientClock.system()),
+            calls(settings, transport(settings)),
+            new RingPlacement(),
+            ClientClock.system(),
+            seeds(settings)),
         MetadataClient::connect);
   }
 
@@ -86,11 +90,25 @@ public final class DistfsClient {
   /** As {@link #connect(ClientSettings, Duration, Consumer)}, for the mount daemon. */
   public static Monitored connectMonitored(
       ClientSettings settings, Duration silenceMax, Consumer<String> onWait) {
+    List<HostPort> seeds = seeds(settings);
+    try {
+      return connectMonitored(settings, seeds, silenceMax, onWait);
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO || settings.servers().containsAll(seeds)) {
+        throw e;
+      }
+      // A learned address responded first, for a cluster that has been recovered since.
+      return connectMonitored(settings, settings.servers(), silenceMax, _ -> {});
+    }
+  }
+
+  private static Monitored connectMonitored(
+      ClientSettings settings, List<HostPort> seeds, Duration silenceMax, Consumer<String> onWait) {
     NettyRpcClient rpc = transport(settings);
     DistfsVfs vfs =
         connect(
             settings,
-            new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system()),
+            new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system(), seeds),
             metadata -> metadata.connect(silenceMax, onWait));
     return new Monitored(vfs, vfs.probe(rpc));
   }
@@ -103,9 +121,12 @@ public final class DistfsClient {
   private static NettyRpcClient transport(ClientSettings settings) {
     Machine machine = settings.machine();
     ServerTrust trust = ServerTrust.user(settings.serverUser());
-    return machine == null
-        ? new NettyRpcClient(Identity.client(), trust)
-        : new NettyRpcClient(Identity.client(), trust, machine::tls);
+    if (machine == null) {
+      return new NettyRpcClient(Identity.client(), trust);
+    }
+    NettyRpcClient rpc = new NettyRpcClient(Identity.client(), trust, machine::tls);
+    machine.meetGivenFirst(rpc);
+    return rpc;
   }
 
   private static ServerCalls calls(ClientSettings settings, NettyRpcClient rpc) {
@@ -116,11 +137,13 @@ public final class DistfsClient {
   /** As {@link #connect(ClientSettings)} over given calls, which it takes over. */
   static Vfs connect(
       ClientSettings settings, ServerCalls calls, Placement placement, ClientClock clock) {
-    return connect(settings, new Outside(calls, placement, clock), MetadataClient::connect);
+    return connect(
+        settings, new Outside(calls, placement, clock, seeds(settings)), MetadataClient::connect);
   }
 
   /** What a client works with and does not make itself. */
-  private record Outside(ServerCalls calls, Placement placement, ClientClock clock) {}
+  private record Outside(
+      ServerCalls calls, Placement placement, ClientClock clock, List<HostPort> seeds) {}
 
   private static DistfsVfs connect(
       ClientSettings settings, Outside outside, Consumer<MetadataClient> connect) {
@@ -140,7 +163,7 @@ public final class DistfsClient {
             calls,
             asked == null ? calls : asked,
             clock,
-            new MetadataClient.Settings(seeds(settings), deadline, settings.name()),
+            new MetadataClient.Settings(outside.seeds(), deadline, settings.name()),
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {
