@@ -158,7 +158,7 @@ public final class TestMount implements AutoCloseable {
       throw new AssertionError("umount failed: " + output.text() + "\n" + logTail());
     }
     if (process != null) {
-      awaitEnd(process);
+      awaitEndAfterUnmount(process);
     }
   }
 
@@ -192,7 +192,7 @@ public final class TestMount implements AutoCloseable {
     ProcessHandle process = handle();
     if (process != null) {
       try {
-        awaitEnd(process);
+        awaitEndAfterUnmount(process);
       } catch (AssertionError late) {
         process.destroyForcibly();
         throw late;
@@ -205,6 +205,21 @@ public final class TestMount implements AutoCloseable {
       return null;
     }
     return ProcessHandle.of(pid()).orElse(null);
+  }
+
+  /**
+   * A mount namespace that a concurrent test has created holds a copy of this mount, which keeps
+   * the daemon alive. Removing the mount point detaches the copies: see mount_namespaces(7).
+   */
+  private void awaitEndAfterUnmount(ProcessHandle process) {
+    if (process.isAlive() && point.toFile().delete()) {
+      try {
+        Files.createDirectory(point);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    awaitEnd(process);
   }
 
   private void awaitEnd(ProcessHandle process) {
