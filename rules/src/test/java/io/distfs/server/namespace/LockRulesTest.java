@@ -18,6 +18,7 @@ import io.distfs.shared.message.Result;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** flock(2) and fcntl(2) by the kernel's rules. */
@@ -247,6 +248,7 @@ class LockRulesTest {
   }
 
   @Test
+  @Tag("full")
   void locksOfAnInodeAreBounded() {
     for (int i = 0; i < Limits.LOCKS_INODE_MAX - 1; i++) {
       granted(mine(record(Mode.SHARED, 2L * i, 2L * i, 1)));

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ class ThreeMembersTest {
 
   /** Otherwise a server that catches up with a busy cluster ends for want of memory. */
   @Test
+  @Tag("full")
   void followerTakesNoMoreEntriesThanItsMemoryHolds() throws Exception {
     ServerId late = group.others(group.leader()).getFirst().id();
     group.stop(group.member(late));
@@ -205,6 +207,7 @@ class ThreeMembersTest {
 
   /** The ring between log and state fills up meanwhile, and a snapshot is one more place in it. */
   @Test
+  @Tag("full")
   void followerThatCatchesUpSlowlyTakesItsSnapshotsAndGoesOn() throws Exception {
     Member leader = group.leader();
     Member late = group.others(leader).getFirst();

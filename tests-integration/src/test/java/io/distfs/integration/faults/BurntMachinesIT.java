@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers on machines of their own, which burn while somebody writes. */
+@Tag("full")
 final class BurntMachinesIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int WRITES = 10;
@@ -34,7 +35,6 @@ final class BurntMachinesIT {
 
   /** One after the other, until none is left that the cluster began on. */
   @Test
-  @Tag("full")
   void everyByteOutlivesAllMachinesThatItWasWrittenTo() throws Exception {
     burn(3);
   }

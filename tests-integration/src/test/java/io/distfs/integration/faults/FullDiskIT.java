@@ -69,6 +69,7 @@ final class FullDiskIT {
 
   /** They live in the metadata, on the part of the disk that block files leave free. */
   @Test
+  @Tag("full")
   void smallFilesFillTheDiskUpToEnospcAndRmMakesRoom() {
     try (LoopDevice device = LoopDevice.ext4(folder.resolve("disk"), 384)) {
       onServers(List.of(device.mountPoint()), "100GiB", FullDiskIT::fillWithSmallFiles);
@@ -77,6 +78,7 @@ final class FullDiskIT {
 
   /** Blocks had all of the disk but a quarter, 160 MB, and small files get more than that now. */
   @Test
+  @Tag("full")
   void spaceOfRemovedLargeFilesIsThereForSmallOnes() {
     try (LoopDevice device = LoopDevice.ext4(folder.resolve("disk"), 640)) {
       onServers(List.of(device.mountPoint()), "100GiB", FullDiskIT::replaceLargeBySmall);
@@ -102,6 +104,7 @@ final class FullDiskIT {
   }
 
   @Test
+  @Tag("full")
   void reservedBytesAreWrittenAfterAllElseHasBeenOverwritten() {
     onServers(List.of(folder.resolve("server1")), "256MiB", FullDiskIT::overwriteBesideReserved);
   }

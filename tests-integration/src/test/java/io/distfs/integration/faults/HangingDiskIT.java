@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that neither answers nor fails: its server cannot lead, and the others go on. */
+@Tag("full")
 final class HangingDiskIT {
   private static final int SERVERS = 3;
   private static final int DEVICE_MEBIBYTES = 640;

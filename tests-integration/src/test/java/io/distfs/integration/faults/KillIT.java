@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After kill -9 under load, everything fsync acknowledged is there and the verifier is clean. */
 final class KillIT {
-  private static final int ROUNDS = 2;
+  private static final int ROUNDS = 1;
   private static final int ROUNDS_FULL = 20;
   private static final int ACKNOWLEDGED_BEFORE_KILL = 30;
   private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);

@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader dies in the middle of a copy: the copy finishes and is right. */
+@Tag("full")
 final class LeaderKillIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration COPY_LIMIT = Duration.ofMinutes(4);

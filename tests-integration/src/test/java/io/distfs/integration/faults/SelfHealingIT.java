@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Healing, draining, removing and rebalancing by the administrator's commands, on hosts joined by
  * init and join.
  */
+@Tag("full")
 final class SelfHealingIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int RETIRED = 7;
@@ -73,7 +74,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("full")
   void fourServersSurviveTwoFailuresInARow() throws Exception {
     Path mount = start(4, "1GiB");
     for (Server server : servers) {
@@ -107,7 +107,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("full")
   void missedBlocksAreRepairedAndALowerFactorFreesAThird() {
     int blocks = 2_000;
     Path mount = start(3, "1GiB");
@@ -129,7 +128,6 @@ final class SelfHealingIT {
   }
 
   @Test
-  @Tag("full")
   void fourthServerMakesTheSpaceThatDfShowsWritable() throws IOException {
     Path mount = start(3, "256MiB");
     fill(mount.resolve("before"));

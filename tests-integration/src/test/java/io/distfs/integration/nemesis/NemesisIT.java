@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class NemesisIT {
   private static final Duration ROUND_MAX = Duration.ofMinutes(4);
   private static final long FIRST_SEED = 1;
-  private static final int ROUNDS = 2;
+  private static final int ROUNDS = 1;
   private static final int ROUNDS_FULL = 100;
 
   @TempDir private Path folder;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs start from the classes that an earlier run has left, which takes half the time. */
+@Tag("full")
 class ClassArchiveIT {
   /** In a checkout of its own that nothing has run in; the variables are the caller's. */
   private static final String MISTAKES_THEN_TWO_ROUNDS =

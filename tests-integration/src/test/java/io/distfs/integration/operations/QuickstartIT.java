@@ -175,6 +175,7 @@ class QuickstartIT {
   }
 
   @Test
+  @Tag("full")
   void threeServersKeepTheDataToo() throws IOException {
     start("--servers", "3");
     Files.writeString(mountPoint.resolve("kept"), "content");
