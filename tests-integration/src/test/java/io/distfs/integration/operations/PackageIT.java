@@ -43,7 +43,9 @@ class PackageIT {
     root = folder.resolve("root");
     Shell.ok(List.of("dpkg-deb", "-x", built.debian().toString(), root.toString()));
     Shell.ok(List.of("dpkg-deb", "-e", built.debian().toString(), root + "/DEBIAN"));
-    Shell.ok(List.of("gunzip", "-r", root + "/usr/share/man"));
+    // Links first, while their targets are still compressed.
+    Shell.bash(
+        "cd '%s/usr/share/man'; find . -type l -exec gunzip -f {} +; gunzip -r .".formatted(root));
   }
 
   @AfterEach
