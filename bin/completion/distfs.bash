@@ -48,7 +48,7 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == snapshot && ${COMP_WORDS[COMP_CWORD]} == -* ]]; then
     _distfs_words "--recursive --print0 --servers --json --help"
   elif ((COMP_CWORD == 3)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
-    compopt -o dirnames
+    mapfile -t COMPREPLY < <(compgen -d -- "${COMP_WORDS[COMP_CWORD]}")
   elif [[ ${COMP_WORDS[1]} == mounts ]]; then
     _distfs_words "evict --yes --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == top ]]; then
