@@ -38,8 +38,20 @@ public abstract class FeatureLevel {
   /** Settings, compression, snapshots, deduplication, quotas and trash. */
   public static final int DATA_SERVICES = 10;
 
+  /** A mount that alone locks a file decides its locks in memory. */
+  public static final int LOCK_DELEGATION = 11;
+
+  /** A server stores blocks on several disks. */
+  public static final int DISKS = 12;
+
+  /** Servers beyond the seven voters are Raft learners. */
+  public static final int LEARNERS = 13;
+
+  /** Keys can be read-only, and a session is bound to the key that opened it. */
+  public static final int READ_ONLY_KEYS = 14;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = DATA_SERVICES;
+  public static final int HIGHEST = READ_ONLY_KEYS;
 
   protected FeatureLevel() {}
 }
