@@ -23,6 +23,7 @@ final class Told {
       case Query.RoomFor room when room.inode().equals(InodeId.ROOT) -> Set.of(); // has no bytes
       case Query.RoomFor room -> Set.of(room.inode());
       case Query.GetPath path -> Set.of(path.inode());
+      case Query.GetInlineData get -> Set.of(get.inode());
       case Query.FindLock find -> Set.of(find.inode());
       default -> about(query);
     };
@@ -51,6 +52,7 @@ final class Told {
           Query.ChangedDirectories _,
           Query.GetPath _,
           Query.GetSettings _,
+          Query.GetInlineData _,
           Query.FindLock _ -> {}
     }
     return told;

@@ -6,6 +6,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.ArrayList;
@@ -54,6 +55,19 @@ final class FileMapReader {
     }
     return new Answer.Map(
         new FileMap(inode.attributes(), segments, distinct(blocks.values()), end));
+  }
+
+  /** Reads only the inline table, so the cost does not grow with the file's extents. */
+  static Answer readInline(Records records, InodeId id) {
+    Inode inode = ContentRule.regular(NamespaceReader.inode(records, id));
+    List<Segment> segments = new ArrayList<>();
+    try (MetaReader.Cursor rows =
+        records.reader().scan(Table.INLINE, Keys.of(id.value(), 0), Keys.after(id))) {
+      while (segments.size() < FileMap.SEGMENTS_MAX && rows.next()) {
+        segments.add(SegmentCodec.decodeInline(SegmentScan.lastByte(rows.key()), rows.value()));
+      }
+    }
+    return new Answer.Map(new FileMap(inode.attributes(), segments, List.of(), 0));
   }
 
   /** Several aliases can have the same original. */

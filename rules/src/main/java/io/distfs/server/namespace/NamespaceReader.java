@@ -60,6 +60,7 @@ public final class NamespaceReader {
         case Query.GetSavings _ -> SavingsRow.read(records.reader());
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);
+        case Query.GetInlineData get -> FileMapReader.readInline(records, get.inode());
         case Query.GetSettings get ->
             new Answer.Settings(
                 new StoredSettings(records.reader()).effective(inode(get.inode()).id));

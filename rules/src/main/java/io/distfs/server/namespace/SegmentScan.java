@@ -66,7 +66,7 @@ final class SegmentScan implements AutoCloseable {
     }
   }
 
-  private static long lastByte(byte[] key) {
+  static long lastByte(byte[] key) {
     return Keys.numberAt(key, Long.BYTES);
   }
 }

@@ -42,6 +42,7 @@ final class ToldInodes {
           Query.ChangedDirectories _,
           Query.GetPath _,
           Query.GetSettings _,
+          Query.GetInlineData _,
           Query.FindLock _ ->
           Set.of();
     };

@@ -165,4 +165,10 @@ public sealed interface Query {
 
   /** The settings in effect for an inode: {@link Answer.Settings}. Takes no lease. */
   record GetSettings(InodeId inode) implements Query {}
+
+  /**
+   * The first inline segments of a file, wherever they lie: {@link Answer.Map} with an end of 0.
+   * Takes no lease; the content version tells whether the response is current.
+   */
+  record GetInlineData(InodeId inode) implements Query {}
 }

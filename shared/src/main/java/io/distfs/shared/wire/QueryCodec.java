@@ -22,6 +22,7 @@ public final class QueryCodec {
   private static final int GET_PATH = 10;
   private static final int CHANGED_DIRECTORIES = 40;
   private static final int GET_SETTINGS = 23;
+  private static final int GET_INLINE_DATA = 29;
   private static final int GET_USAGE = 60;
   private static final int LIST_QUOTAS = 61;
   private static final int GET_FILE_MAP_COMPRESSED = 24;
@@ -109,6 +110,7 @@ public final class QueryCodec {
         SettingsCodec.write(writer, list.after());
       }
       case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
+      case Query.GetInlineData get -> inode(writer, GET_INLINE_DATA, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
       case Query.ListSnapshots list -> {
         writer.u8(LIST_SNAPSHOTS);
@@ -154,6 +156,7 @@ public final class QueryCodec {
       case GET_USAGE -> new Query.GetUsage(IdCodec.readInode(reader));
       case LIST_QUOTAS -> new Query.ListQuotas(SettingsCodec.readOwner(reader));
       case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
+      case GET_INLINE_DATA -> new Query.GetInlineData(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));
       case LIST_SNAPSHOTS -> SnapshotCodec.readList(reader);
       case FIND_LOCK ->

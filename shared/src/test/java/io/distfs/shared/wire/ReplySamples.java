@@ -74,6 +74,7 @@ final class ReplySamples {
     all.put("get-usage", new Query.GetUsage(FILE_ID));
     all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
     all.put("get-settings", new Query.GetSettings(FILE_ID));
+    all.put("get-inline-data", new Query.GetInlineData(FILE_ID));
     all.put("get-attributes", new Query.GetAttributes(FILE_ID));
     all.put(
         "changed-directories",
