@@ -14,7 +14,8 @@
   <name>DistFS server</name>
 
   <properties>
-    <distfs.testForks>2</distfs.testForks>
+    <!-- Many of its tests wait for elections and timeouts. -->
+    <distfs.testForks>3</distfs.testForks>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
   <name>DistFS tests integration</name>
 
   <properties>
-    <distfs.testForks>2</distfs.testForks>
     <!--
       Processes that live for seconds spend a fifth of a run on compiling what they then hardly use.
       The long forms run as shipped.
@@ -68,13 +67,14 @@
   <build>
     <plugins>
       <!--
-        `*Test` runs on classes; `*IT` runs the launchers and real mounts, after packaging, two
+        `*Test` runs on classes; `*IT` runs the launchers and real mounts, after packaging, three
         classes at a time: they wait more than they work. Those tagged `alone` measure time.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <jvm>${distfs.root}/scripts/test-jvm/bin/java</jvm>
           <environmentVariables>
             <DISTFS_JAVA_OPTS>${distfs.launcherOptions}</DISTFS_JAVA_OPTS>
           </environmentVariables>
@@ -90,7 +90,7 @@
             </goals>
             <configuration>
               <excludedGroups>${distfs.excludedTags},alone</excludedGroups>
-              <forkCount>2</forkCount>
+              <forkCount>3</forkCount>
             </configuration>
           </execution>
           <execution>

@@ -13,14 +13,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class FreePort {
   private static final int FIRST = 15_000;
   private static final int COUNT = 17_000;
+  private static final int FORKS_MAX = 8;
   private static final AtomicInteger NEXT = new AtomicInteger(begin());
 
   private FreePort() {}
 
   /** Test JVMs that run side by side begin far from each other. */
   private static int begin() {
-    long fork = Integer.getInteger("distfs.fork", 0);
-    return (int) ((ProcessHandle.current().pid() * 97 + fork * (COUNT / 2)) % COUNT);
+    Integer fork = Integer.getInteger("distfs.fork");
+    long offset =
+        fork == null
+            ? ProcessHandle.current().pid() * 97
+            : System.getProperty("distfs.root", "").hashCode() + (long) fork * COUNT / FORKS_MAX;
+    return Math.floorMod(offset, COUNT);
   }
 
   /** An address of 127.0.0.1 that was free a moment ago. */
