@@ -98,7 +98,8 @@ staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+U
 
 # launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
-# `subcommands`, where set, has those of the program, by blanks.
+# `subcommands`, where set, has those with a class archive of their own, by blanks. Other runs use the
+# archive of the program called with `usual_argument`.
 launch() {
   local name=$1 main=$2 home release folder archive
   local -a options=()
@@ -152,8 +153,11 @@ launch() {
       archive+=.$BASHPID
     fi
     options+=(-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=$archive")
-    options+=(-Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off)
+  elif [[ ${DISTFS_CLASS_ARCHIVE:-on} != off && ${usual_argument-} ]] &&
+    archive=$(class_archive "$name" "$folder" "$usual_argument") && [[ -e $archive ]]; then
+    options+=("-XX:SharedArchiveFile=$archive") # only read: it has most of what any run loads
   fi
+  options+=(-Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off)
 
   # JRaft takes the JVM's own signal for suspending threads (SIGUSR2) for itself and answers it with
   # files in the working folder: a profiler would fill that, and see nothing. Give the JVM another.

@@ -5,6 +5,7 @@ import io.distfs.shared.ProductVersion;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import java.io.IOException;
+import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,55 +22,67 @@ import picocli.CommandLine.HelpCommand;
       "1:The cluster is degraded or damaged.",
       "2:Invalid command line.",
       "3:The request failed."
-    },
-    subcommands = {
-      StatusCommand.class,
-      HealthCommand.class,
-      ServersCommand.class,
-      CopiesCommand.class,
-      HealCommand.class,
-      RebalanceCommand.class,
-      TrashCommand.class,
-      GetCommand.class,
-      SetCommand.class,
-      DuCommand.class,
-      QuotaCommand.class,
-      InfoCommand.class,
-      StatCommand.class,
-      MountsCommand.class,
-      LocksCommand.class,
-      TopCommand.class,
-      WhyCommand.class,
-      MetricsCommand.class,
-      VerifyCommand.class,
-      ScrubCommand.class,
-      CompactCommand.class,
-      SnapshotCommand.class,
-      CloneCommand.class,
-      UpgradeCommand.class,
-      TokenCommand.class,
-      KeysCommand.class,
-      BenchCommand.class,
-      DoctorCommand.class,
-      AutoComplete.GenerateCompletion.class,
-      HelpCommand.class
     })
 public final class DistfsMain {
+  private static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          StatusCommand.class,
+          HealthCommand.class,
+          ServersCommand.class,
+          CopiesCommand.class,
+          HealCommand.class,
+          RebalanceCommand.class,
+          TrashCommand.class,
+          GetCommand.class,
+          SetCommand.class,
+          DuCommand.class,
+          QuotaCommand.class,
+          InfoCommand.class,
+          StatCommand.class,
+          MountsCommand.class,
+          LocksCommand.class,
+          TopCommand.class,
+          WhyCommand.class,
+          MetricsCommand.class,
+          VerifyCommand.class,
+          ScrubCommand.class,
+          CompactCommand.class,
+          SnapshotCommand.class,
+          CloneCommand.class,
+          UpgradeCommand.class,
+          TokenCommand.class,
+          KeysCommand.class,
+          BenchCommand.class,
+          DoctorCommand.class);
+
   /** Runs the command line and exits with its status. */
   public static void main(String[] arguments) {
-    int code = commandLine().execute(arguments);
+    int code = commandLine(arguments).execute(arguments);
     if (code == ExitCodes.OK || code == ExitCodes.PROBLEMS) {
       ClassArchive.keep();
     }
     System.exit(code);
   }
 
-  /** The command line, for tests too. */
-  static CommandLine commandLine() {
-    CommandLine line =
-        new CommandLine(new DistfsMain()).setExecutionExceptionHandler(DistfsMain::explain);
+  /**
+   * The parser for these arguments. It has only the subcommand that they name, or else all:
+   * building every subcommand takes longer than running one.
+   */
+  public static CommandLine commandLine(String... arguments) {
+    String name = arguments.length == 0 ? "" : arguments[0];
+    CommandLine line = new CommandLine(new DistfsMain());
+    SUBCOMMANDS.stream()
+        .filter(type -> type.getAnnotation(Command.class).name().equals(name))
+        .findFirst()
+        .ifPresentOrElse(
+            line::addSubcommand,
+            () -> {
+              SUBCOMMANDS.forEach(line::addSubcommand);
+              line.addSubcommand(AutoComplete.GenerateCompletion.class);
+              line.addSubcommand(HelpCommand.class);
+            });
     line.getCommandSpec().version(ProductVersion.of("distfs"));
-    return line;
+    return line.setExecutionExceptionHandler(DistfsMain::explain);
   }
 
   // What a user can mend is told in one line; anything else is a defect and shows its stack.
