@@ -28,7 +28,7 @@ load_env() { mountpoint -q "$MOUNT"; }
 
 main() {
   case $* in
-    check) need ip unshare git ;;
+    check) need ip unshare git sqlite3 ;;
     up)
       ns_up
       mkdir "$MOUNT"

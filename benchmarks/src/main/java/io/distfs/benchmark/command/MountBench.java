@@ -57,8 +57,8 @@ public final class MountBench implements Callable<Integer> {
       names = "--only",
       split = ",",
       description =
-          "Groups to run: big, small, list, cached, append, tree, shared (default: all that can"
-              + " run).")
+          "Groups to run: big, small, list, cached, append, database, tree, shared (default: all"
+              + " that can run).")
   private Set<String> only = new TreeSet<>();
 
   @Option(

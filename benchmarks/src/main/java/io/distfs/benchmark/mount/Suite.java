@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Suite {
   /** The groups there are. */
   public static final List<String> GROUPS =
-      List.of("big", "small", "list", "cached", "append", "tree", "shared");
+      List.of("big", "small", "list", "cached", "append", "database", "tree", "shared");
 
   private static final int RANDOM_READ_THREADS = 16;
   private static final int CREATE_THREADS = 8;
@@ -84,6 +84,7 @@ public final class Suite {
         case "list" -> list();
         case "cached" -> cached();
         case "append" -> append();
+        case "database" -> database();
         case "tree" -> tree();
         case "shared" -> shared();
         default -> throw new IllegalArgumentException("no such group: " + group);
@@ -169,11 +170,15 @@ public final class Suite {
     Files.delete(file);
   }
 
+  private void database() throws IOException, InterruptedException {
+    new DatabaseWorkload(target.directory().resolve("database"), sizes.appends()).run(report);
+  }
+
   private void tree() throws IOException, InterruptedException {
     if (archive == null) {
       throw new IOException("no archive given: --tree FILE.tar");
     }
-    new TreeWorkload(archive, target.directory().resolve("tree")).run(report);
+    new TreeWorkload(archive, target).run(report);
   }
 
   private void shared() throws IOException, InterruptedException, ExecutionException {

@@ -6,19 +6,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A source tree in a tar archive: unpacked, removed, cloned and copied by the tools people use. */
+/** A source tree in a tar archive: unpacked, removed, cloned, copied and searched. */
 final class TreeWorkload {
   private final Path archive;
-  private final Path directory;
+  private final Target target;
 
-  TreeWorkload(Path archive, Path directory) {
+  TreeWorkload(Path archive, Target target) {
     this.archive = archive;
-    this.directory = directory;
+    this.target = target;
   }
 
   void run(Report report) throws IOException, InterruptedException {
-    Files.createDirectories(directory);
-    String tree = directory.toString();
+    String tree = Files.createDirectories(target.directory().resolve("tree")).toString();
     timed("tar_x", report, "tar", "-xf", archive.toString(), "-C", tree);
     timed("rm_rf", report, "rm", "-rf", tree);
     String origin = Files.createTempDirectory("mount-bench").toString();
@@ -27,6 +26,11 @@ final class TreeWorkload {
       timed("git_clone", report, "git", "clone", "-q", "--no-hardlinks", origin, tree);
       timed("git_status", report, "git", "-C", tree, "status", "--short");
       timed("cp_r", report, "cp", "-r", tree, tree + ".copy");
+      target.makeCold();
+      timed("find_cold", report, "find", tree + ".copy", "-name", "no such name");
+      // Exit status 1 means that nothing matched.
+      String grep = "grep -r --exclude-dir=.git 'no such text' \"$0\"; test $? -le 1";
+      timed("grep_r_cold", report, "sh", "-c", grep, tree);
     } finally {
       Target.run(List.of("rm", "-rf", origin, tree, tree + ".copy"));
     }
