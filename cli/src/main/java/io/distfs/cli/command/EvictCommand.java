@@ -2,8 +2,6 @@ package io.distfs.cli.command;
 
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.InspectClient;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.SessionInfo;
@@ -11,7 +9,6 @@ import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,12 +26,6 @@ import picocli.CommandLine.ParentCommand;
     })
 final class EvictCommand implements Callable<Integer> {
   private static final Duration POLL_PAUSE = Duration.ofMillis(400);
-
-  /** Longer than an election. */
-  private static final Duration LEADERLESS_MAX = Duration.ofMinutes(1);
-
-  private static final Set<Errno> TRANSIENT =
-      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
 
   @ParentCommand private MountsCommand parent = new MountsCommand();
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -83,20 +74,8 @@ final class EvictCommand implements Callable<Integer> {
 
   private static void awaitEnd(InspectClient client, SessionId session)
       throws InterruptedException {
-    long respondedNanos = System.nanoTime();
-    while (true) {
+    do {
       Thread.sleep(POLL_PAUSE);
-      try {
-        if (client.evict(session)) {
-          return;
-        }
-        respondedNanos = System.nanoTime();
-      } catch (FsException e) {
-        if (!TRANSIENT.contains(e.errno())
-            || System.nanoTime() - respondedNanos > LEADERLESS_MAX.toNanos()) {
-          throw e;
-        }
-      }
-    }
+    } while (!LeaderRetry.acrossFailover(() -> client.evict(session)));
   }
 }

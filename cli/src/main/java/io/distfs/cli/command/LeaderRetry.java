@@ -6,6 +6,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.ServerRequest;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -19,12 +20,21 @@ final class LeaderRetry {
   private LeaderRetry() {}
 
   static <T> T get(Supplier<T> request) throws InterruptedException {
+    return retry(Set.of(Errno.EAGAIN), request);
+  }
+
+  /** Also repeats it while no leader responds, for a command that has reached one before. */
+  static <T> T acrossFailover(Supplier<T> request) throws InterruptedException {
+    return retry(Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT), request);
+  }
+
+  private static <T> T retry(Set<Errno> retried, Supplier<T> request) throws InterruptedException {
     long began = System.nanoTime();
     while (true) {
       try {
         return request.get();
       } catch (FsException e) {
-        if (e.errno() != Errno.EAGAIN || System.nanoTime() - began > LIMIT.toNanos()) {
+        if (!retried.contains(e.errno()) || System.nanoTime() - began > LIMIT.toNanos()) {
           throw e;
         }
       }
