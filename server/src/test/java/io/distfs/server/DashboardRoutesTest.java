@@ -68,7 +68,7 @@ class DashboardRoutesTest {
   /** The JSON without quotes and white space. */
   private static String overview(EmbeddedServer server, boolean isPrivileged) {
     Route route = Objects.requireNonNull(server.routes().get("/api/overview"));
-    byte[] body = route.get(new WebRequest(Map.of(), () -> isPrivileged)).body().toByteArray();
+    byte[] body = route.get(new WebRequest(() -> isPrivileged)).body().toByteArray();
     return new String(body, StandardCharsets.UTF_8).replaceAll("[\"\\s]", "");
   }
 }

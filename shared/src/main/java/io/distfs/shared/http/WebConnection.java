@@ -92,8 +92,7 @@ final class WebConnection extends SimpleChannelInboundHandler<HttpObject> {
     InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
     InetSocketAddress local = (InetSocketAddress) channel.localAddress();
     WebRequest accepted =
-        new WebRequest(
-            url.parameters(), () -> policy.hasToken() || ServerTrust.own().ownsPeer(peer, local));
+        new WebRequest(() -> policy.hasToken() || ServerTrust.own().ownsPeer(peer, local));
     if (!workers.tryAcquire()) {
       return WebResponse.text(HttpURLConnection.HTTP_UNAVAILABLE, "too many requests in progress");
     }
