@@ -12,7 +12,6 @@ import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.wire.DirectoryAttribute;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,6 @@ import picocli.CommandLine.Parameters;
       "  trash=DAYSd                Keep removed files in /.trash. Inherited."
     })
 final class SetCommand implements Callable<Integer> {
-  /** Mounts cache the settings for new data this long. */
-  private static final Duration CACHED = Duration.ofSeconds(1);
 
   @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
   private Path path = Path.of(".");
@@ -58,15 +55,17 @@ final class SetCommand implements Callable<Integer> {
     }
     MountedDirectory directory = MountedDirectory.of(path);
     SettingsView view;
+    long changedNanos;
     try (AdminSession session = new AdminSession(options.servers(directory.path()), "distfs set")) {
       change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
+      changedNanos = System.nanoTime();
       new UsageRequests(session, options).awaitEnforced(values);
       view =
           new SettingsView(
               DirectoryAttribute.describe(directory.inode(), session.metadata()::query));
     }
-    if (values.containsKey(Setting.COMPRESSION) || values.containsKey(Setting.DEDUP)) {
-      Thread.sleep(CACHED);
+    if (values.keySet().stream().anyMatch(Setting::isCachedByMounts)) {
+      Thread.sleep(Setting.CACHE_TIME.minusNanos(System.nanoTime() - changedNanos));
     }
     if (values.getOrDefault(Setting.COMPRESSION, Setting.OFF) > Setting.OFF) {
       options.tell(

@@ -7,9 +7,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.EffectiveSettings;
+import io.distfs.shared.setting.Setting;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@code distfs set} waits out. Thread-safe; blocks its caller.
  */
 final class SettingsCache {
-  private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final long AGE_NANOS_MAX = Setting.CACHE_TIME.toNanos();
   private static final int ENTRIES_MAX = 1024;
 
   private final FileParts parts;

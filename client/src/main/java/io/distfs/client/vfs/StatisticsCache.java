@@ -9,6 +9,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.setting.Setting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * inodes, unless the filesystem keeps usage. Thread-safe.
  */
 final class StatisticsCache {
-  private static final long AGE_NANOS_MAX = 1_000_000_000L;
+  private static final long AGE_NANOS_MAX = Setting.CACHE_TIME.toNanos();
 
   /** Servers that know no quotas may have been upgraded by then. */
   private static final long UNSUPPORTED_NANOS = 30 * AGE_NANOS_MAX;

@@ -1,5 +1,6 @@
 package io.distfs.shared.setting;
 
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ public enum Setting {
 
   /** In a change only: removes the setting. */
   public static final long INHERIT = -1;
+
+  /** How long a mount caches what depends on settings: how to store new data, and statfs. */
+  public static final Duration CACHE_TIME = Duration.ofSeconds(1);
 
   private final int tag;
   private final String key;
@@ -49,6 +53,14 @@ public enum Setting {
   /** Whether the nearest directory that sets it decides for those below. */
   public boolean isInherited() {
     return inherited;
+  }
+
+  /** Whether mounts may use its old value for {@link #CACHE_TIME} after a change. */
+  public boolean isCachedByMounts() {
+    return switch (this) {
+      case COMPRESSION, DEDUP, QUOTA, QUOTA_FILES -> true;
+      case SNAPSHOTS, TRASH -> false;
+    };
   }
 
   /** Whether the setting can have this value. */
