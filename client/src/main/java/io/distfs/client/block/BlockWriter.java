@@ -20,6 +20,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -93,9 +94,11 @@ final class BlockWriter {
     while (true) {
       ClusterMap map = maps.get();
       BlockId block = session.nextBlock();
+      List<ServerId> targets;
       List<ServerId> chain;
       try {
-        chain = targets(map, block, full);
+        targets = targets(map, block, full);
+        chain = localFirst(map, targets);
       } catch (RuntimeException | Error e) {
         session.retire(block); // grants are closed in order: one left open would end them all
         throw e;
@@ -112,7 +115,8 @@ final class BlockWriter {
               block,
               data.bytes(),
               new Crc32c().ofChecksums(job.checksums),
-              reply.forced(),
+              // In ring order, which spreads readers over the servers.
+              targets.stream().filter(reply.forced()::contains).toList(),
               map.replicas());
         }
         failure =
@@ -195,6 +199,13 @@ final class BlockWriter {
       throw new FsException(Errno.ENOSPC, "every server is full");
     }
     return any;
+  }
+
+  /** A chain that reached this machine's server later would cross the network once more. */
+  private List<ServerId> localFirst(ClusterMap map, List<ServerId> targets) {
+    return targets.stream()
+        .sorted(Comparator.comparing(server -> !calls.uplink().isLocal(address(map, server))))
+        .toList();
   }
 
   private boolean suffices(ClusterMap map, int forced, Set<ServerId> full) {

@@ -104,12 +104,19 @@ final class BufferedFiles {
     Map<OpenInode, Long> errorsBefore = new HashMap<>();
     files.forEach(file -> errorsBefore.put(file, file.errors().now()));
     Set<OpenInode> all = errorsBefore.keySet();
+    boolean besideBulk =
+        all.stream().anyMatch(file -> file != own && file.isBuffered() && !file.isSmall());
+    boolean isSmall =
+        own != null && own.content().dirtyBytes() <= parts.settings().inlineBytesMax();
     all.forEach(OpenInode::flushSoon);
     Runnable wait = () -> all.forEach(OpenInode::awaitBatches);
     if (all.stream().anyMatch(file -> file != own && file.isBuffered())) {
       pace.hurryFor(wait);
     } else {
       wait.run();
+    }
+    if (isSmall && besideBulk) {
+      pace.smallSyncWaited();
     }
     FsException lost = null;
     for (Map.Entry<OpenInode, Long> one : errorsBefore.entrySet()) {

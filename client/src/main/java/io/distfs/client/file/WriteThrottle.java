@@ -2,8 +2,10 @@ package io.distfs.client.file;
 
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.FlushBatch;
+import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +20,13 @@ final class WriteThrottle {
   private final FileParts parts;
   private final ChunkPool pool;
   private final BufferedFiles buffered;
+  private final LinkProbe link;
 
   WriteThrottle(FileParts parts, ChunkPool pool, BufferedFiles buffered) {
     this.parts = parts;
     this.pool = pool;
     this.buffered = buffered;
+    this.link = new LinkProbe(parts);
   }
 
   /** Returns when the dirty bytes fit the window, all earlier ones are gone, or uploads stall. */
@@ -35,7 +39,7 @@ final class WriteThrottle {
       }
       buffered.flushSoon();
       if (!fitsAfterBatches(now)) {
-        parts.metadata().awaitDirty(parts.behind().push(), "commit of earlier writes");
+        await(parts.behind().push(), "commit of earlier writes");
       }
     } catch (FsException e) {
       if (e.errno() != Errno.ETIMEDOUT) {
@@ -52,13 +56,25 @@ final class WriteThrottle {
       if (oldest == null) {
         return false;
       }
-      parts.metadata().awaitDirty(oldest.over(), "earlier writes");
+      await(oldest.over(), "earlier writes");
     }
     return true;
   }
 
+  private void await(CompletableFuture<Void> upload, String what) {
+    if (!fits(parts.metadata().uplink().outageWindowBytes()) || !link.isDownDuring(upload)) {
+      parts.metadata().awaitDirty(upload, what);
+    }
+  }
+
   private boolean fits() {
-    long left = parts.metadata().uplink().windowBytes() - parts.behind().queuedBytes();
+    Uplink uplink = parts.metadata().uplink();
+    return fits(link.isDown() ? uplink.outageWindowBytes() : uplink.windowBytes());
+  }
+
+  private boolean fits(long windowBytes) {
+    long left =
+        Math.min(windowBytes, parts.behind().pace().mountBytesMax()) - parts.behind().queuedBytes();
     return pool.usedBytes() <= left || buffered.bytes() <= left; // the first is a cheap upper bound
   }
 }

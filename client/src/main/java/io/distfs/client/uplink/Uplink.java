@@ -1,6 +1,7 @@
 package io.distfs.client.uplink;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.transport.LinkMonitor;
@@ -52,6 +53,26 @@ public final class Uplink {
     this.link = link;
     this.nanoClock = nanoClock;
     this.deliveredNanos = nanoClock.getAsLong() - IDLE_NANOS;
+  }
+
+  /** Whether a server is known to be on this machine, so that uploads to it use no link. */
+  public boolean isLocal(HostPort server) {
+    return link.isLocal(server);
+  }
+
+  /** As {@link #windowBytes}, while the link is down. */
+  public long outageWindowBytes() {
+    lock.lock();
+    try {
+      return window.outageBytes();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether an upload has made progress in the recent past. */
+  public boolean hasMovedWithin(Duration past) {
+    return nanoClock.getAsLong() - progressNanos() < past.toNanos();
   }
 
   /** How many acknowledged bytes may be undelivered now. */

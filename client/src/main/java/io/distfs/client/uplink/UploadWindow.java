@@ -24,10 +24,21 @@ final class UploadWindow {
   /** Traffic shapers pass a short burst at full speed, so one sample is trusted only this far. */
   private static final int GROWTH_MAX = 8;
 
+  /**
+   * Lets a short job finish during an outage, when holding it back would deliver nothing sooner.
+   */
+  static final long OUTAGE_BYTES = 3L * Extent.BLOCK_BYTES_MAX;
+
   private long bytes = Long.MAX_VALUE;
+  private boolean linkWasLimit;
 
   long bytes() {
     return bytes;
+  }
+
+  /** The window while the link is down. One that is known to be slow will be slow afterwards. */
+  long outageBytes() {
+    return linkWasLimit || bytes < INITIAL_BYTES ? bytes : Math.max(bytes, OUTAGE_BYTES);
   }
 
   /** Forgets what may no longer be true. Within one machine there is no link to probe. */
@@ -47,5 +58,6 @@ final class UploadWindow {
     long floor =
         elapsedNanos <= TARGET_NANOS ? bytes : linkLimited ? BYTES_MIN : SLOW_SERVER_BYTES_MIN;
     bytes = Math.min(trusted, Math.max(floor, measured));
+    linkWasLimit = bytes < OUTAGE_BYTES && (linkLimited || linkWasLimit);
   }
 }

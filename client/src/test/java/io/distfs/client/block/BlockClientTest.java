@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +63,27 @@ final class BlockClientTest {
     try (Payload payload = Payload.of(ByteBuffer.allocate(bytes))) {
       return through.write(metadata.session(), payload, HINT);
     }
+  }
+
+  @Test
+  void chainStartsOnThisMachineAndReplicasKeepTheirOrder() {
+    cluster.link.connected(cluster.addresses().getLast(), true);
+    List<List<ServerId>> forwardedTo = new CopyOnWriteArrayList<>();
+    cluster.faults =
+        message -> {
+          if (message instanceof BlockPiece piece) {
+            forwardedTo.add(piece.chain());
+          }
+          return FakeCluster.Fault.NONE;
+        };
+
+    for (int i = 0; i < 3; i++) {
+      BlockInfo block = write(10_000);
+      assertThat(block.servers())
+          .isEqualTo(FakeCluster.placement().choose(cluster.map(), block.block(), 3, _ -> true));
+    }
+
+    assertThat(forwardedTo).hasSize(3).noneMatch(rest -> rest.contains(new ServerId(3)));
   }
 
   @Test

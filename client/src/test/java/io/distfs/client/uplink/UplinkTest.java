@@ -73,6 +73,21 @@ class UplinkTest {
   }
 
   @Test
+  void outageWidensTheWindowUnlessTheLinkWasSlow() {
+    link.connectedRemotely();
+    assertThat(uplink.windowBytes()).isLessThan(uplink.outageWindowBytes());
+
+    sendWindows(3, 2 << 20);
+    upload(20_000, SECOND / 100, false, true);
+    assertThat(uplink.outageWindowBytes()).isEqualTo(uplink.windowBytes());
+
+    sendWindows(3, 100 << 20);
+    now += Uplink.IDLE_NANOS;
+    assertThat(uplink.windowBytes()).isEqualTo(UploadWindow.INITIAL_BYTES);
+    assertThat(uplink.outageWindowBytes()).isEqualTo(UploadWindow.OUTAGE_BYTES);
+  }
+
+  @Test
   void slowDisksDoNotCollapseTheWindow() {
     upload(100_000, 3 * SECOND, false, true);
     assertThat(uplink.windowBytes()).isEqualTo(UploadWindow.SLOW_SERVER_BYTES_MIN);

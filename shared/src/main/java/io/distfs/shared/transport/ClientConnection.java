@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.HashedWheelTimer;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -213,6 +214,10 @@ final class ClientConnection implements Greeter.Listener {
     open.config().setWriteBufferWaterMark(WRITE_BUFFER);
     if (open.pipeline().get(SslHandler.class) != null) {
       link.connectedRemotely();
+    }
+    if (open.localAddress() instanceof InetSocketAddress near
+        && open.remoteAddress() instanceof InetSocketAddress far) {
+      link.connected(to, near.getAddress().equals(far.getAddress()));
     }
     sendWaiting();
   }

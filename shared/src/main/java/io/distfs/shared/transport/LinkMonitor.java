@@ -1,7 +1,12 @@
 package io.distfs.shared.transport;
 
+import io.distfs.shared.cluster.HostPort;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /** What the connections of one client have observed about its network link. Thread-safe. */
 public final class LinkMonitor {
+  private final Set<HostPort> localPeers = ConcurrentHashMap.newKeySet();
   private volatile boolean remote;
   private volatile long backlogNanos = System.nanoTime();
 
@@ -13,6 +18,16 @@ public final class LinkMonitor {
   /** Records a connection to another machine. */
   public void connectedRemotely() {
     remote = true;
+  }
+
+  /** Whether the last connection to this peer stayed within the machine. */
+  public boolean isLocal(HostPort peer) {
+    return localPeers.contains(peer);
+  }
+
+  /** Records whether a connection stays within the machine. */
+  public void connected(HostPort peer, boolean local) {
+    boolean _ = local ? localPeers.add(peer) : localPeers.remove(peer);
   }
 
   /** When outgoing bytes were last seen queued and moving, by {@link System#nanoTime}. */
