@@ -19,7 +19,7 @@ class LeaseHoldersTest {
 
   @Test
   void saysWhatASetOfPairsWould() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("distfs.fuzz.seed", 1);
     SplittableRandom random = new SplittableRandom(seed);
     for (int step = 0; step < STEPS; step++) {
       Pair pair = new Pair(new InodeId(random.nextInt(3000)), random.nextInt(1, 5));

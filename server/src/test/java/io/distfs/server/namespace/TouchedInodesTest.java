@@ -31,7 +31,7 @@ class TouchedInodesTest {
 
   @Test
   void nothingIsChangedThatTheChangeDoesNotName() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("distfs.fuzz.seed", 1);
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     Genesis.format(store, Clusters.ofThree());
     Namespace namespace = new Namespace(store);

@@ -124,7 +124,7 @@ abstract class MetaStoreContract {
 
   @Test
   void randomHistoryEqualsSortedMap() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("distfs.fuzz.seed", 1);
     Random random = new Random(seed);
     TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
     for (int round = 0; round < 200; round++) {

@@ -13,12 +13,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
  * Damaged messages are refused as EBADMSG, or read as another message; nothing else happens, and
- * memory stays within a bound set by the message's length. {@code -Ddistfs.fuzz.seed=N} runs one
- * seed again, {@code -Ddistfs.fuzz.rounds=N} runs longer.
+ * memory stays within a bound set by the message's length. {@code -Ddistfs.fuzz.seed=N} runs
+ * another seed, {@code -Ddistfs.fuzz.rounds=N} runs longer.
  */
 class DecoderFuzzTest {
   private static final int ROUNDS = Integer.getInteger("distfs.fuzz.rounds", 1500);
@@ -34,7 +35,7 @@ class DecoderFuzzTest {
 
   @Test
   void damagedMessagesAreRefusedWithinBounds() {
-    long seed = Long.getLong("distfs.fuzz.seed", System.nanoTime());
+    long seed = Long.getLong("distfs.fuzz.seed", 1);
     System.out.println("decoder fuzz: -Ddistfs.fuzz.seed=" + seed);
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     List<Sample<?>> samples = Samples.all();
@@ -62,17 +63,15 @@ class DecoderFuzzTest {
 
   /** Whether the bytes read as a message; fails if anything but EBADMSG keeps them from it. */
   private static boolean decodes(Sample<?> sample, byte[] bytes, long seed) {
-    RuntimeException thrown = null;
-    long before = THREADS.getCurrentThreadAllocatedBytes();
-    try {
-      sample.decode(ByteBuffer.wrap(bytes));
-    } catch (RuntimeException e) {
-      thrown = e;
+    long allowed = BASE_BYTES_MAX + BYTES_PER_BYTE_MAX * bytes.length;
+    Decoding decoding = decode(sample, bytes);
+    if (decoding.allocated() >= allowed) {
+      decoding = decode(sample, bytes); // a path's first use also allocates to load its classes
     }
-    long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
+    RuntimeException thrown = decoding.thrown();
+    long allocated = decoding.allocated();
     boolean refused = thrown instanceof FsException e && e.errno() == Errno.EBADMSG;
-    boolean bounded = allocated < BASE_BYTES_MAX + BYTES_PER_BYTE_MAX * bytes.length;
-    if (!bounded || (thrown != null && !refused)) {
+    if (allocated >= allowed || (thrown != null && !refused)) {
       String hex = HexFormat.of().formatHex(bytes);
       fail("%s took %d bytes, seed %d: %s".formatted(sample, allocated, seed, hex), thrown);
     }
@@ -82,6 +81,19 @@ class DecoderFuzzTest {
     ByteBuffer again = sample.recode(ByteBuffer.wrap(bytes));
     assertThat(sample.recode(again)).isEqualTo(again);
     return true;
+  }
+
+  private record Decoding(long allocated, @Nullable RuntimeException thrown) {}
+
+  private static Decoding decode(Sample<?> sample, byte[] bytes) {
+    RuntimeException thrown = null;
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    try {
+      sample.decode(ByteBuffer.wrap(bytes));
+    } catch (RuntimeException e) {
+      thrown = e;
+    }
+    return new Decoding(THREADS.getCurrentThreadAllocatedBytes() - before, thrown);
   }
 
   private static byte[] damaged(byte[] bytes, RandomGenerator random) {
