@@ -196,7 +196,7 @@ public final class CommittedContent {
 
   /** Inline bytes the file will have beside these ranges. */
   public long inlineBytesBeside(List<Ranges.Range> ranges) {
-    if (map == null || !map.inlineIsComplete()) {
+    if (map == null || !knowsAllInline()) {
       return attributes == null ? InlineSegment.BYTES_MAX : attributes.content().inlineBytes();
     }
     long beside = 0;
@@ -213,9 +213,15 @@ public final class CommittedContent {
 
   /** All inline segments if they are all known, else none. */
   public Inline knownInline() {
-    return map != null && map.inlineIsComplete()
+    return map != null && knowsAllInline()
         ? new Inline(map.version(), List.copyOf(map.inline()))
         : new Inline(-1, List.of());
+  }
+
+  private boolean knowsAllInline() {
+    return map != null
+        && (map.complete()
+            || (attributes != null && attributes.content().inlineBytes() == map.inlineBytes()));
   }
 
   /** The map if it is exactly one change behind; dropped if it is more. */

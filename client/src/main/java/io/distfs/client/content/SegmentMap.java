@@ -39,7 +39,6 @@ final class SegmentMap {
   private long version;
   private long inlineBytes;
   private int framesMax;
-  private boolean inlineComplete;
 
   /** Nothing known of content of that version. */
   SegmentMap(long version) {
@@ -59,7 +58,6 @@ final class SegmentMap {
   SegmentMap inlineOnly() {
     SegmentMap small = new SegmentMap(version);
     inline.values().forEach(small::put);
-    small.inlineComplete = inlineIsComplete();
     return small;
   }
 
@@ -126,9 +124,9 @@ final class SegmentMap {
     return known.covers(0, Long.MAX_VALUE);
   }
 
-  /** Whether all inline data is known. */
-  boolean inlineIsComplete() {
-    return inlineComplete || complete();
+  /** Size of the known inline segments. */
+  long inlineBytes() {
+    return inlineBytes;
   }
 
   /** Whether there is more than is worth keeping. */

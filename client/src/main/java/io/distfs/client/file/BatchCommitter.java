@@ -26,19 +26,27 @@ final class BatchCommitter {
   private final FileParts parts;
   private final WriteCommands commands;
   private final InlineBudget budget;
+  private final InlineRelocator relocator;
   private final BlockUpload blocks;
   private final InlineRoom inlineRoom;
 
-  BatchCommitter(FileParts parts, SpaceWait space, RoomGate room, RetainedBlocks retained) {
+  BatchCommitter(
+      FileParts parts,
+      SpaceWait space,
+      RoomGate room,
+      RetainedBlocks retained,
+      InlineRelocator relocator) {
+    this.relocator = relocator;
     this.parts = parts;
     this.commands = new WriteCommands(parts, retained);
-    this.budget = new InlineBudget(parts, commands);
+    this.budget = new InlineBudget(parts, commands, relocator);
     this.blocks = new BlockUpload(parts, space, room);
     this.inlineRoom = new InlineRoom(parts.clock());
   }
 
   /** Makes a dirty change of a batch if that takes no wait; else nothing happens. */
   boolean commitAtOnce(FileContent file, FlushBatch batch) {
+    relocator.queueUploaded(file);
     return batch.turn().isDone() && isSmall(batch) && commands.writeAtOnce(file, batch);
   }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContentAhead {
   /** So many segments a change may cut however full its entry of the log is. */
-  private static final int CUTS_MAX = 64;
+  static final int CUTS_MAX = 64;
 
   private final FileParts parts;
   private final WriteBehind behind;

@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
@@ -59,6 +60,7 @@ public final class Files {
   private final Unsaved unsaved = new Unsaved();
   private final SpaceWait space;
   private final RoomGate room;
+  private final InlineRelocator relocator;
   private final BufferedFiles buffered;
   private final WriteThrottle throttle;
   private final CloseBarrier closed;
@@ -80,9 +82,14 @@ public final class Files {
     this.throttle = new WriteThrottle(parts, pool, buffered);
     this.closed = new CloseBarrier(parts.metadata());
     this.room = new RoomGate(parts);
+    this.relocator = new InlineRelocator(parts);
     var shared =
         new OpenInode.Shared(
-            parts, pool, new BatchCommitter(parts, space, room, rescue.blocks()), buffered, rescue);
+            parts,
+            pool,
+            new BatchCommitter(parts, space, room, rescue.blocks(), relocator),
+            buffered,
+            rescue);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
@@ -269,6 +276,8 @@ public final class Files {
       descriptor.file().flush();
     }
     reportLosses(descriptor.inode(), descriptor::reportErrors);
+    OpenInode file = descriptor.file();
+    relocator.afterSync(file.content(), () -> open.find(file.inode()) == file);
   }
 
   /** Ends an fsync(2): one call consumes the inode's own loss together with the other errors. */
@@ -496,6 +505,22 @@ public final class Files {
         opens.letGo(one.inode());
       }
     }
+  }
+
+  /**
+   * Internal: takes the outcome of a write-behind change.
+   *
+   * @return whether it only relocated bytes, so that its failure loses nothing
+   */
+  public boolean endRelocation(Foreseen change, boolean failed) {
+    boolean isRelocation = relocator.ended(change.mutation());
+    if (isRelocation && failed) {
+      InodeId inode = change.subject().inode();
+      open.acquire(inode).content().told(CommittedContent::forget);
+      parts.metadata().ownContents().forget(inode);
+      opens.letGo(inode);
+    }
+    return isRelocation;
   }
 
   /** Dirty changes are lost, a line each. */

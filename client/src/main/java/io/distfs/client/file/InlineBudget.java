@@ -1,6 +1,5 @@
 package io.distfs.client.file;
 
-import io.distfs.client.block.BlockFormat;
 import io.distfs.client.content.CommittedContent;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
@@ -9,66 +8,96 @@ import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.Payload;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.distfs.shared.message.Query;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bytes that one file may have inside the metadata. A file that grows by small appends uses
  * them up again and again: what is there then moves into one block, as a compare-and-swap on the
- * content's version, so that the next appends are single commits again. Thread-safe; blocks its
- * caller.
+ * content's version, so that the next appends are single commits again. {@link InlineRelocator}
+ * usually does that ahead of need. Thread-safe; blocks its caller.
  */
 final class InlineBudget {
+  private static final Logger LOG = LoggerFactory.getLogger(InlineBudget.class);
+
+  /** After a failed query for inline segments, which older servers do not know. */
+  private static final long QUERY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /** Appends up to this size are worth moving older inline data out of their way. */
   private static final int RELOCATE_FOR_BYTES_MAX = 32 << 10;
 
   private final FileParts parts;
   private final WriteCommands commands;
-  private final SettingsCache settings;
+  private final InlineRelocator relocator;
+  private volatile long nextQueryNanos;
 
-  InlineBudget(FileParts parts, WriteCommands commands) {
+  InlineBudget(FileParts parts, WriteCommands commands, InlineRelocator relocator) {
     this.parts = parts;
     this.commands = commands;
-    this.settings = new SettingsCache(parts);
+    this.relocator = relocator;
+    this.nextQueryNanos = parts.clock().nanos();
   }
 
   /** Whether the file has room for the batch, maybe made just now. */
   boolean makeRoom(FileContent file, FlushBatch batch) {
-    List<Ranges.Range> replaced = batch.isAppend() ? List.of() : batch.ranges();
-    long beside = file.ask(known -> known.inlineBytesBeside(replaced));
-    if (beside + batch.bytes() <= InlineSegment.BYTES_MAX) {
+    relocator.queueUploaded(file);
+    if (!hasRoom(file, batch)) {
+      relocator.finish(file);
+    }
+    if (hasRoom(file, batch)) {
       return true;
     }
+    if (batch.bytes() > RELOCATE_FOR_BYTES_MAX) {
+      return false;
+    }
     CommittedContent.Inline inline = file.ask(CommittedContent::knownInline);
-    return batch.bytes() <= RELOCATE_FOR_BYTES_MAX
-        && !inline.segments().isEmpty()
-        && relocate(file, batch, inline);
+    if (inline.segments().isEmpty()) {
+      inline = fetchInline(file).orElse(inline);
+    }
+    return !inline.segments().isEmpty() && relocate(file, batch, inline);
+  }
+
+  private static boolean hasRoom(FileContent file, FlushBatch batch) {
+    List<Ranges.Range> replaced = batch.isAppend() ? List.of() : batch.ranges();
+    return file.ask(known -> known.inlineBytesBeside(replaced)) + batch.bytes()
+        <= InlineSegment.BYTES_MAX;
+  }
+
+  /** Only under a write lease: among several writers the response would be stale at once. */
+  private Optional<CommittedContent.Inline> fetchInline(FileContent file) {
+    if (!parts.behind().leases().isHeld(file.inode())
+        || parts.clock().nanos() - nextQueryNanos < 0) {
+      return Optional.empty();
+    }
+    try {
+      FileMap map =
+          ((Answer.Map) parts.metadata().query(new Query.GetInlineData(file.inode()))).map();
+      file.told(known -> known.learned(map, 0));
+      return Optional.of(
+          new CommittedContent.Inline(
+              map.attributes().content().version(),
+              map.segments().stream().map(InlineSegment.class::cast).toList()));
+    } catch (FsException e) {
+      LOG.debug("inline data of inode {} stays unknown: {}", file.inode(), e.getMessage());
+      nextQueryNanos = parts.clock().nanos() + QUERY_PAUSE_NANOS;
+      return Optional.empty(); // the batch goes into a block
+    }
   }
 
   private boolean relocate(FileContent file, FlushBatch batch, CommittedContent.Inline known) {
     MetaSession session = batch.session();
-    int count = Math.min(known.segments().size(), Mutation.SEGMENTS_MAX);
-    List<ByteBuffer> views = new ArrayList<>();
-    Ranges ranges = new Ranges();
-    for (InlineSegment segment : known.segments().subList(0, count)) {
-      views.add(segment.data().asBuffer());
-      ranges.add(segment.offset(), segment.end());
-    }
-    BlockInfo block;
-    try (Payload payload = Payload.of(views.toArray(ByteBuffer[]::new))) {
-      var hint = parts.hint(file.inode(), known.segments().getFirst().offset());
-      block =
-          parts
-              .blocks()
-              .write(
-                  session,
-                  payload,
-                  hint,
-                  new BlockFormat(BlockFormat.of(settings.of(file)).codec(), false));
+    InlineCopy copy;
+    try {
+      copy = relocator.copy(file, session, known.segments());
     } catch (FsException e) {
       // No room to move old data to: what is to be written now may still have its own.
       if (e.errno() == Errno.ENOSPC || (batch.isPatient() && e.errno() == Errno.ETIMEDOUT)) {
@@ -76,7 +105,8 @@ final class InlineBudget {
       }
       throw e;
     }
-    var extents = FlushBatch.extents(ranges.within(0, Long.MAX_VALUE), 0, block);
+    BlockInfo block = copy.block();
+    List<Segment> extents = InlineCopy.merged(copy.replacing(known.segments()));
     try {
       commands.move(
           file,

@@ -50,7 +50,12 @@ public final class DirtyOutcomes {
 
   /** See {@link WriteBehind.Owner#ended}. */
   public void ended(Foreseen change, Outcome outcome) {
-    if (outcome.errno() != Errno.OK) {
+    boolean failed = outcome.errno() != Errno.OK;
+    if (files.endRelocation(change, failed) && failed) {
+      cache.invalidateLost(change);
+      return;
+    }
+    if (failed) {
       if (outcome.errno() != Errno.EIO) {
         LOG.error("an acknowledged change was rejected with {}: {}", outcome.errno(), change);
       }

@@ -21,6 +21,14 @@ public final class NewContent {
     return changed(known, Math.max(known.size(), segments.getLast().end()), content, mtime, now);
   }
 
+  /** The attributes after so many inline bytes were replaced by equal ones in a block. */
+  public static Attributes relocated(Attributes known, int bytes) {
+    Attributes.Content old = known.content();
+    var content =
+        new Attributes.Content(old.allocatedBytes(), old.inlineBytes() - bytes, old.version());
+    return changed(known, known.size(), content, known.times().mtime(), known.times().ctime());
+  }
+
   /** The attributes after truncate(2), which cuts these segments. */
   public static Attributes resized(Attributes known, List<Segment> old, long size, Timestamp now) {
     return changed(known, size, without(known.content(), old, size, Long.MAX_VALUE), now, now);
