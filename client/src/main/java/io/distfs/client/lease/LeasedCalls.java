@@ -70,6 +70,9 @@ public final class LeasedCalls implements MetaCalls {
   /** The servers are asked only about what they know all of. */
   @Override
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
+    if (query instanceof Query.Prefetch prefetch) {
+      return prefetch(to, prefetch, deadline);
+    }
     if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
       // So who makes or removes files does not wait for a commit with each other name there.
       Query alone = new Query.Lookup(lookup.base(), lookup.names(), 0);
@@ -83,6 +86,26 @@ public final class LeasedCalls implements MetaCalls {
     return writes.isAhead(Told.asked(query))
         ? askAfterCommit(to, query, deadline)
         : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, deadline));
+  }
+
+  /** A prefetch is not worth a commit: it omits what is dirty when it leaves or returns. */
+  private CompletableFuture<Answer> prefetch(HostPort to, Query.Prefetch query, Duration deadline) {
+    List<InodeId> clean = query.inodes().stream().filter(this::isClean).toList();
+    if (clean.isEmpty()) {
+      return CompletableFuture.completedFuture(new Answer.Refused(Errno.EBUSY));
+    }
+    Query sent =
+        switch (query) {
+          case Query.GetFileMaps _ -> new Query.GetFileMaps(clean);
+          case Query.GetListings _ -> new Query.GetListings(clean);
+        };
+    return ask(to, sent, deadline)
+        .thenApply(
+            answer -> answer instanceof Answer.Divisible all ? all.retain(this::isClean) : answer);
+  }
+
+  private boolean isClean(InodeId inode) {
+    return !writes.isAhead(List.of(inode));
   }
 
   /** Of a dirty directory the name is worth more at once than its neighbours after a commit. */

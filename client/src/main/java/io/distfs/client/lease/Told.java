@@ -38,6 +38,7 @@ final class Told {
       case Query.ReadDirectory read -> told.add(read.directory());
       case Query.AfterNextChange next -> told.add(next.read().directory());
       case Query.ReadDirectories read -> told.addAll(read.directories());
+      case Query.Prefetch prefetch -> told.addAll(prefetch.inodes());
       case Query.ReadLink read -> told.add(read.inode());
       case Query.GetXattr get -> told.add(get.inode());
       case Query.ListXattrs list -> told.add(list.inode());
@@ -61,7 +62,7 @@ final class Told {
   /** By the answer to a question. */
   static Set<InodeId> by(Query query, Answer answer) {
     // Of those that are left over it tells nothing, and their leases stay.
-    Set<InodeId> told = answer instanceof Answer.Listings ? new HashSet<>() : about(query);
+    Set<InodeId> told = answer instanceof Answer.Divisible ? new HashSet<>() : about(query);
     switch (answer) {
       case Answer.Chain chain -> {
         chain.steps().forEach(step -> told.add(step.inode()));
@@ -69,6 +70,7 @@ final class Told {
       }
       case Answer.Listing listing -> add(told, listing);
       case Answer.Listings all -> all.listings().forEach(listing -> add(told, listing));
+      case Answer.Maps all -> told.addAll(all.inodes());
       case Answer.Refused _,
           Answer.Node _,
           Answer.Bytes _,

@@ -286,6 +286,11 @@ public final class MetadataClient implements AutoCloseable {
     questions.askAhead(query, onAnswer);
   }
 
+  /** Internal: one attempt, which does not wait for a leader. A refusal is returned. */
+  public Answer prefetch(Query.Prefetch query) {
+    return questions.askOnce(query);
+  }
+
   private void noteTimeout(FsException failure, long beganNanos) {
     if (failure.errno() == Errno.ETIMEDOUT) {
       outage.waitedSince(beganNanos);

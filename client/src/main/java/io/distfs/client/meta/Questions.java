@@ -78,6 +78,19 @@ final class Questions {
     }
   }
 
+  /** One attempt at the known leader. Failures are thrown, a refusal is returned. */
+  Answer askOnce(Query query) {
+    HostPort leader = leaders.known();
+    if (leader == null) {
+      throw new FsException(Errno.EHOSTDOWN, "no leader");
+    }
+    try {
+      return Waiting.on(calls.query(leader, query, ATTEMPT_LIMIT), deadline, "query");
+    } catch (NotLeaderException e) {
+      throw new FsException(Errno.EHOSTDOWN, leader + " is not the leader", e);
+    }
+  }
+
   /** One try. Who needs an answer that has not come asks again, and hears of a failure then. */
   void askAhead(Query query, Consumer<Answer> onAnswer) {
     HostPort leader = leaders.known();

@@ -101,6 +101,31 @@ final class DirectoryReader {
     return new Answer.Listings(listings);
   }
 
+  /** Omitted directories count toward the limit too, so that it bounds the work. */
+  static Answer listSmall(Records records, Query.GetListings query) {
+    List<Answer.Listing> listings = new ArrayList<>();
+    int inodes = 0;
+    for (InodeId id : query.inodes()) {
+      Inode directory = records.inode(id);
+      if (directory == null || !directory.isDirectory()) {
+        continue;
+      }
+      List<Dentry> found = behind(records, directory, 0, Query.GetListings.ENTRIES_MAX + 1);
+      inodes += 1 + found.size();
+      if (inodes > Lease.LEASES_MAX) {
+        break;
+      }
+      if (found.size() <= Query.GetListings.ENTRIES_MAX) {
+        List<DirectoryEntry> entries =
+            found.stream().map(one -> entry(records, one, true)).toList();
+        listings.add(
+            new Answer.Listing(
+                directory.attributes(), new InodeId(directory.parent), entries, true));
+      }
+    }
+    return new Answer.Listings(listings);
+  }
+
   private static boolean isDirectory(Records records, InodeId id) {
     Inode inode = records.inode(id);
     return inode != null && inode.isDirectory();

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -27,6 +28,41 @@ final class FileMapReader {
     // A session that was stale may still have it open, and would read the freed part as a hole.
     OrphanRecord orphan = inode.orphanSequence == 0 ? null : records.orphan(inode.orphanSequence);
     Refusal.when(orphan != null && orphan.isLeaving(), Errno.ESTALE);
+    return new Answer.Map(map(records, inode, query, FileMap.SEGMENTS_MAX));
+  }
+
+  /** Omitted maps count toward the limit too, so that it bounds the work. */
+  static Answer readAll(Records records, Query.GetFileMaps query) {
+    List<FileMap> maps = new ArrayList<>();
+    int bytes = 0;
+    for (InodeId id : query.inodes()) {
+      Inode inode = records.inode(id);
+      if (inode == null || inode.orphanSequence != 0 || !(inode.isRegular() || inode.isSymlink())) {
+        continue;
+      }
+      FileMap map = fromStart(records, inode);
+      bytes += map.heapBytes();
+      if (bytes > Query.GetFileMaps.BYTES_MAX) {
+        break;
+      }
+      if (map.end() == Long.MAX_VALUE) {
+        maps.add(map);
+      }
+    }
+    return new Answer.Maps(maps);
+  }
+
+  private static FileMap fromStart(Records records, Inode inode) {
+    if (inode.isSymlink()) {
+      Segment target = new InlineSegment(0, inode.target);
+      return new FileMap(inode.attributes(), List.of(target), List.of(), Long.MAX_VALUE);
+    }
+    Query.GetFileMap whole = new Query.GetFileMap(inode.id, 0, Long.MAX_VALUE, true);
+    return map(records, inode, whole, Query.GetFileMaps.SEGMENTS_MAX);
+  }
+
+  private static FileMap map(
+      Records records, Inode inode, Query.GetFileMap query, int segmentsMax) {
     long end =
         query.offset() > Long.MAX_VALUE - query.length()
             ? Long.MAX_VALUE
@@ -36,7 +72,7 @@ final class FileMapReader {
     if (inode.allocatedBytes > 0) {
       try (SegmentScan scan = new SegmentScan(records.reader(), inode.id, query.offset(), end)) {
         for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
-          if (segments.size() == FileMap.SEGMENTS_MAX) {
+          if (segments.size() == segmentsMax) {
             end = segment.offset();
             break;
           }
@@ -53,8 +89,7 @@ final class FileMapReader {
         }
       }
     }
-    return new Answer.Map(
-        new FileMap(inode.attributes(), segments, distinct(blocks.values()), end));
+    return new FileMap(inode.attributes(), segments, distinct(blocks.values()), end);
   }
 
   /** Reads only the inline table, so the cost does not grow with the file's extents. */

@@ -47,6 +47,8 @@ public final class NamespaceReader {
         case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ChangedDirectories changed -> ChangeReader.read(records.reader(), changed);
+        case Query.GetListings get -> DirectoryReader.listSmall(records, get);
+        case Query.GetFileMaps get -> FileMapReader.readAll(records, get);
         case Query.ReadLink read -> readLink(read);
         case Query.GetXattr get -> getXattr(get);
         case Query.ListXattrs list -> listXattrs(list);

@@ -8,6 +8,7 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
@@ -15,6 +16,7 @@ import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
@@ -30,9 +32,11 @@ import io.distfs.shared.wire.RecallCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Answers sessions that take leases, if this server leads and all servers know leases. {@link
@@ -158,15 +162,22 @@ public final class LeaseService {
     if (query.query() instanceof Query.AfterNextChange) {
       responder.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
     } else {
-      metadata.ask(query, responder, this::withLeases);
+      metadata.ask(query, responder, (answer, told) -> withLeases(query.query(), answer, told));
     }
   }
 
   /** An answer with leases of what it tells. */
-  private ByteBuffer withLeases(Answer answer, Told told) {
+  private ByteBuffer withLeases(Query query, Answer answer, Told told) {
     ChangeGate.Granted granted = desk.granted(told);
+    Answer sent = answer;
+    if (query instanceof Query.Prefetch
+        && answer instanceof Answer.Divisible all
+        && granted.leases().size() < told.inodes().size()) {
+      Set<InodeId> leased = granted.leases().stream().map(Lease::inode).collect(Collectors.toSet());
+      sent = all.retain(leased::contains);
+    }
     return LeaseCodec.encodeAnswer(
-        new LeasedQuery.Reply(granted.generation(), granted.leases(), answer));
+        new LeasedQuery.Reply(granted.generation(), granted.leases(), sent));
   }
 
   /** {@code LEASED_MUTATE}: as {@link MetadataService#mutate}, with leases of what is changed. */

@@ -262,13 +262,19 @@ public final class MetadataService {
    * have no end beside a writer.
    */
   void ask(LeasedQuery asked, Responder responder, Replier replier) {
+    boolean isBold = !asked.sureOf().equals(Generation.NONE);
+    if (asked.query() instanceof Query.Prefetch && !asked.session().equals(SessionId.SYSTEM)) {
+      // No round of recalls: an inode that may be dirty gets no lease, and is omitted for that.
+      ask(asked, responder, replier, 0, isBold);
+      return;
+    }
     int steps =
         switch (asked.query()) {
           case Query.Lookup lookup -> lookup.names().size();
-          case Query.ReadDirectory _, Query.ReadDirectories _ -> 1;
+          case Query.ReadDirectory _, Query.ReadDirectories _, Query.GetListings _ -> 1;
           default -> 0;
         };
-    ask(asked, responder, replier, steps + 1, !asked.sureOf().equals(Generation.NONE));
+    ask(asked, responder, replier, steps + 1, isBold);
   }
 
   /**

@@ -24,6 +24,8 @@ final class ToldInodes {
       case Query.ReadDirectory _ when answer instanceof Answer.Listing listing -> of(listing);
       case Query.AfterNextChange next -> of(next.read(), answer);
       case Query.ReadDirectories _ when answer instanceof Answer.Listings all -> of(all);
+      case Query.GetListings _ when answer instanceof Answer.Listings all -> of(all);
+      case Query.GetFileMaps _ when answer instanceof Answer.Maps all -> Set.copyOf(all.inodes());
       case Query.GetAttributes one -> of(one.inode(), answer);
       case Query.ReadLink one -> of(one.inode(), answer);
       case Query.GetXattr one -> of(one.inode(), answer);
@@ -32,6 +34,7 @@ final class ToldInodes {
       case Query.Lookup _,
           Query.ReadDirectory _,
           Query.ReadDirectories _,
+          Query.Prefetch _,
           Query.RoomFor _,
           Query.ListSnapshots _,
           Query.GetUsage _,

@@ -14,4 +14,9 @@ public record DirectoryEntry(
     FileName name, long cookie, InodeId inode, FileType type, @Nullable Attributes attributes) {
   /** Cookies 0..15 are left to the adapters for "." and "..". */
   public static final long FIRST_COOKIE = 16;
+
+  /** The same entry as a listing without attributes has it. */
+  public DirectoryEntry withoutAttributes() {
+    return new DirectoryEntry(name, cookie, inode, type, null);
+  }
 }

@@ -16,8 +16,26 @@ public record FileMap(
   /** Greatest number of segments in one answer. */
   public static final int SEGMENTS_MAX = 1024;
 
+  private static final int FIXED_BYTES = 448;
+  private static final int SEGMENT_BYTES = 80;
+  private static final int BLOCK_BYTES = 256;
+  private static final int FRAME_BYTES = 20;
+
   public FileMap {
     segments = List.copyOf(segments);
     blocks = List.copyOf(blocks);
+  }
+
+  /** An estimate of its size on the heap, which exceeds its size on the wire. */
+  public int heapBytes() {
+    int bytes = FIXED_BYTES;
+    for (Segment segment : segments) {
+      bytes +=
+          SEGMENT_BYTES + (segment instanceof InlineSegment inline ? inline.data().length() : 0);
+    }
+    for (BlockInfo block : blocks) {
+      bytes += BLOCK_BYTES + FRAME_BYTES * block.encoding().frameBytes().size();
+    }
+    return bytes;
   }
 }

@@ -11,6 +11,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.EffectiveSettings;
 import io.distfs.shared.setting.Quota;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The answer to a {@link Query}. Immutable. */
@@ -50,10 +51,50 @@ public sealed interface Answer {
     }
   }
 
+  /** A response about several inodes, each part of which stands alone. */
+  sealed interface Divisible extends Answer {
+    /** The same without the maps, listings and attributes of all other inodes. */
+    Answer retain(Predicate<InodeId> isKept);
+  }
+
+  /** Whole file maps. That of a symlink has the target as its one inline segment. */
+  record Maps(List<FileMap> maps) implements Divisible {
+    public Maps {
+      maps = List.copyOf(maps);
+    }
+
+    /** The inodes that the maps describe. */
+    public List<InodeId> inodes() {
+      return maps.stream().map(map -> map.attributes().inode()).toList();
+    }
+
+    @Override
+    public Maps retain(Predicate<InodeId> isKept) {
+      return new Maps(maps.stream().filter(map -> isKept.test(map.attributes().inode())).toList());
+    }
+  }
+
   /** Pages of several directories, in the order in which they were asked for. */
-  record Listings(List<Listing> listings) implements Answer {
+  record Listings(List<Listing> listings) implements Divisible {
     public Listings {
       listings = List.copyOf(listings);
+    }
+
+    @Override
+    public Listings retain(Predicate<InodeId> isKept) {
+      return new Listings(
+          listings.stream()
+              .filter(listing -> isKept.test(listing.directory().inode()))
+              .map(listing -> retainAttributes(listing, isKept))
+              .toList());
+    }
+
+    private static Listing retainAttributes(Listing listing, Predicate<InodeId> isKept) {
+      List<DirectoryEntry> entries =
+          listing.entries().stream()
+              .map(entry -> isKept.test(entry.inode()) ? entry : entry.withoutAttributes())
+              .toList();
+      return new Listing(listing.directory(), listing.parent(), entries, listing.end());
     }
   }
 

@@ -69,6 +69,47 @@ public sealed interface Query {
     }
   }
 
+  /**
+   * A query whose response no caller needs yet. Under leases it neither recalls nor waits: the
+   * leader omits whatever it cannot lease at once. Older servers respond with EBADMSG.
+   */
+  sealed interface Prefetch extends Query {
+    /** The inodes to read, most urgent first. */
+    List<InodeId> inodes();
+  }
+
+  /**
+   * The whole maps of regular files and symlinks: {@link Answer.Maps}. Omits missing inodes, other
+   * types, and files that exceed a limit.
+   */
+  record GetFileMaps(List<InodeId> inodes) implements Prefetch {
+    /** Most inodes in one query. */
+    public static final int INODES_MAX = 256;
+
+    /** Most segments of one file. */
+    public static final int SEGMENTS_MAX = 64;
+
+    /** Most bytes of all maps in one response. */
+    public static final int BYTES_MAX = 1 << 20;
+
+    public GetFileMaps {
+      inodes = List.copyOf(inodes);
+    }
+  }
+
+  /**
+   * The whole listings of up to {@link #DIRECTORIES_MAX} small directories: {@link
+   * Answer.Listings}. Omits missing inodes, other types, and directories that exceed a limit.
+   */
+  record GetListings(List<InodeId> inodes) implements Prefetch {
+    /** Most entries of one directory; a larger one is worth a round trip of its own. */
+    public static final int ENTRIES_MAX = 256;
+
+    public GetListings {
+      inodes = List.copyOf(inodes);
+    }
+  }
+
   /** readlink: answer {@link Answer.Bytes}; EINVAL if not a symlink. */
   record ReadLink(InodeId inode) implements Query {}
 

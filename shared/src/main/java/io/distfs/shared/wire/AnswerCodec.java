@@ -23,6 +23,7 @@ public final class AnswerCodec {
   private static final int SNAPSHOTS = 30;
   private static final int ROOM = 13;
   private static final int LISTINGS = 17;
+  private static final int MAPS = 70;
 
   private AnswerCodec() {}
 
@@ -53,6 +54,7 @@ public final class AnswerCodec {
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
       case Answer.Changed changed -> TreeCodec.write(writer, changed);
       case Answer.Names names -> AnswerFields.write(writer, names);
+      case Answer.Maps maps -> AnswerFields.write(writer, maps);
       case Answer.Map map -> FileMapCodec.write(writer, map.map());
       case Answer.Savings saved -> {
         writer.i64(saved.compressionBytes());
@@ -84,6 +86,7 @@ public final class AnswerCodec {
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
       case CHANGED -> TreeCodec.readChanged(reader);
       case NAMES -> AnswerFields.readNames(reader);
+      case MAPS -> AnswerFields.readMaps(reader);
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
       case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
       case ROOM, ROOM_WITH_SETTINGS ->
@@ -109,6 +112,7 @@ public final class AnswerCodec {
       case Answer.Bytes _ -> BYTES;
       case Answer.Changed _ -> CHANGED;
       case Answer.Names _ -> NAMES;
+      case Answer.Maps _ -> MAPS;
       case Answer.Map _ -> MAP;
       case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
       case Answer.Savings _ -> SAVINGS;

@@ -53,6 +53,16 @@ final class AnswerFields {
     return new Answer.Listings(Decoding.readAll(reader, count, AnswerFields::readListing));
   }
 
+  static void write(WireWriter writer, Answer.Maps maps) {
+    writer.count16("maps", maps.maps().size(), Query.GetFileMaps.INODES_MAX);
+    Decoding.writeAll(writer, maps.maps(), FileMapCodec::write);
+  }
+
+  static Answer.Maps readMaps(WireReader reader) {
+    int count = reader.count16("maps", Query.GetFileMaps.INODES_MAX, AttributesCodec.BYTES);
+    return new Answer.Maps(Decoding.readAll(reader, count, FileMapCodec::read));
+  }
+
   static void write(WireWriter writer, Answer.Names names) {
     writer.count16("xattr names", names.names().size(), WireLimits.XATTR_NAMES_MAX);
     for (ByteString name : names.names()) {

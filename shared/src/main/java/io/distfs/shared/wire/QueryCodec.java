@@ -33,6 +33,8 @@ public final class QueryCodec {
   private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
   private static final int AFTER_NEXT_CHANGE = 22;
+  private static final int GET_FILE_MAPS = 70;
+  private static final int GET_LISTINGS = 71;
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -78,6 +80,9 @@ public final class QueryCodec {
         writer.u8(CHANGED_DIRECTORIES);
         TreeCodec.write(writer, changed);
       }
+      case Query.GetFileMaps get ->
+          writePrefetch(writer, GET_FILE_MAPS, get, Query.GetFileMaps.INODES_MAX);
+      case Query.GetListings get -> writePrefetch(writer, GET_LISTINGS, get, Query.DIRECTORIES_MAX);
       case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
       case Query.GetXattr get -> {
         inode(writer, GET_XATTR, get.inode());
@@ -135,6 +140,8 @@ public final class QueryCodec {
       case AFTER_NEXT_CHANGE -> new Query.AfterNextChange(readPage(reader));
       case READ_DIRECTORIES -> readDirectories(reader);
       case CHANGED_DIRECTORIES -> TreeCodec.readQuery(reader);
+      case GET_FILE_MAPS -> new Query.GetFileMaps(readInodes(reader, Query.GetFileMaps.INODES_MAX));
+      case GET_LISTINGS -> new Query.GetListings(readInodes(reader, Query.DIRECTORIES_MAX));
       case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
       case GET_XATTR ->
           new Query.GetXattr(
@@ -164,6 +171,18 @@ public final class QueryCodec {
               IdCodec.readSession(reader), IdCodec.readInode(reader), LockCodec.read(reader));
       default -> throw reader.unknown("query", tag);
     };
+  }
+
+  private static void writePrefetch(
+      WireWriter writer, int tag, Query.Prefetch query, int countMax) {
+    writer.u8(tag);
+    writer.count16("inodes", query.inodes().size(), countMax);
+    Decoding.writeAll(writer, query.inodes(), IdCodec::write);
+  }
+
+  private static List<InodeId> readInodes(WireReader reader, int countMax) {
+    int count = reader.count16("inodes", countMax, Long.BYTES);
+    return Decoding.readAll(reader, count, IdCodec::readInode);
   }
 
   private static void writePage(WireWriter writer, int tag, Query.ReadDirectory read) {

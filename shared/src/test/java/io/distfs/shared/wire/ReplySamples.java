@@ -85,6 +85,8 @@ final class ReplySamples {
     all.put(
         "after-next-change",
         new Query.AfterNextChange(new Query.ReadDirectory(DIRECTORY_ID, 16, 128, false)));
+    all.put("get-file-maps", new Query.GetFileMaps(List.of(new InodeId(34), InodeId.ROOT)));
+    all.put("get-listings", new Query.GetListings(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("read-link", new Query.ReadLink(FILE_ID));
     all.put("get-xattr", new Query.GetXattr(FILE_ID, ByteString.of("user.k")));
     all.put("list-xattrs", new Query.ListXattrs(FILE_ID));
@@ -134,6 +136,9 @@ final class ReplySamples {
     all.put("names", new Answer.Names(List.of(ByteString.of("user.k"), ByteString.of("user.l"))));
     all.put(
         "map", new Answer.Map(new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288)));
+    all.put(
+        "maps",
+        new Answer.Maps(List.of(new FileMap(FILE, List.of(INLINE), List.of(), Long.MAX_VALUE))));
     all.put("savings", new Answer.Savings(1, 2, 3));
     all.put("room-with-settings", new Answer.Room(1, 2, true));
     all.put("room", new Answer.Room(1L << 30, 513));
