@@ -89,6 +89,7 @@ final class BlockServices {
     Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
     handlers.put(MessageKind.BLOCK_PIECE, transfers::piece);
     handlers.put(MessageKind.BLOCK_READ, transfers::read);
+    handlers.put(MessageKind.BLOCK_READV, transfers::readVector);
     handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
     handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
 

@@ -18,12 +18,17 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.wire.VectorReadCodec;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +92,39 @@ class EmbeddedServerTest {
     Answer.Map map = (Answer.Map) client.query(new Query.GetFileMap(inode, 0, 100));
     assertThat(((InlineSegment) map.map().segments().get(0)).data().toByteArray())
         .isEqualTo("content".getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void vectoredReadHasAStatusForEachRange() {
+    client.open();
+    BlockId block = client.grantBlock();
+    byte[] bytes = random(10_000);
+    assertThat(client.writeBlock(block, bytes, address, List.of()).failed()).isEmpty();
+
+    var reply =
+        client.readVector(
+            address,
+            new BlockRead(block, 9000, 10),
+            new BlockRead(new BlockId(block.value() + 1), 0, 1),
+            new BlockRead(block, 9000, 2000),
+            new BlockRead(block, 0, 1));
+
+    try (Payload payload = reply.payload()) {
+      List<Errno> statuses =
+          VectorReadCodec.decodeReply(reply.header()).parts().stream()
+              .map(VectorRead.Part::status)
+              .toList();
+      // A busy server responds to the first ranges only.
+      assertThat(statuses)
+          .isNotEmpty()
+          .isEqualTo(
+              List.of(Errno.OK, Errno.ENOENT, Errno.EINVAL, Errno.OK).subList(0, statuses.size()));
+      ByteBuffer expected =
+          ByteBuffer.allocate(bytes.length)
+              .put(bytes, 8192, 1808)
+              .put(bytes, 0, statuses.size() == 4 ? 4096 : 0);
+      assertThat(payload.views()).containsExactly(expected.flip());
+    }
   }
 
   @Test

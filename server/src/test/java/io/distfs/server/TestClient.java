@@ -28,6 +28,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.transport.Identity;
@@ -46,6 +47,7 @@ import io.distfs.shared.wire.CommandCodec;
 import io.distfs.shared.wire.KeepAliveCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import io.distfs.shared.wire.QueryCodec;
+import io.distfs.shared.wire.VectorReadCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -282,6 +284,11 @@ final class TestClient implements AutoCloseable {
       }
       return joined.array();
     }
+  }
+
+  Reply readVector(HostPort server, BlockRead... ranges) {
+    ByteBuffer header = VectorReadCodec.encode(new VectorRead(List.of(ranges)));
+    return call(server, Lane.BULK, MessageKind.BLOCK_READV, RpcClient.Outgoing.of(header));
   }
 
   KeepAlive.Reply keepAlive() {

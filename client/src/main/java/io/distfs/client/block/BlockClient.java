@@ -26,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes and reads immutable blocks on the servers that hold them. Thread-safe; blocks its caller,
@@ -38,6 +40,7 @@ public final class BlockClient implements AutoCloseable {
   /** Chunks for deduplication are at most a quarter of a block, and take as much of a turn. */
   private static final int CHUNKS_PER_BLOCK = 4;
 
+  private static final Logger LOG = LoggerFactory.getLogger(BlockClient.class);
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
@@ -49,6 +52,7 @@ public final class BlockClient implements AutoCloseable {
   private final BlockWriter writer;
   private final @Nullable LocalBlocks local;
   private final BlockReader reader;
+  private final VectorReader vectors;
   private final Semaphore writes = new Semaphore(WRITES_MAX * CHUNKS_PER_BLOCK, true);
   private final Uplink uplink;
   private final AtomicLong writesEnded = new AtomicLong();
@@ -74,6 +78,7 @@ public final class BlockClient implements AutoCloseable {
     this.writer = new BlockWriter(calls, health, placement, maps);
     this.local = localReads ? new LocalBlocks(calls, maps::get, clock) : null;
     this.reader = new BlockReader(calls, health, maps, local);
+    this.vectors = new VectorReader(calls, health, maps, clock);
   }
 
   /**
@@ -146,13 +151,46 @@ public final class BlockClient implements AutoCloseable {
    * @throws FsException ENOENT if no server has the block any more; EIO if no good copy was found
    */
   public BlockRange read(BlockInfo block, int offset, int length, Duration limit) {
-    Deadline end = Deadline.in(clock, limit);
-    if (!block.encoding().isCompressed()) {
-      return reader.read(block, offset, length, end);
+    BlockSlice logical = new BlockSlice(block, offset, length);
+    BlockSlice stored = stored(logical);
+    return decode(
+        logical, reader.read(block, stored.offset(), stored.length(), Deadline.in(clock, limit)));
+  }
+
+  /**
+   * Internal: reads as many slices as fit into a {@link VectorRead}, with few requests. The result
+   * is null for a slice that failed; {@link #read} then retries it and reports the cause.
+   */
+  public List<@Nullable BlockRange> tryRead(List<BlockSlice> slices, Duration limit) {
+    List<@Nullable BlockRange> ranges =
+        vectors.read(slices.stream().map(BlockClient::stored).toList(), limit);
+    for (int i = 0; i < ranges.size(); i++) {
+      BlockRange stored = ranges.get(i);
+      try {
+        ranges.set(i, stored == null ? null : decode(slices.get(i), stored));
+      } catch (FsException e) {
+        LOG.debug("left to a single read: {}", e.getMessage());
+        ranges.set(i, null);
+      }
     }
-    FrameRange frames = FrameRange.covering(block, offset, length);
-    try (BlockRange stored =
-        reader.read(block, frames.storedOffset(), frames.storedLength(), end)) {
+    return ranges;
+  }
+
+  private static BlockSlice stored(BlockSlice logical) {
+    if (!logical.block().encoding().isCompressed()) {
+      return logical;
+    }
+    FrameRange frames = FrameRange.covering(logical.block(), logical.offset(), logical.length());
+    return new BlockSlice(logical.block(), frames.storedOffset(), frames.storedLength());
+  }
+
+  /** Takes over the stored bytes. */
+  private static BlockRange decode(BlockSlice logical, BlockRange stored) {
+    if (!logical.block().encoding().isCompressed()) {
+      return stored;
+    }
+    try (stored) {
+      FrameRange frames = FrameRange.covering(logical.block(), logical.offset(), logical.length());
       return new BlockRange(
           frames.logicalOffset(),
           Payload.of(frames.decode(stored.offset(), stored.payload().views())));

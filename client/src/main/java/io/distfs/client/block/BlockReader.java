@@ -11,7 +11,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
 final class BlockReader {
   private static final Logger LOG = LoggerFactory.getLogger(BlockReader.class);
   private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
-  private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(4);
-  private static final Duration SUSPECT_TIME = Duration.ofSeconds(3);
+  static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(4);
+  static final Duration SUSPECT_TIME = Duration.ofSeconds(3);
   private static final Duration ROUND_PAUSE = Duration.ofMillis(200);
 
   private final ServerCalls calls;
@@ -47,12 +46,6 @@ final class BlockReader {
     this.health = health;
     this.maps = maps;
     this.local = local;
-  }
-
-  private record Wanted(BlockInfo block, int offset, int length) {
-    BlockRead request() {
-      return new BlockRead(block.block(), offset, length);
-    }
   }
 
   /** Outcome of asking each replica once. */
@@ -80,7 +73,7 @@ final class BlockReader {
       Round round = new Round();
       for (ServerId server : replicas(block)) {
         long leftBefore = end.leftNanos();
-        BlockRange range = ask(server, new Wanted(block, offset, length), end, round);
+        BlockRange range = ask(server, new BlockSlice(block, offset, length), end, round);
         if (range != null) {
           return range;
         }
@@ -127,8 +120,9 @@ final class BlockReader {
     return servers;
   }
 
-  private @Nullable BlockRange ask(ServerId server, Wanted wanted, Deadline deadline, Round round) {
-    BlockInfo block = wanted.block;
+  private @Nullable BlockRange ask(
+      ServerId server, BlockSlice wanted, Deadline deadline, Round round) {
+    BlockInfo block = wanted.block();
     ServerInfo info = maps.get().server(server);
     if (info == null) {
       round.unknown++;
@@ -159,16 +153,17 @@ final class BlockReader {
     }
   }
 
-  private static BlockRange verified(ServerId server, Wanted wanted, ServerCalls.BlockBytes bytes) {
-    BlockInfo block = wanted.block;
+  /** Takes over the payload. EIO unless it holds the wanted bytes, intact. */
+  static BlockRange verified(ServerId server, BlockSlice wanted, ServerCalls.BlockBytes bytes) {
+    BlockInfo block = wanted.block();
     Payload payload = bytes.payload();
     boolean good = false;
     try {
       int begin = bytes.reply().offset();
       int got = payload.bytes();
       if (begin % UNIT != 0
-          || begin > wanted.offset
-          || begin + got < wanted.offset + wanted.length
+          || begin > wanted.offset()
+          || begin + got < wanted.offset() + wanted.length()
           || begin + got > block.length()) {
         throw new FsException(
             Errno.EIO,

@@ -19,6 +19,9 @@ public final class Readahead {
 
   private static final int NEAR_BYTES = 1 << 20;
 
+  /** The kernel keeps two windows of four requests in flight, which overtake each other. */
+  private static final int REORDERED_MAX = 8;
+
   private final int windowBytesMax;
   private int windowBytesCap;
   private int windowBytes;
@@ -38,7 +41,9 @@ public final class Readahead {
   /** A read is about to happen; gives back what to fetch ahead now, or null. */
   public @Nullable Range onRead(long offset, int length) {
     long end = offset + length;
-    boolean near = Math.abs(offset - expected) <= NEAR_BYTES;
+    boolean near =
+        Math.abs(offset - expected)
+            <= Math.max(NEAR_BYTES, (long) REORDERED_MAX * Math.min(length, NEAR_BYTES));
     boolean sequential = offset == expected || (near && streak >= STREAK_MIN);
     if (!sequential) {
       jumped();

@@ -20,6 +20,7 @@ import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.Lane;
@@ -37,6 +38,7 @@ import io.distfs.shared.wire.LockCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import io.distfs.shared.wire.QueryCodec;
 import io.distfs.shared.wire.RecallCodec;
+import io.distfs.shared.wire.VectorReadCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -189,17 +191,40 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
 
   @Override
   public CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline) {
-    RpcClient.Outgoing message = RpcClient.Outgoing.of(BlockCodec.encodeRead(read));
-    return rpc.call(to, Lane.BULK, MessageKind.BLOCK_READ, message, deadline)
-        .thenApply(
-            reply -> {
-              try {
-                return new BlockBytes(BlockCodec.decodeReadReply(reply.header()), reply.payload());
-              } catch (FsException e) {
-                reply.payload().close();
-                throw e;
-              }
-            });
+    return withPayload(
+        rpc.call(
+            to,
+            Lane.BULK,
+            MessageKind.BLOCK_READ,
+            RpcClient.Outgoing.of(BlockCodec.encodeRead(read)),
+            deadline),
+        reply -> new BlockBytes(BlockCodec.decodeReadReply(reply.header()), reply.payload()));
+  }
+
+  @Override
+  public CompletableFuture<VectorBytes> readVector(
+      HostPort to, VectorRead read, Duration deadline) {
+    return withPayload(
+        rpc.call(
+            to,
+            Lane.BULK,
+            MessageKind.BLOCK_READV,
+            RpcClient.Outgoing.of(VectorReadCodec.encode(read)),
+            deadline),
+        reply -> new VectorBytes(VectorReadCodec.decodeReply(reply.header()), reply.payload()));
+  }
+
+  private static <T> CompletableFuture<T> withPayload(
+      CompletableFuture<Reply> call, Function<Reply, T> decode) {
+    return call.thenApply(
+        reply -> {
+          try {
+            return decode.apply(reply);
+          } catch (FsException e) {
+            reply.payload().close();
+            throw e;
+          }
+        });
   }
 
   @Override

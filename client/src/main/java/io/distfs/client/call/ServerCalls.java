@@ -2,6 +2,8 @@ package io.distfs.client.call;
 
 import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockLocate;
@@ -9,6 +11,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
@@ -49,6 +52,12 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** A range of a block; the caller closes the payload. */
   CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline);
 
+  /** Internal: several ranges; the caller closes the payload. EOPNOTSUPP from an older server. */
+  default CompletableFuture<VectorBytes> readVector(
+      HostPort to, VectorRead read, Duration deadline) {
+    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no vectored reads"));
+  }
+
   /** Where blocks lie on that server's disk, for a client of the same machine. */
   CompletableFuture<BlockLocate.Reply> locateBlocks(
       HostPort to, BlockLocate message, Duration deadline);
@@ -66,4 +75,7 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
 
   /** Bytes of a block with what is needed to verify them. The receiver closes the payload. */
   record BlockBytes(BlockRead.Reply reply, Payload payload) {}
+
+  /** Internal: as {@link BlockBytes}, for several ranges. */
+  record VectorBytes(VectorRead.Reply reply, Payload payload) {}
 }

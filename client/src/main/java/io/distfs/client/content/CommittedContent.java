@@ -8,8 +8,11 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.BlockId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,14 @@ public final class CommittedContent {
   private boolean manyPieces;
 
   /** Segments of a range, and the blocks they name. */
-  public record Placed(List<Segment> segments, List<BlockInfo> blocks) {}
+  public record Placed(List<Segment> segments, List<BlockInfo> blocks) {
+    /** Internal: an index of the blocks. */
+    public Map<BlockId, BlockInfo> blocksById() {
+      Map<BlockId, BlockInfo> index = new HashMap<>();
+      blocks.forEach(info -> index.put(info.block(), info));
+      return index;
+    }
+  }
 
   /** Inline segments, and the version of the content they are of. */
   public record Inline(long version, List<InlineSegment> segments) {}

@@ -2,32 +2,37 @@ package io.distfs.client.file;
 
 import io.distfs.client.block.BlockClient;
 import io.distfs.client.block.BlockRange;
+import io.distfs.client.block.BlockSlice;
 import io.distfs.client.cache.BlockCache;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blocks through the cache: what is not there is fetched, in spans of fixed size for sequential
- * readers and to the byte's unit for random ones. Thread-safe. Several readers of a span that is on
- * its way wait for the same fetch.
+ * Blocks through the cache: what is not there is fetched, in planned spans for sequential readers
+ * and to the byte's unit for random ones. Thread-safe. Several readers of a span that is on its way
+ * wait for the same fetch.
  *
  * <p>What is fetched ahead and read to its end passes from the network's buffer to the reader and
  * leaves nothing in the cache: the kernel keeps it, and a long file would push everything else out.
  */
 public final class CachedBlocks implements AutoCloseable {
-  /** Bytes fetched at once for sequential readers; spans begin at multiples of it in the block. */
+  /** About how many bytes are fetched at once for sequential readers. */
   public static final int SPAN_BYTES = 1 << 20;
 
   /** Greatest number of spans fetched ahead and not read to their end; older ones are cached. */
@@ -54,21 +59,82 @@ public final class CachedBlocks implements AutoCloseable {
     this.patience = patience;
   }
 
+  /**
+   * Bytes to copy out of a block.
+   *
+   * @param usefulEnd up to which offset of the block a sequential reader is expected to go on
+   */
+  record Target(BlockInfo block, int offset, ByteBuffer destination, int usefulEnd) {
+    BlockSlice slice() {
+      return new BlockSlice(block, offset, destination.remaining());
+    }
+  }
+
   /** Fills the destination from a block. Errors as {@link BlockClient#read}. */
   public void read(BlockInfo block, int offset, ByteBuffer destination, boolean sequential) {
-    int at = offset;
-    while (destination.hasRemaining()) {
-      int got = cache.copy(block.block(), at, destination);
-      long began = System.nanoTime();
+    read(List.of(new Target(block, offset, destination, block.logicalLength())), sequential);
+  }
+
+  /** Fills all targets; the small ones that are missing are fetched together. */
+  void read(List<Target> targets, boolean sequential) {
+    Duration spent = targets.size() > 1 ? readTogether(targets, sequential) : Duration.ZERO;
+    for (Target target : targets) {
+      read(target, sequential, spent);
+    }
+  }
+
+  private void read(Target target, boolean sequential, Duration spent) {
+    int at = target.offset;
+    while (target.destination.hasRemaining()) {
+      long began = System.nanoTime() - spent.toNanos();
+      int got = copyAhead(target.block, at, target.destination);
       if (got == 0) {
-        CallTrace.expect(WaitReason.BLOCK_READ);
-        got = copyAhead(block, at, destination);
+        got = cache.copy(target.block.block(), at, target.destination);
       }
       if (got == 0) {
-        got = readMissing(block, at, destination, sequential, patienceSince(began));
+        CallTrace.expect(WaitReason.BLOCK_READ);
+        got = readMissing(target, at, sequential, patienceSince(began));
       }
       at += got;
     }
+  }
+
+  /**
+   * Fills each target wholly or not at all. Stops at a failure, and returns the time lost on it.
+   */
+  private Duration readTogether(List<Target> targets, boolean sequential) {
+    List<Target> missing = targets.stream().filter(this::isSmallMiss).toList();
+    if (missing.size() < 2) {
+      return Duration.ZERO;
+    }
+    CallTrace.expect(WaitReason.BLOCK_READ);
+    Map<BlockId, List<Target>> byBlock =
+        missing.stream().collect(Collectors.groupingBy(target -> target.block.block()));
+    for (List<SpanPlanner.Range> ranges :
+        SpanPlanner.plan(missing.stream().map(Target::slice).toList())) {
+      long began = System.nanoTime();
+      SpanAhead span = new SpanAhead(ranges);
+      boolean isComplete = fetch(span);
+      for (SpanAhead.Part part : span.parts()) {
+        for (Target target : byBlock.getOrDefault(part.slice().block().block(), List.of())) {
+          if (part.has(target.offset) && target.slice().end() <= part.slice().end()) {
+            int _ = part.copy(target.offset, target.destination);
+          }
+        }
+        release(part, !sequential && span.isCacheable());
+      }
+      if (!isComplete) {
+        return Duration.ofNanos(System.nanoTime() - began);
+      }
+    }
+    return Duration.ZERO;
+  }
+
+  private boolean isSmallMiss(Target target) {
+    BlockId block = target.block.block();
+    return target.destination.remaining() < SpanPlanner.LARGE_BYTES
+        && ahead.find(block, target.offset) == null
+        && !cache.has(block, target.offset);
   }
 
   void exportPools(Metrics metrics) {
@@ -83,44 +149,64 @@ public final class CachedBlocks implements AutoCloseable {
 
   /** Begins to fetch the spans of a range that are not here, as far as the limit allows. */
   public void prefetch(BlockInfo block, int offset, int length) {
-    int last = (Math.min(block.logicalLength(), offset + length) - 1) / SPAN_BYTES;
-    for (int index = offset / SPAN_BYTES; index <= last; index++) {
-      int from = Math.max(offset, index * SPAN_BYTES);
-      if (cache.has(block.block(), from)) {
-        continue;
-      }
-      SpansAhead.Begun begun = ahead.begin(block, index);
-      if (begun != null) {
-        background.execute(
-            () -> {
-              try {
-                keep(begun.displaced());
-              } finally {
-                fetch(begun.span()); // whoever reads it waits for that
-              }
-            });
+    int end = Math.min(block.logicalLength(), offset + length);
+    for (int at = offset; at < end; at += SPAN_BYTES) {
+      boolean _ = prefetch(List.of(new BlockSlice(block, at, Math.min(SPAN_BYTES, end - at))));
+    }
+  }
+
+  /** Begins to fetch what is missing of these slices; false if there was no room for all of it. */
+  boolean prefetch(List<BlockSlice> needed) {
+    List<BlockSlice> missing = new ArrayList<>();
+    for (BlockSlice slice : needed) {
+      int from = claimPresent(slice);
+      if (from < slice.end()) {
+        missing.add(new BlockSlice(slice.block(), from, slice.end() - from));
       }
     }
+    for (List<SpanPlanner.Range> ranges : SpanPlanner.plan(missing)) {
+      SpansAhead.Begun begun = ahead.begin(ranges, System.nanoTime());
+      if (begun == null) {
+        return false;
+      }
+      background.execute(() -> fetchAhead(begun.span(), begun.displaced()));
+    }
+    return true;
+  }
+
+  boolean canPrefetch() {
+    return ahead.hasRoom(System.nanoTime());
+  }
+
+  /** Returns the first offset of the slice that is neither cached nor prefetched. */
+  private int claimPresent(BlockSlice slice) {
+    BlockId block = slice.block().block();
+    int at = slice.offset();
+    while (at < slice.end()) {
+      int pageEnd = Math.min(slice.end(), (at / BlockCache.PAGE_BYTES + 1) * BlockCache.PAGE_BYTES);
+      SpanAhead.Part part = ahead.find(block, at);
+      if (part != null) {
+        part.claim(Math.min(slice.end(), part.slice().end()) - at);
+        at = part.slice().end();
+      } else if (cache.has(block, at) && cache.has(block, pageEnd - 1)) {
+        at = pageEnd;
+      } else {
+        break;
+      }
+    }
+    return at;
   }
 
   /** Gives back what was fetched ahead and not read. When nobody reads any more. */
   @Override
   public void close() {
-    for (SpanAhead span : ahead.clear()) {
-      BlockRange unread = span.take();
-      if (unread != null) {
-        unread.close();
-      }
-    }
+    ahead.clear().forEach(span -> span.parts().forEach(part -> release(part, false)));
   }
 
-  private void keep(@Nullable SpanAhead displaced) {
-    if (displaced == null) {
-      return;
-    }
-    try (BlockRange range = displaced.take()) {
-      if (range != null) {
-        keep(displaced.block(), range);
+  private void release(SpanAhead.Part part, boolean toCache) {
+    try (BlockRange range = part.take()) {
+      if (range != null && (toCache || part.hasSpareFrames())) {
+        keep(part.slice().block(), range);
       }
     }
   }
@@ -129,39 +215,65 @@ public final class CachedBlocks implements AutoCloseable {
     cache.put(block.block(), block.logicalLength(), range.offset(), range.payload().views());
   }
 
-  private void fetch(SpanAhead span) {
-    boolean here = false;
-    BlockInfo block = span.block();
+  private void fetchAhead(SpanAhead span, @Nullable SpanAhead displaced) {
     try {
+      if (displaced != null) {
+        displaced.parts().forEach(part -> release(part, displaced.isCacheable()));
+      }
+    } finally { // readers wait for the span
       long began = System.nanoTime();
-      int from = span.index() * SPAN_BYTES;
-      span.arrived(
-          client.read(
-              block, from, Math.min(SPAN_BYTES, block.logicalLength() - from), patience.get()));
-      here = true;
-      ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
-    } catch (FsException e) {
-      // Whoever really needs these bytes fetches them and gets the error.
-      LOG.debug("readahead of block {} failed: {}", block.block(), e.getMessage());
-    } finally {
-      if (!here) {
+      if (fetch(span)) {
+        ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
+      } else if (span.isEmpty()) {
         ahead.remove(span);
-        span.failed();
       }
     }
   }
 
+  /**
+   * Returns whether all parts arrived. A reader that needs another one retries and gets the error.
+   */
+  private boolean fetch(SpanAhead span) {
+    List<@Nullable BlockRange> fetched = new ArrayList<>();
+    BlockSlice first = span.parts().getFirst().slice();
+    try {
+      if (span.parts().size() == 1) {
+        fetched.add(client.read(first.block(), first.offset(), first.length(), patience.get()));
+      } else {
+        fetched =
+            client.tryRead(
+                span.parts().stream().map(SpanAhead.Part::slice).toList(), patience.get());
+      }
+      return !fetched.contains(null);
+    } catch (FsException e) {
+      LOG.debug("fetching block {} failed: {}", first.block().block(), e.getMessage());
+      return false;
+    } finally {
+      span.settle(fetched, System.nanoTime());
+    }
+  }
+
   private int copyAhead(BlockInfo block, int at, ByteBuffer destination) {
-    SpanAhead span = ahead.get(block.block(), at / SPAN_BYTES);
-    if (span == null) {
+    SpanAhead.Part part = ahead.find(block.block(), at);
+    if (part == null) {
       return 0;
     }
-    Waiting.onTransfer(span.settled());
-    SpanAhead.Copied copied = span.copy(at, destination);
-    if (copied.readToEnd()) {
-      ahead.remove(span);
+    SpanAhead span = part.span();
+    if (!span.settled().isDone()) {
+      if (cache.has(block.block(), at)) {
+        return 0;
+      }
+      CallTrace.expect(WaitReason.BLOCK_READ);
+      Waiting.until(span.settled());
     }
-    return copied.bytes();
+    int copied = part.copy(at, destination);
+    if (part.isConsumed()) {
+      release(part, false);
+      if (span.isEmpty()) {
+        ahead.remove(span);
+      }
+    }
+    return copied;
   }
 
   /** A reader that has waited for a failed prefetch does not wait for a whole deadline again. */
@@ -170,9 +282,10 @@ public final class CachedBlocks implements AutoCloseable {
     return left.compareTo(PATIENCE_MIN) > 0 ? left : PATIENCE_MIN;
   }
 
-  private int readMissing(
-      BlockInfo block, int at, ByteBuffer destination, boolean sequential, Duration limit) {
-    int spanEnd = Math.min(block.logicalLength(), (at / SPAN_BYTES + 1) * SPAN_BYTES);
+  private int readMissing(Target target, int at, boolean sequential, Duration limit) {
+    BlockInfo block = target.block;
+    ByteBuffer destination = target.destination;
+    int spanEnd = Math.min(target.usefulEnd, (at / SPAN_BYTES + 1) * SPAN_BYTES);
     int want = sequential ? spanEnd - at : Math.min(spanEnd - at, destination.remaining());
     try (BlockRange range = client.read(block, at, want, limit)) {
       boolean more = range.payload().bytes() > destination.remaining();

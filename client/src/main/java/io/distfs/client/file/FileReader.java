@@ -1,6 +1,5 @@
 package io.distfs.client.file;
 
-import io.distfs.client.cache.Readahead;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.CommittedContent;
@@ -17,7 +16,7 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
@@ -37,10 +36,7 @@ final class FileReader {
   /** Between two questions for a map whose blocks no server that answers has. */
   private static final Duration AWAY_PAUSE = Duration.ofMillis(200);
 
-  /** How far behind what is read ahead blocks are announced. */
-  private static final long ANNOUNCED_BYTES = 64L << 20;
-
-  /** What is asked for at once of a file in a great many pieces, each a search for the leader. */
+  /** How much of a fragmented file's map a random reader requests at once. */
   private static final long PIECES_BYTES = 512 << 10;
 
   private static final byte[] ZEROS = new byte[16 << 10];
@@ -51,23 +47,37 @@ final class FileReader {
     this.parts = parts;
   }
 
-  /** Fills the destination's remaining bytes as far as the file reaches; gives back how many. */
-  int read(OpenInode file, long offset, ByteBuffer destination, OpenDescriptor.Advice advice) {
+  /**
+   * Fills the destination's remaining bytes as far as the file reaches; gives back how many.
+   *
+   * @param window null for a sequential reader without readahead
+   */
+  int read(OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
     int position = destination.position();
-    readAhead(file, advice.ahead());
+    boolean sequential = window == null || window.onRead(offset, destination.remaining());
     int attempt = 0;
     Deadline end = null;
     for (int round = 0; round < ROUNDS_MAX; round++) {
       destination.position(position);
       ReadPlan plan = plan(file, offset, destination);
       if (plan == null) {
-        long bytes =
-            file.content().ask(CommittedContent::hasManyPieces) ? PIECES_BYTES : Long.MAX_VALUE;
-        fetchMap(file, offset, offset + destination.remaining(), bytes);
+        if (window != null) {
+          window.awaitMap();
+        }
+        boolean isPartial = !sequential && file.content().ask(CommittedContent::hasManyPieces);
+        fetchMap(
+            parts,
+            file,
+            offset,
+            offset + destination.remaining(),
+            isPartial ? PIECES_BYTES : Long.MAX_VALUE);
         continue;
       }
+      if (window != null && sequential && !plan.gaps().isEmpty()) {
+        window.advance(parts, offset, offset + plan.length());
+      }
       try {
-        fill(plan, offset, destination, advice.sequential());
+        fill(plan, offset, destination, sequential);
         destination.position(position + plan.length());
         return plan.length();
       } catch (FsException e) {
@@ -139,14 +149,14 @@ final class FileReader {
       if (deadline.passed()) {
         throw new FsException(Errno.ETIMEDOUT, "map of inode " + file.inode() + " at " + step.at());
       }
-      fetchMap(file, step.at(), step.at() + 1, Long.MAX_VALUE);
+      fetchMap(parts, file, step.at(), step.at() + 1, Long.MAX_VALUE);
       step = file.content().search(step.at(), forData);
     }
     return step == null ? BlockwiseSeek.NONE : step.at();
   }
 
   /** Asks where the first unknown bytes of a range lie, and so many behind them. */
-  private void fetchMap(OpenInode file, long from, long to, long bytes) {
+  static void fetchMap(FileParts parts, OpenInode file, long from, long to, long bytes) {
     long unknown = file.content().ask(known -> known.unknownFrom(from, to));
     if (unknown >= to) {
       return;
@@ -157,16 +167,21 @@ final class FileReader {
   }
 
   private void fill(ReadPlan plan, long offset, ByteBuffer destination, boolean sequential) {
+    List<CachedBlocks.Target> targets = new ArrayList<>();
     for (int i = 0; i < plan.gaps().size(); i++) {
       Ranges.Range gap = plan.gaps().get(i);
       int begin = destination.position() + (int) (gap.from() - offset);
-      fill(gap, plan.placed().get(i), destination.slice(begin, (int) gap.bytes()), sequential);
+      targets.addAll(
+          layOut(gap, plan.placed().get(i), destination.slice(begin, (int) gap.bytes())));
     }
+    parts.cached().read(targets, sequential);
   }
 
-  private void fill(
-      Ranges.Range gap, CommittedContent.Placed placed, ByteBuffer part, boolean sequential) {
-    Map<BlockId, BlockInfo> blocks = byId(placed.blocks());
+  /** Fills in holes and inline data, and returns what has to come from blocks. */
+  private static List<CachedBlocks.Target> layOut(
+      Ranges.Range gap, CommittedContent.Placed placed, ByteBuffer part) {
+    List<CachedBlocks.Target> targets = new ArrayList<>();
+    Map<BlockId, BlockInfo> blocks = placed.blocksById();
     long at = gap.from();
     for (Segment segment : placed.segments()) {
       if (segment.end() <= at || segment.offset() >= gap.to()) {
@@ -176,62 +191,23 @@ final class FileReader {
       at = Math.max(at, segment.offset());
       int length = (int) (Math.min(segment.end(), gap.to()) - at);
       ByteBuffer target = part.slice(part.position(), length);
-      copy(segment, (int) (at - segment.offset()), target, blocks, sequential);
+      int skip = (int) (at - segment.offset());
+      switch (segment) {
+        case InlineSegment inline -> target.put(inline.data().asBuffer().slice(skip, length));
+        case Extent extent -> {
+          BlockInfo info = blocks.get(extent.block());
+          if (info == null) {
+            throw new FsException(Errno.ENOENT, "block " + extent.block() + " is not in the map");
+          }
+          int start = extent.blockOffset();
+          targets.add(new CachedBlocks.Target(info, start + skip, target, start + extent.length()));
+        }
+      }
       part.position(part.position() + length);
       at += length;
     }
     zeros(part, gap.to() - at);
-  }
-
-  private void copy(
-      Segment segment,
-      int skip,
-      ByteBuffer target,
-      Map<BlockId, BlockInfo> blocks,
-      boolean sequential) {
-    switch (segment) {
-      case InlineSegment inline ->
-          target.put(inline.data().asBuffer().slice(skip, target.remaining()));
-      case Extent extent -> {
-        BlockInfo info = blocks.get(extent.block());
-        if (info == null) {
-          throw new FsException(Errno.ENOENT, "block " + extent.block() + " is not in the map");
-        }
-        parts.cached().read(info, extent.blockOffset() + skip, target, sequential);
-      }
-    }
-  }
-
-  private void readAhead(OpenInode file, Readahead.Range ahead) {
-    if (ahead.offset() >= ahead.end()) {
-      return;
-    }
-    CommittedContent.Placed known = placed(file, ahead.offset(), ahead.end());
-    parts
-        .cached()
-        .announce(
-            known.blocks(),
-            () -> placed(file, ahead.end(), ahead.end() + ANNOUNCED_BYTES).blocks());
-    Map<BlockId, BlockInfo> blocks = byId(known.blocks());
-    for (Segment segment : known.segments()) {
-      BlockInfo info = segment instanceof Extent named ? blocks.get(named.block()) : null;
-      if (segment instanceof Extent extent && info != null) {
-        long from = Math.max(ahead.offset(), extent.offset());
-        long to = Math.min(ahead.end(), extent.end());
-        int skip = (int) (from - extent.offset());
-        parts.cached().prefetch(info, extent.blockOffset() + skip, (int) (to - from));
-      }
-    }
-  }
-
-  private static CommittedContent.Placed placed(OpenInode file, long from, long to) {
-    return file.content().ask(known -> known.placed(from, to));
-  }
-
-  private static Map<BlockId, BlockInfo> byId(List<BlockInfo> infos) {
-    Map<BlockId, BlockInfo> blocks = new HashMap<>();
-    infos.forEach(info -> blocks.put(info.block(), info));
-    return blocks;
+    return targets;
   }
 
   private static void zeros(ByteBuffer target, long count) {

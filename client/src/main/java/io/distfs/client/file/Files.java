@@ -139,8 +139,7 @@ public final class Files {
     if (offset >= file.content().size()) {
       return 0;
     }
-    return reader.read(
-        file, offset, destination, descriptor.onRead(offset, destination.remaining()));
+    return reader.read(file, offset, destination, descriptor.window());
   }
 
   /**

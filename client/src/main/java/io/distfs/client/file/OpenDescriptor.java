@@ -2,7 +2,6 @@ package io.distfs.client.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.access.AccessTimes;
-import io.distfs.client.cache.Readahead;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.shared.error.Errno;
@@ -14,15 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One open(2) of a regular file. Thread-safe. */
 public final class OpenDescriptor {
-  /** Nothing to read ahead. */
-  static final Readahead.Range NOTHING = new Readahead.Range(0, 0);
-
   private final OpenInode file;
   private final MountLosses.Watch others;
   private final ReentrantLock lock = new ReentrantLock();
 
-  @GuardedBy("lock")
-  private final Readahead readahead;
+  private final ReadWindow window;
 
   /** Errors up to here were told to an fsync(2). */
   @GuardedBy("lock")
@@ -43,7 +38,7 @@ public final class OpenDescriptor {
   OpenDescriptor(OpenInode file, int readaheadBytesMax, MountLosses.Watch others) {
     this.others = others;
     this.file = file;
-    this.readahead = new Readahead(readaheadBytesMax);
+    this.window = new ReadWindow(file, readaheadBytesMax);
     this.errorsSeen = file.errors().begin();
     this.errorsWriteTold = file.errors().now();
     this.errorsTold = errorsWriteTold;
@@ -75,17 +70,8 @@ public final class OpenDescriptor {
     return file.awaitsRead(times);
   }
 
-  /** What to read ahead with this read, and whether it comes in order. */
-  record Advice(Readahead.Range ahead, boolean sequential) {}
-
-  Advice onRead(long offset, int length) {
-    lock.lock();
-    try {
-      Readahead.@Nullable Range range = readahead.onRead(offset, length);
-      return new Advice(range == null ? NOTHING : range, readahead.sequential());
-    } finally {
-      lock.unlock();
-    }
+  ReadWindow window() {
+    return window;
   }
 
   /**

@@ -120,8 +120,7 @@ final class RangeCopy {
     long hole = reader.seek(rest.file, rest.offset, false, deadline);
     long run = Math.min(rest.length, hole - rest.offset);
     ByteBuffer data = ByteBuffer.allocate((int) Math.min(run, InlineSegment.BYTES_MAX));
-    var advice = new OpenDescriptor.Advice(OpenDescriptor.NOTHING, true);
-    int length = reader.read(rest.file, rest.offset, data, advice);
+    int length = reader.read(rest.file, rest.offset, data, null);
     long errorsBefore = target.errors().now();
     target.write(to, data.flip(), _ -> {});
     target.emptyBuffer();

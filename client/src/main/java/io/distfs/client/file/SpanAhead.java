@@ -1,99 +1,142 @@
 package io.distfs.client.file;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.block.BlockRange;
-import io.distfs.shared.fs.BlockInfo;
+import io.distfs.client.block.BlockSlice;
+import io.distfs.client.cache.BlockCache;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span on its way from a server, or here and not yet read to its end. Thread-safe. Its bytes stay
- * in the buffer they arrived in, which is given back with the last of them.
+ * Ranges of blocks that are fetched together, from the request until they are read. Thread-safe.
+ * Their bytes stay in the buffers that they arrived in.
  */
 final class SpanAhead {
-  private final BlockInfo block;
-  private final int index;
+  private final List<Part> parts = new ArrayList<>();
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
+  private final AtomicInteger partsLeft = new AtomicInteger();
+  private volatile long settledNanos;
 
-  @GuardedBy("lock")
-  private @Nullable BlockRange range;
-
-  @GuardedBy("lock")
-  private int unreadBytes;
-
-  SpanAhead(BlockInfo block, int index) {
-    this.block = block;
-    this.index = index;
+  SpanAhead(List<SpanPlanner.Range> ranges) {
+    ranges.forEach(range -> parts.add(new Part(range)));
   }
 
-  /** The block it is a part of. */
-  BlockInfo block() {
-    return block;
+  List<Part> parts() {
+    return parts;
   }
 
-  /** Which span of the block. */
-  int index() {
-    return index;
-  }
-
-  /** Completes when it is here or will never be. */
+  /** Completes when the fetch has ended, successfully or not. */
   CompletableFuture<Void> settled() {
     return settled;
   }
 
-  /** It is here; takes over the range. */
-  void arrived(BlockRange fetched) {
-    lock.lock();
-    try {
+  long settledNanos() {
+    return settledNanos;
+  }
+
+  /** Ends the fetch. Takes over the ranges, one per part; a null or missing one has failed. */
+  void settle(List<@Nullable BlockRange> fetched, long nowNanos) {
+    for (int i = 0; i < fetched.size(); i++) {
+      BlockRange range = fetched.get(i);
+      if (range != null) {
+        parts.get(i).arrived(range);
+      }
+    }
+    settledNanos = nowNanos;
+    settled.complete(null);
+  }
+
+  /** Whether it is worth its space in the block cache, where each range takes whole pages. */
+  boolean isCacheable() {
+    return parts.size() <= 2 * CachedBlocks.SPAN_BYTES / BlockCache.PAGE_BYTES;
+  }
+
+  /** Whether it is settled and holds no bytes. */
+  boolean isEmpty() {
+    return settled.isDone() && partsLeft.get() == 0;
+  }
+
+  /** One range of the span. */
+  final class Part {
+    private final BlockSlice slice;
+    private final AtomicInteger liveBytes;
+    private final AtomicInteger readBytes = new AtomicInteger();
+
+    /** Changed and copied from under the span's lock. */
+    private volatile @Nullable BlockRange range;
+
+    private Part(SpanPlanner.Range planned) {
+      this.slice = planned.slice();
+      this.liveBytes = new AtomicInteger(planned.liveBytes());
+    }
+
+    SpanAhead span() {
+      return SpanAhead.this;
+    }
+
+    BlockSlice slice() {
+      return slice;
+    }
+
+    /** Whether the byte at this offset of the block is here or in flight. */
+    boolean has(int offset) {
+      return offset >= slice.offset()
+          && offset < slice.end()
+          && (!settled.isDone() || range != null);
+    }
+
+    /** A later window needs so many of its bytes as well. */
+    void claim(int bytes) {
+      int _ =
+          liveBytes.updateAndGet(live -> Math.max(live, Math.min(slice.length(), live + bytes)));
+    }
+
+    /** Whether readers have taken as many bytes as were planned. */
+    boolean isConsumed() {
+      return readBytes.get() >= liveBytes.get();
+    }
+
+    /** Whether it has decoded frames with bytes that other parts of the file may need. */
+    boolean hasSpareFrames() {
+      return slice.block().encoding().isCompressed() && readBytes.get() < slice.length();
+    }
+
+    private void arrived(BlockRange fetched) {
+      partsLeft.incrementAndGet();
       range = fetched;
-      unreadBytes = fetched.payload().bytes();
-    } finally {
-      lock.unlock();
     }
-    settled.complete(null);
-  }
 
-  /** It could not be fetched. */
-  void failed() {
-    settled.complete(null);
-  }
-
-  /** What {@link #copy} did. */
-  record Copied(int bytes, boolean readToEnd) {}
-
-  /** Copies what it has from a place in the block on: nothing if it is not, or no more, here. */
-  Copied copy(int at, ByteBuffer destination) {
-    lock.lock();
-    try {
-      BlockRange here = range;
-      if (here == null) {
-        return new Copied(0, false);
+    /** Copies from an offset of the block on, and returns the count: 0 if the bytes are gone. */
+    int copy(int at, ByteBuffer destination) {
+      lock.lock();
+      try {
+        BlockRange here = range;
+        int bytes = here == null ? 0 : here.copy(at, destination);
+        readBytes.addAndGet(bytes);
+        return bytes;
+      } finally {
+        lock.unlock();
       }
-      int bytes = here.copy(at, destination);
-      unreadBytes -= bytes;
-      boolean readToEnd = unreadBytes <= 0;
-      if (readToEnd) {
+    }
+
+    /** Gives up its bytes; the caller closes them. */
+    @Nullable BlockRange take() {
+      lock.lock();
+      try {
+        BlockRange here = range;
         range = null;
-        here.close();
+        if (here != null) {
+          partsLeft.decrementAndGet();
+        }
+        return here;
+      } finally {
+        lock.unlock();
       }
-      return new Copied(bytes, readToEnd);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Gives up what is here; the caller closes it. */
-  @Nullable BlockRange take() {
-    lock.lock();
-    try {
-      BlockRange here = range;
-      range = null;
-      return here;
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -1,10 +1,11 @@
 package io.distfs.client.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.shared.fs.BlockInfo;
+import io.distfs.client.block.BlockSlice;
 import io.distfs.shared.id.BlockId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,17 +16,21 @@ final class SpansAhead {
   /** A read of anything else queues behind the spans in flight, and should not wait longer. */
   private static final Duration FETCH_TIME_MAX = Duration.ofSeconds(2);
 
+  /** Small ranges do not fit the block cache, so they make room only once they seem abandoned. */
+  static final Duration ABANDONED_TIME = Duration.ofSeconds(2);
+
   private final int spansMax;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** In the order they were begun. */
   @GuardedBy("lock")
-  private final Map<Key, SpanAhead> spans = new LinkedHashMap<>();
+  private final List<SpanAhead> spans = new ArrayList<>();
+
+  @GuardedBy("lock")
+  private final Map<BlockId, List<SpanAhead.Part>> byBlock = new HashMap<>();
 
   @GuardedBy("lock")
   private int inFlightMax;
-
-  private record Key(BlockId block, int index) {}
 
   /** A span to be fetched, and the one that had to make room for it, if any. */
   record Begun(SpanAhead span, @Nullable SpanAhead displaced) {}
@@ -35,36 +40,53 @@ final class SpansAhead {
     this.inFlightMax = spansMax;
   }
 
-  @Nullable SpanAhead get(BlockId block, int index) {
+  /** The part that has a byte of a block or is fetching it, or null. */
+  SpanAhead.@Nullable Part find(BlockId block, int offset) {
     lock.lock();
     try {
-      return spans.get(new Key(block, index));
+      for (SpanAhead.Part part : byBlock.getOrDefault(block, List.of())) {
+        if (part.has(offset)) {
+          return part;
+        }
+      }
+      return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether another span may be begun. */
+  boolean hasRoom(long nowNanos) {
+    lock.lock();
+    try {
+      return inFlight() < inFlightMax
+          && (spans.size() < spansMax || displaceable(nowNanos) != null);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * A new span, whose fetch is now the caller's; null if it is known, or if there is no room: too
-   * many others are in flight. The oldest that has arrived makes room.
+   * A new span, which the caller must fetch; null if there is no room for it, or if another reader
+   * has just begun the same.
    */
-  @Nullable Begun begin(BlockInfo block, int index) {
-    Key key = new Key(block.block(), index);
+  @Nullable Begun begin(List<SpanPlanner.Range> ranges, long nowNanos) {
     lock.lock();
     try {
-      if (spans.containsKey(key) || inFlight() >= inFlightMax) {
+      BlockSlice first = ranges.getFirst().slice();
+      SpanAhead.Part present = find(first.block().block(), first.offset());
+      if (!hasRoom(nowNanos) || (present != null && present.slice().equals(first))) {
         return null;
       }
-      SpanAhead displaced = null;
-      if (spans.size() >= spansMax) {
-        Key oldest = oldestSettled();
-        if (oldest == null) {
-          return null;
-        }
-        displaced = spans.remove(oldest);
+      SpanAhead displaced = spans.size() < spansMax ? null : displaceable(nowNanos);
+      if (displaced != null) {
+        remove(displaced);
       }
-      SpanAhead span = new SpanAhead(block, index);
-      spans.put(key, span);
+      SpanAhead span = new SpanAhead(ranges);
+      spans.add(span);
+      for (SpanAhead.Part part : span.parts()) {
+        byBlock.computeIfAbsent(part.slice().block().block(), _ -> new ArrayList<>()).add(part);
+      }
       return new Begun(span, displaced);
     } finally {
       lock.unlock();
@@ -84,15 +106,25 @@ final class SpansAhead {
   }
 
   @GuardedBy("lock")
-  private long inFlight() {
-    return spans.values().stream().filter(span -> !span.settled().isDone()).count();
+  private int inFlight() {
+    int count = 0;
+    for (SpanAhead span : spans) {
+      count += span.settled().isDone() ? 0 : 1;
+    }
+    return count;
   }
 
   /** Forgets one, if it is not displaced already. */
   void remove(SpanAhead span) {
     lock.lock();
     try {
-      spans.remove(new Key(span.block().block(), span.index()), span);
+      if (spans.remove(span)) {
+        for (SpanAhead.Part part : span.parts()) {
+          byBlock.computeIfPresent(
+              part.slice().block().block(),
+              (_, parts) -> parts.remove(part) && parts.isEmpty() ? null : parts);
+        }
+      }
     } finally {
       lock.unlock();
     }
@@ -102,7 +134,8 @@ final class SpansAhead {
   List<SpanAhead> clear() {
     lock.lock();
     try {
-      List<SpanAhead> all = List.copyOf(spans.values());
+      List<SpanAhead> all = List.copyOf(spans);
+      byBlock.clear();
       spans.clear();
       return all;
     } finally {
@@ -111,10 +144,11 @@ final class SpansAhead {
   }
 
   @GuardedBy("lock")
-  private @Nullable Key oldestSettled() {
-    for (Map.Entry<Key, SpanAhead> entry : spans.entrySet()) {
-      if (entry.getValue().settled().isDone()) {
-        return entry.getKey();
+  private @Nullable SpanAhead displaceable(long nowNanos) {
+    for (SpanAhead span : spans) {
+      if (span.settled().isDone()
+          && (span.isCacheable() || nowNanos - span.settledNanos() >= ABANDONED_TIME.toNanos())) {
+        return span;
       }
     }
     return null;

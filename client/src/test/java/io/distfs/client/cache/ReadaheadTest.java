@@ -9,6 +9,14 @@ class ReadaheadTest {
   private final Readahead readahead = new Readahead(8 << 20);
 
   @Test
+  void largeRequestsMayOvertakeEachOther() {
+    for (long mebibyte : new long[] {0, 2, 1, 6, 4, 5, 3, 7}) {
+      Readahead.Range _ = readahead.onRead(mebibyte << 20, 1 << 20);
+      assertThat(readahead.sequential()).isTrue();
+    }
+  }
+
+  @Test
   void theWindowDoublesUpToItsLimitForASequentialReader() {
     long fetchedTo = 0;
     int widest = 0;

@@ -9,6 +9,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,15 @@ public final class FakeBlocks {
 
   /** Blocks read. */
   public final AtomicInteger reads = new AtomicInteger();
+
+  /** Bytes that those reads returned. */
+  public final AtomicLong readBytes = new AtomicLong();
+
+  /** Payloads of reads that are not closed yet. */
+  public final AtomicInteger openPayloads = new AtomicInteger();
+
+  /** After so many ranges a vectored read stops; 0 for servers that do not support it. */
+  public volatile int vectorRangesMax = VectorRead.RANGES_MAX;
 
   /** Whether questions for places fail before the call returns, as a full connection makes them. */
   public volatile boolean refusesLocates;
@@ -99,6 +110,38 @@ public final class FakeBlocks {
 
   synchronized ServerCalls.BlockBytes read(ServerId server, BlockRead read) {
     reads.incrementAndGet();
+    ServerCalls.BlockBytes bytes = range(server, read);
+    return new ServerCalls.BlockBytes(bytes.reply(), counted(bytes.payload().views()));
+  }
+
+  synchronized ServerCalls.VectorBytes read(ServerId server, VectorRead read) {
+    reads.incrementAndGet();
+    if (vectorRangesMax == 0) {
+      throw new FsException(Errno.EOPNOTSUPP, "unknown message kind");
+    }
+    List<VectorRead.Part> parts = new ArrayList<>();
+    List<ByteBuffer> buffers = new ArrayList<>();
+    for (BlockRead range : read.ranges().stream().limit(vectorRangesMax).toList()) {
+      try {
+        ServerCalls.BlockBytes bytes = range(server, range);
+        parts.add(new VectorRead.Part(Errno.OK, bytes.payload().bytes(), bytes.reply()));
+        buffers.addAll(List.of(bytes.payload().views()));
+      } catch (FsException e) {
+        parts.add(VectorRead.Part.failed(e.errno()));
+      }
+    }
+    return new ServerCalls.VectorBytes(
+        new VectorRead.Reply(parts), counted(buffers.toArray(ByteBuffer[]::new)));
+  }
+
+  private Payload counted(ByteBuffer[] buffers) {
+    openPayloads.incrementAndGet();
+    Payload payload = Payload.of(openPayloads::decrementAndGet, buffers);
+    readBytes.addAndGet(payload.bytes());
+    return payload;
+  }
+
+  private ServerCalls.BlockBytes range(ServerId server, BlockRead read) {
     byte[] block = of(server).get(read.block());
     if (block == null) {
       throw new FsException(Errno.ENOENT, "block " + read.block());
@@ -109,7 +152,7 @@ public final class FakeBlocks {
     int[] part = Arrays.copyOfRange(sums, from / UNIT, (end + UNIT - 1) / UNIT);
     return new ServerCalls.BlockBytes(
         new BlockRead.Reply(from, Checksums.wrap(part)),
-        Payload.of(ByteBuffer.wrap(block.clone(), from, end - from)));
+        Payload.of(ByteBuffer.wrap(Arrays.copyOfRange(block, from, end))));
   }
 
   /**

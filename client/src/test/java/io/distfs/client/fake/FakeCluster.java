@@ -29,6 +29,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
@@ -389,6 +390,12 @@ public class FakeCluster implements ServerCalls {
 
   @Override
   public CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline) {
+    return call(to, read, () -> blocks.read(at(to), read));
+  }
+
+  @Override
+  public CompletableFuture<VectorBytes> readVector(
+      HostPort to, VectorRead read, Duration deadline) {
     return call(to, read, () -> blocks.read(at(to), read));
   }
 

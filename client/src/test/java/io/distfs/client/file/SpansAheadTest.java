@@ -3,15 +3,19 @@ package io.distfs.client.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.block.BlockRange;
+import io.distfs.client.block.BlockSlice;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SpansAheadTest {
@@ -22,30 +26,51 @@ class SpansAheadTest {
       new BlockInfo(new BlockId(1), 4 << 20, 0, List.of(new ServerId(1)), 3);
   private final AtomicInteger givenBack = new AtomicInteger();
 
-  private SpanAhead begin(int index) {
-    return Objects.requireNonNull(spans.begin(block, index)).span();
+  private List<SpanPlanner.Range> ranges(int first, int count) {
+    return IntStream.range(first, first + count)
+        .mapToObj(
+            index -> new SpanPlanner.Range(new BlockSlice(block, index * LENGTH, LENGTH), LENGTH))
+        .toList();
   }
 
-  private BlockRange range(int offset) {
+  private SpanAhead begin(int index) {
+    return Objects.requireNonNull(spans.begin(ranges(index, 1), 0)).span();
+  }
+
+  private @Nullable SpanAhead find(int index) {
+    SpanAhead.Part part = spans.find(block.block(), index * LENGTH);
+    return part == null ? null : part.span();
+  }
+
+  private void arrive(SpanAhead span) {
     ByteBuffer bytes = ByteBuffer.allocate(LENGTH);
     for (int i = 0; i < LENGTH; i++) {
       bytes.put(i, (byte) (i >> 8));
     }
-    return new BlockRange(offset, Payload.of(givenBack::incrementAndGet, bytes));
+    List<@Nullable BlockRange> fetched = new ArrayList<>();
+    for (SpanAhead.Part part : span.parts()) {
+      fetched.add(
+          new BlockRange(part.slice().offset(), Payload.of(givenBack::incrementAndGet, bytes)));
+    }
+    span.settle(fetched, 0);
   }
 
   @Test
   void aSpanReadToItsEndIsGivenBackOnce() {
     SpanAhead span = begin(0);
-    span.arrived(range(0));
-    ByteBuffer first = ByteBuffer.allocate(5000);
-    assertThat(span.copy(0, first)).isEqualTo(new SpanAhead.Copied(5000, false));
+    arrive(span);
+    SpanAhead.Part part = span.parts().getFirst();
+    assertThat(part.copy(0, ByteBuffer.allocate(5000))).isEqualTo(5000);
+    assertThat(part.isConsumed()).isFalse();
     ByteBuffer rest = ByteBuffer.allocate(5000);
-    assertThat(span.copy(5000, rest)).isEqualTo(new SpanAhead.Copied(LENGTH - 5000, true));
+    assertThat(part.copy(5000, rest)).isEqualTo(LENGTH - 5000);
     assertThat(rest.get(0)).isEqualTo((byte) (5000 >> 8));
-    assertThat(givenBack).hasValue(1);
-    assertThat(span.copy(0, ByteBuffer.allocate(1))).isEqualTo(new SpanAhead.Copied(0, false));
-    assertThat(span.take()).isNull();
+    assertThat(part.isConsumed()).isTrue();
+
+    Objects.requireNonNull(part.take()).close();
+    assertThat(span.isEmpty()).isTrue();
+    assertThat(part.copy(0, ByteBuffer.allocate(1))).isZero();
+    assertThat(part.take()).isNull();
     assertThat(givenBack).hasValue(1);
   }
 
@@ -53,18 +78,18 @@ class SpansAheadTest {
   void slowFetchesReduceTheSpansInFlight() {
     SpanAhead _ = begin(0);
     spans.fetchedIn(Duration.ofSeconds(5));
-    assertThat(spans.begin(block, 1)).isNull();
+    assertThat(spans.begin(ranges(1, 1), 0)).isNull();
     spans.fetchedIn(Duration.ofMillis(5));
-    assertThat(spans.begin(block, 1)).isNotNull();
+    assertThat(spans.begin(ranges(1, 1), 0)).isNotNull();
   }
 
   @Test
   void aSpanIsBegunOnce() {
     SpanAhead span = begin(0);
-    assertThat(spans.begin(block, 0)).isNull();
-    assertThat(spans.get(block.block(), 0)).isSameAs(span);
+    assertThat(spans.begin(ranges(0, 1), 0)).isNull();
+    assertThat(find(0)).isSameAs(span);
     spans.remove(span);
-    assertThat(spans.get(block.block(), 0)).isNull();
+    assertThat(find(0)).isNull();
     assertThat(begin(0)).isNotSameAs(span);
   }
 
@@ -72,14 +97,22 @@ class SpansAheadTest {
   void theOldestThatArrivedMakesRoom() {
     SpanAhead first = begin(0);
     SpanAhead second = begin(1);
-    assertThat(spans.begin(block, 2)).as("both are on their way").isNull();
-    second.arrived(range(0));
-    SpansAhead.Begun third = Objects.requireNonNull(spans.begin(block, 2));
+    assertThat(spans.begin(ranges(2, 1), 0)).as("both are on their way").isNull();
+    arrive(second);
+    SpansAhead.Begun third = Objects.requireNonNull(spans.begin(ranges(2, 1), 0));
     assertThat(third.displaced()).isSameAs(second);
-    Objects.requireNonNull(second.take()).close();
+    Objects.requireNonNull(second.parts().getFirst().take()).close();
     assertThat(givenBack).hasValue(1);
-    assertThat(spans.get(block.block(), 0)).isSameAs(first);
-    assertThat(spans.get(block.block(), 1)).isNull();
+    assertThat(find(0)).isSameAs(first);
+    assertThat(find(1)).isNull();
+  }
+
+  @Test
+  void smallRangesMakeRoomOnlyWhenAbandoned() {
+    SpanAhead _ = begin(0);
+    arrive(Objects.requireNonNull(spans.begin(ranges(1, 100), 0)).span());
+    assertThat(spans.hasRoom(0)).isFalse();
+    assertThat(spans.hasRoom(SpansAhead.ABANDONED_TIME.toNanos())).isTrue();
   }
 
   @Test
@@ -88,6 +121,6 @@ class SpansAheadTest {
     spans.remove(before);
     SpanAhead after = begin(0);
     spans.remove(before);
-    assertThat(spans.get(block.block(), 0)).isSameAs(after);
+    assertThat(find(0)).isSameAs(after);
   }
 }

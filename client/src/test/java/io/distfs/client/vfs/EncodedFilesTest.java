@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
-import io.distfs.client.fake.HoldsNothing;
 import io.distfs.client.lease.LeasingCluster;
-import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
@@ -14,10 +12,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.setting.SettingText;
-import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.wire.DirectoryAttribute;
 import io.distfs.shared.wire.LayoutAttribute;
 import java.nio.ByteBuffer;
@@ -52,16 +47,7 @@ class EncodedFilesTest {
   }
 
   private void set(String settings) {
-    try (var admin =
-        new MetadataClient(
-            cluster,
-            ClientClock.system(),
-            new MetadataClient.Settings(cluster.addresses(), TestClient.DEADLINE, "admin"),
-            new HoldsNothing())) {
-      admin.connect();
-      var values = SettingText.parseAssignments(List.of(settings.split(" ", -1)));
-      var _ = admin.mutate(new Mutation.ChangeSettings(SettingsOwner.of(InodeId.ROOT), values));
-    }
+    TestClient.configure(cluster, settings);
   }
 
   private byte[] text(int length) {

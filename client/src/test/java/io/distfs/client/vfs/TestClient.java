@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HoldsNothing;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -13,6 +15,9 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.setting.SettingText;
+import io.distfs.shared.setting.SettingsOwner;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -184,6 +189,20 @@ final class TestClient implements AutoCloseable {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).as(e.getMessage()).isEqualTo(errno));
+  }
+
+  /** Changes settings of the root directory, given as assignments with blanks between. */
+  static void configure(FakeCluster cluster, String settings) {
+    try (var admin =
+        new MetadataClient(
+            cluster,
+            ClientClock.system(),
+            new MetadataClient.Settings(cluster.addresses(), DEADLINE, "admin"),
+            new HoldsNothing())) {
+      admin.connect();
+      var values = SettingText.parseAssignments(List.of(settings.split(" ", -1)));
+      var _ = admin.mutate(new Mutation.ChangeSettings(SettingsOwner.of(InodeId.ROOT), values));
+    }
   }
 
   static byte[] random(long seed, int length) {

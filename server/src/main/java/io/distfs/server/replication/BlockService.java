@@ -19,6 +19,7 @@ import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.BlockCodec;
+import io.distfs.shared.wire.VectorReadCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,11 @@ public final class BlockService {
 
   /** After so long whoever reads has asked another server, or this one again. */
   private static final long AWAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /**
+   * A vectored read stops then: on a busy hard disk its seeks would outlast the client's timeout.
+   */
+  private static final long VECTOR_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(BlockService.class);
 
@@ -201,6 +207,25 @@ public final class BlockService {
           BlockRead.Reply reply = new BlockRead.Reply(pinned.offset(), pinned.checksums());
           responder.reply(
               BlockCodec.encodeReadReply(reply), Payload.of(pinned::close, pinned.buffer()));
+        });
+  }
+
+  /** {@code BLOCK_READV}: see {@link VectorRead}. */
+  public void readVector(Request request, Responder responder) {
+    long arrivedNanos = nanoClock.getAsLong();
+    answerInTime(
+        request,
+        responder,
+        header -> {
+          try (VectorResponse response = new VectorResponse(store)) {
+            for (BlockRead range : VectorReadCodec.decode(header).ranges()) {
+              response.add(range);
+              if (nanoClock.getAsLong() - arrivedNanos > VECTOR_NANOS_MAX) {
+                break;
+              }
+            }
+            response.send(responder);
+          }
         });
   }
 

@@ -54,6 +54,7 @@ final class KeyRules {
           MessageKind.BLOCK_READ,
           MessageKind.BLOCK_ABANDON,
           MessageKind.BLOCK_LOCATE,
+          MessageKind.BLOCK_READV,
           MessageKind.VITALS,
           MessageKind.HEALTH,
           MessageKind.ACTIVITIES,

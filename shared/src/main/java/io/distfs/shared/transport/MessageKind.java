@@ -32,6 +32,8 @@ public enum MessageKind {
   WITHDRAW_LOCK(15),
   /** Where a block lies on the server's disk, for a client on the same machine. */
   BLOCK_LOCATE(16),
+  /** Several ranges of blocks, with a status and checksums for each. */
+  BLOCK_READV(17),
   /** The rules of a newer version begin to count: on the admin socket, from there to the leader. */
   UPGRADE(20),
   /** The leader orders a copy of a block from the server that is to have it. */

@@ -134,13 +134,13 @@ public final class BlockCodec {
     return new BlockPiece.Reply(forced, failed);
   }
 
-  private static void writeRead(WireWriter writer, BlockRead read) {
+  static void writeRead(WireWriter writer, BlockRead read) {
     IdCodec.write(writer, read.block());
     writer.i32(read.offset());
     writer.i32(read.length());
   }
 
-  private static BlockRead readRead(WireReader reader) {
+  static BlockRead readRead(WireReader reader) {
     BlockId block = IdCodec.readBlock(reader);
     int offset = reader.i32();
     int length = reader.i32();
@@ -151,12 +151,12 @@ public final class BlockCodec {
     }
   }
 
-  private static void writeReadReply(WireWriter writer, BlockRead.Reply reply) {
+  static void writeReadReply(WireWriter writer, BlockRead.Reply reply) {
     writer.u31("offset", reply.offset(), Extent.BLOCK_BYTES_MAX);
     ChecksumsCodec.write(writer, reply.checksums());
   }
 
-  private static BlockRead.Reply readReadReply(WireReader reader) {
+  static BlockRead.Reply readReadReply(WireReader reader) {
     return new BlockRead.Reply(
         reader.u31("offset", Extent.BLOCK_BYTES_MAX), ChecksumsCodec.read(reader));
   }

@@ -30,6 +30,7 @@ import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ReportReply;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
@@ -146,6 +147,20 @@ final class Samples {
             new LostCopies(new ServerId(3), List.of(BLOCK)),
             CopyCodec::encode,
             CopyCodec::decodeLost),
+        new Sample<>(
+            "block/readv",
+            new VectorRead(List.of(new BlockRead(BLOCK, 4096, 100), new BlockRead(BLOCK, 0, 1))),
+            VectorReadCodec::encode,
+            VectorReadCodec::decode),
+        new Sample<>(
+            "block/readv-reply",
+            new VectorRead.Reply(
+                List.of(
+                    new VectorRead.Part(
+                        Errno.OK, 4096, new BlockRead.Reply(4096, Checksums.wrap(0x8A91_36AA))),
+                    VectorRead.Part.failed(Errno.EIO))),
+            VectorReadCodec::encodeReply,
+            VectorReadCodec::decodeReply),
         new Sample<>(
             "block/locate",
             new BlockLocate(List.of(BLOCK, new BlockId(BLOCK.value() + 1))),

@@ -1,0 +1,73 @@
+package io.distfs.shared.wire;
+
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.message.VectorRead;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Bytes of BLOCK_READV. A malformed message is FsException EBADMSG. Stateless. */
+public final class VectorReadCodec {
+  private VectorReadCodec() {}
+
+  /** The request as a message. */
+  public static ByteBuffer encode(VectorRead read) {
+    return Decoding.encode(read, VectorReadCodec::write);
+  }
+
+  /** The request of a message. */
+  public static VectorRead decode(ByteBuffer bytes) {
+    return Decoding.decode("vector read", bytes, VectorReadCodec::read);
+  }
+
+  /** The reply as a message. */
+  public static ByteBuffer encodeReply(VectorRead.Reply reply) {
+    return Decoding.encode(reply, VectorReadCodec::writeReply);
+  }
+
+  /** The reply of a message. */
+  public static VectorRead.Reply decodeReply(ByteBuffer bytes) {
+    return Decoding.decode("vector read reply", bytes, VectorReadCodec::readReply);
+  }
+
+  private static void write(WireWriter writer, VectorRead read) {
+    writer.count16("ranges", read.ranges().size(), VectorRead.RANGES_MAX);
+    read.ranges().forEach(range -> BlockCodec.writeRead(writer, range));
+  }
+
+  private static VectorRead read(WireReader reader) {
+    int count = reader.count16("ranges", VectorRead.RANGES_MAX, Long.BYTES);
+    List<BlockRead> ranges = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      ranges.add(BlockCodec.readRead(reader));
+    }
+    try {
+      return new VectorRead(ranges);
+    } catch (IllegalArgumentException e) {
+      throw reader.invalid("want ranges of 1 to " + VectorRead.BYTES_MAX + " bytes in total", e);
+    }
+  }
+
+  private static void writeReply(WireWriter writer, VectorRead.Reply reply) {
+    writer.count16("parts", reply.parts().size(), VectorRead.RANGES_MAX);
+    for (VectorRead.Part part : reply.parts()) {
+      ErrnoCodec.write(writer, part.status());
+      writer.u31("length", part.length(), Extent.BLOCK_BYTES_MAX);
+      BlockCodec.writeReadReply(writer, part.read());
+    }
+  }
+
+  private static VectorRead.Reply readReply(WireReader reader) {
+    int count = reader.count16("parts", VectorRead.RANGES_MAX, Long.BYTES);
+    List<VectorRead.Part> parts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      parts.add(
+          new VectorRead.Part(
+              ErrnoCodec.read(reader),
+              reader.u31("length", Extent.BLOCK_BYTES_MAX),
+              BlockCodec.readReadReply(reader)));
+    }
+    return new VectorRead.Reply(parts);
+  }
+}
