@@ -72,8 +72,8 @@
     <!-- Tests tagged `full` are the long forms: only the long form of run-tests clears this. -->
     <distfs.excludedTags>full</distfs.excludedTags>
     <distfs.testHeap>1g</distfs.testHeap>
-    <!-- How many test classes run side by side. -->
-    <distfs.testForks>2</distfs.testForks>
+    <!-- How many test classes run side by side. More where most wait more than they work. -->
+    <distfs.testForks>1</distfs.testForks>
     <!-- Most tests end before optimizing pays. The long form of run-tests sets 4, as shipped. -->
     <distfs.testCompilerLevel>1</distfs.testCompilerLevel>
     <!-- Why not ReduceAllocationMerges: bin/lib/launch.bash. -->

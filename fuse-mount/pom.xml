@@ -13,6 +13,10 @@
   <artifactId>distfs-fuse-mount</artifactId>
   <name>DistFS fuse mount</name>
 
+  <properties>
+    <distfs.testForks>2</distfs.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distfs</groupId>

@@ -13,6 +13,10 @@
   <artifactId>distfs-rules</artifactId>
   <name>DistFS rules</name>
 
+  <properties>
+    <distfs.testForks>2</distfs.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distfs</groupId>

@@ -14,6 +14,7 @@
   <name>DistFS tests integration</name>
 
   <properties>
+    <distfs.testForks>2</distfs.testForks>
     <!--
       Processes that live for seconds spend a fifth of a run on compiling what they then hardly use.
       The long forms run as shipped.
