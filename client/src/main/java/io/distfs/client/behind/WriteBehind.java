@@ -194,7 +194,7 @@ public final class WriteBehind {
     }
   }
 
-  /** Takes a change while the leases are locked; false if their session is over. */
+  /** Takes a change while the leases are locked; false if it has to be synchronous. */
   public boolean add(Foreseen change) {
     DirtyQueue queue = queue();
     Dirty dirty = new Dirty(change);
@@ -297,8 +297,22 @@ public final class WriteBehind {
 
   /** Sends all; ends, never exceptionally, when that is committed or lost. */
   public CompletableFuture<Void> push() {
+    return push(null);
+  }
+
+  /** See {@link DirtyQueue#push(InodeId)}. */
+  public CompletableFuture<Void> push(@Nullable InodeId file) {
     DirtyQueue queue = queue();
-    return queue == null ? CompletableFuture.completedFuture(null) : queue.push();
+    return queue == null ? CompletableFuture.completedFuture(null) : queue.push(file);
+  }
+
+  /**
+   * See {@link DirtyQueue#holdUntil}. Without a write lease the content could wait for another
+   * mount, which in turn may wait for the held changes.
+   */
+  public @Nullable CompletableFuture<Void> holdUntil(InodeId file, CompletableFuture<Void> queued) {
+    DirtyQueue queue = queue();
+    return queue == null || !leases.isHeld(file) ? null : queue.holdUntil(file, queued);
   }
 
   /** Returns when the dirty changes of these inodes are committed or lost. ETIMEDOUT. */
@@ -346,9 +360,11 @@ public final class WriteBehind {
     final Foreseen change;
     final List<InodeId> inodes;
     final List<Name> names;
+    final int bytes;
 
     Dirty(Foreseen change) {
       this.change = change;
+      this.bytes = change.bytes();
       this.inodes = change.inodes();
       this.names = Name.changedBy(change.mutation());
     }
@@ -360,7 +376,12 @@ public final class WriteBehind {
 
     @Override
     public int bytes() {
-      return change.bytes();
+      return bytes;
+    }
+
+    @Override
+    public List<InodeId> inodes() {
+      return inodes;
     }
 
     @Override

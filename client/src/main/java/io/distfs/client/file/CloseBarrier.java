@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -8,24 +9,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the content of closed files before later changes. close(2) returns while a large file's
- * blocks are in flight; the next change waits until they are queued for commit. Otherwise a crash
- * could keep the removal of an original and lose its copy. Thread-safe.
+ * blocks are in flight. Without this order a crash could keep the removal of an original and lose
+ * its copy. Thread-safe.
+ *
+ * <p>Changes that destroy no data return at once and are held behind a barrier in the dirty queue.
+ * The others wait here, so that they can still fail if the upload does.
  */
 final class CloseBarrier {
   private final MetadataClient metadata;
+  private final WriteBehind behind;
   private final Map<InodeId, Closed> pending = new ConcurrentHashMap<>();
 
-  private record Closed(OpenInode file, CompletableFuture<Void> flushed, long errorsBefore) {
+  /** The file closed last, until something else changes: more of its data overtakes nothing. */
+  private volatile @Nullable InodeId newest;
+
+  /** What a change does, which decides the uploads that it waits for. */
+  enum Change {
+    /** Removes or replaces data, or is synchronous: waits for all. */
+    DESTRUCTIVE,
+    /** Waits only for its own file, and for files without a barrier in the queue. */
+    ADDITIVE
+  }
+
+  private record Closed(
+      OpenInode file, CompletableFuture<Void> flushed, long errorsBefore, boolean holdsQueue) {
     @Nullable FsException failure() {
       return file.errors().newsSince(errorsBefore).error();
     }
+
+    Closed and(Closed other) {
+      return flushed.isDone() && failure() == null
+          ? other
+          : new Closed(
+              file,
+              CompletableFuture.allOf(flushed, other.flushed),
+              errorsBefore,
+              holdsQueue && other.holdsQueue);
+    }
   }
 
-  CloseBarrier(MetadataClient metadata) {
+  CloseBarrier(MetadataClient metadata, WriteBehind behind) {
+    this.behind = behind;
     this.metadata = metadata;
   }
 
@@ -33,10 +62,14 @@ final class CloseBarrier {
   void close(OpenInode file) {
     long errorsBefore = file.errors().now();
     file.closeAhead();
-    // Atomically, so that of two concurrent closes the one with the later batches stays.
-    Closed closed =
-        pending.compute(
-            file.inode(), (_, _) -> new Closed(file, file.content().flushed(), errorsBefore));
+    CompletableFuture<Void> flushed = file.content().flushed();
+    CompletableFuture<Void> lifted =
+        flushed.isDone() ? null : behind.holdUntil(file.inode(), flushed);
+    Closed own = new Closed(file, lifted == null ? flushed : lifted, errorsBefore, lifted != null);
+    if (!pending.containsKey(file.inode())) {
+      newest = file.inode();
+    }
+    Closed closed = pending.merge(file.inode(), own, Closed::and);
     var _ =
         closed.flushed.thenRun(
             () -> {
@@ -57,20 +90,35 @@ final class CloseBarrier {
     metadata.awaitDirty(closed.flushed, "upload of closed inode " + closed.file.inode());
   }
 
+  /** As {@link #admit} for data or timestamps, which travel with the file's batches. */
+  void admitData(Change change, InodeId file) {
+    if (file.equals(newest)) {
+      awaitEach(closed -> !closed.file.inode().equals(file) && delays(closed, change));
+    } else {
+      admit(change, file);
+    }
+  }
+
   /**
-   * As {@link #await()} before a change, which fails if one of the files does.
+   * Returns when a change may be made. ETIMEDOUT, or the error with which a closed file failed.
    *
-   * @param except a file that need not be waited for
+   * @param subject the existing file that changes, if any
    */
-  void admitChange(@Nullable InodeId except) {
+  void admit(Change change, @Nullable InodeId subject) {
+    newest = null;
+    awaitEach(closed -> closed.file.inode().equals(subject) || delays(closed, change));
+  }
+
+  private static boolean delays(Closed closed, Change change) {
+    return change == Change.DESTRUCTIVE || !closed.holdsQueue || closed.flushed.isDone();
+  }
+
+  private void awaitEach(Predicate<Closed> isAwaited) {
     if (pending.isEmpty()) {
       return;
     }
-    for (Closed closed : List.copyOf(pending.values())) {
+    for (Closed closed : pending.values().stream().filter(isAwaited).toList()) {
       InodeId inode = closed.file.inode();
-      if (inode.equals(except)) {
-        continue;
-      }
       await(closed);
       FsException failure = closed.failure();
       if (failure != null) {

@@ -6,6 +6,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.CommittedContent;
+import io.distfs.client.file.CloseBarrier.Change;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.Unsaved;
 import io.distfs.client.meta.HeldInodes;
@@ -80,7 +81,7 @@ public final class Files {
     this.behind = parts.behind();
     this.buffered = new BufferedFiles(parts);
     this.throttle = new WriteThrottle(parts, pool, buffered);
-    this.closed = new CloseBarrier(parts.metadata());
+    this.closed = new CloseBarrier(parts.metadata(), behind);
     this.room = new RoomGate(parts);
     this.relocator = new InlineRelocator(parts);
     var shared =
@@ -154,7 +155,8 @@ public final class Files {
 
     if (behind.leases().areRequired()) {
       parts.metadata().requireServers();
-      closed.admitChange(file.inode());
+      boolean overwrites = offset >= 0 && offset < file.content().size();
+      closed.admitData(overwrites ? Change.DESTRUCTIVE : Change.ADDITIVE, file.inode());
       behind.awaitRoom();
       file.awaitLessThan(behind.pace().fileBytesMax());
     }
@@ -353,15 +355,21 @@ public final class Files {
    * ordered before it. ETIMEDOUT, or the error with which such a file failed.
    */
   public void awaitClosed() {
-    closed.admitChange(null);
+    closed.admit(Change.DESTRUCTIVE, null);
   }
 
-  /**
-   * As {@link #awaitClosed()}. A file's own timestamps need not wait: they travel with its data.
-   */
+  /** As {@link #awaitClosed()} before a change of attributes, which seldom has to wait. */
   public void awaitClosed(InodeId inode, AttributeChange change) {
-    boolean timesOnly = change.equals(AttributeChange.ofTimes(change.atime(), change.mtime()));
-    closed.admitChange(timesOnly ? inode : null);
+    if (change.equals(AttributeChange.ofTimes(change.atime(), change.mtime()))) {
+      closed.admitData(Change.ADDITIVE, inode);
+    } else {
+      closed.admit(change.size() == null ? Change.ADDITIVE : Change.DESTRUCTIVE, inode);
+    }
+  }
+
+  /** As {@link #awaitClosed()} before an inode is created, which seldom has to wait. */
+  public void admitCreation() {
+    closed.admit(Change.ADDITIVE, null);
   }
 
   /** Asks for the file anew: what others committed before this call is seen after it. */

@@ -35,7 +35,7 @@ final class SettingsCache {
     InodeId subject = subject(file, now);
     Entry entry = entries.get(subject);
     if (entry == null || now - entry.askedNanos >= AGE_NANOS_MAX) {
-      entry = new Entry(fetch(subject), now);
+      entry = new Entry(fetch(subject, file.inode()), now);
       if (entries.size() >= ENTRIES_MAX) {
         entries.clear();
       }
@@ -54,10 +54,10 @@ final class SettingsCache {
         : file.inode();
   }
 
-  private EffectiveSettings fetch(InodeId inode) {
+  private EffectiveSettings fetch(InodeId inode, InodeId file) {
     EffectiveSettings settings = ask(inode);
     if (settings == null) {
-      parts.metadata().awaitDirty(parts.behind().push(), "creation of inode " + inode);
+      parts.metadata().awaitDirty(parts.behind().push(file), "creation of inode " + inode);
       settings = ask(inode);
     }
     return settings == null ? EffectiveSettings.DEFAULTS : settings;

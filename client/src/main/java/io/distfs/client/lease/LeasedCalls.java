@@ -28,7 +28,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks and changes with leases as long as there are any, else without. Thread-safe.
@@ -45,8 +47,8 @@ public final class LeasedCalls implements MetaCalls {
   private final HeldLeases held;
   private final WriteLeases writes;
   private final ClientClock clock;
-  private volatile Supplier<CompletableFuture<Void>> pushAhead =
-      () -> CompletableFuture.completedFuture(null);
+  private volatile Function<@Nullable InodeId, CompletableFuture<Void>> pushAhead =
+      _ -> CompletableFuture.completedFuture(null);
 
   /**
    * Over the same connections.
@@ -64,6 +66,14 @@ public final class LeasedCalls implements MetaCalls {
 
   /** From now on this has all leave that was changed ahead, and ends when that is committed. */
   public void pushAheadBy(Supplier<CompletableFuture<Void>> push) {
+    pushUpToBy(_ -> push.get());
+  }
+
+  /**
+   * As {@link #pushAheadBy}. The function receives the file if a query concerns only one: an upload
+   * that sends such a query must not wait for the changes behind its own barrier.
+   */
+  public void pushUpToBy(Function<@Nullable InodeId, CompletableFuture<Void>> push) {
     pushAhead = push;
   }
 
@@ -130,8 +140,9 @@ public final class LeasedCalls implements MetaCalls {
   /** Not when the commit comes so late that nobody waits for the answer any more. */
   private CompletableFuture<Answer> askAfterCommit(HostPort to, Query query, Duration deadline) {
     Deadline end = Deadline.in(clock, deadline);
+    Set<InodeId> asked = Told.asked(query);
     return pushAhead
-        .get()
+        .apply(asked.size() == 1 ? asked.iterator().next() : null)
         .thenCompose(
             _ ->
                 end.passed()

@@ -1,12 +1,20 @@
 package io.distfs.client.meta;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import java.util.List;
 
 /** A change whose caller was told that it is done, and that is not committed yet. */
 public interface DirtyChange {
   /** What is sent. */
   Mutation.Together.Part part();
+
+  /** The inodes that it changes, which decide its position among barriers. */
+  default List<InodeId> inodes() {
+    return Footprint.of(part().mutation()).inodes();
+  }
 
   /** About how long that is. */
   int bytes();

@@ -25,7 +25,7 @@ public final class DirtyQueue {
     this.inodes = inodes;
   }
 
-  /** Takes a change, and sends nothing; false if the session is over. */
+  /** Takes a change, and sends nothing; false if the session is over or a barrier refuses it. */
   public boolean add(DirtyChange change) {
     return pipeline.addAhead(() -> change) != null;
   }
@@ -41,6 +41,24 @@ public final class DirtyQueue {
         () -> {
           OptionalLong inode = inodes.take();
           return inode.isEmpty() ? null : make.apply(new InodeId(inode.getAsLong()));
+        });
+  }
+
+  /**
+   * Holds back later changes of other inodes until a file's content is queued.
+   *
+   * @return completes when the barrier is lifted; null if none can be raised now
+   */
+  public @Nullable CompletableFuture<Void> holdUntil(InodeId file, CompletableFuture<Void> queued) {
+    if (!pipeline.raiseBarrier(file)) {
+      return null;
+    }
+    return queued.thenRun(
+        () -> {
+          if (session.alive()) { // else the content is lost, and what follows must not be sent
+            pipeline.liftBarrier(file);
+            session.sendAll();
+          }
         });
   }
 
@@ -70,7 +88,12 @@ public final class DirtyQueue {
 
   /** Sends all; ends, never exceptionally, when that is committed or lost. */
   public CompletableFuture<Void> push() {
-    CompletableFuture<Void> over = pipeline.pushAhead();
+    return push(null);
+  }
+
+  /** As {@link #push()}, but only up to the file's barrier: its upload may wait for this. */
+  public CompletableFuture<Void> push(@Nullable InodeId file) {
+    CompletableFuture<Void> over = pipeline.pushAhead(file);
     session.sendAll();
     return over;
   }

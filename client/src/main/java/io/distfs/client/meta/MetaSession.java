@@ -13,7 +13,6 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
-import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -137,18 +136,20 @@ public final class MetaSession {
 
   /**
    * Sends a mutation behind all submitted before and, if it changes files, all that is dirty.
-   * Blocks only while too many are open. The future ends with the outcome (whatever its errno), or
-   * with FsException: ETIMEDOUT past the deadline or EIO when the session ended, outcome unknown
-   * both times.
+   * Blocks only while too many are open or a barrier precedes it. The future ends with the outcome
+   * (whatever its errno), or with FsException: ETIMEDOUT past the deadline or EIO when the session
+   * ended, outcome unknown both times.
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
-    boolean isInOrder = Footprint.of(mutation).kind().isOrdered();
-    return send(pipeline.add(() -> mutation, clock.runningNanos() + deadline.toNanos(), isInOrder));
+    return send(
+        pipeline.addLike(mutation, () -> mutation, clock.runningNanos() + deadline.toNanos()));
   }
 
   /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
   public CompletableFuture<Outcome> submitPatiently(Mutation mutation) {
-    return send(() -> mutation, clock.runningNanos() + MutationPipeline.NEVER_NANOS);
+    return send(
+        pipeline.addLike(
+            mutation, () -> mutation, clock.runningNanos() + MutationPipeline.NEVER_NANOS));
   }
 
   /** As {@link #submit} for a mutation made up when it is numbered, briefly: under a lock. */
@@ -285,7 +286,7 @@ public final class MetaSession {
                       Errno.ETIMEDOUT, "not applied: other mounts have not released their leases");
                 }
                 CompletableFuture<Outcome> _ =
-                    send(entry.make, entry.deadlineNanos)
+                    send(pipeline.addLike(entry.mutation, entry.make, entry.deadlineNanos))
                         .whenComplete((outcome, thrown) -> end(entry, outcome, thrown));
               } catch (RuntimeException | Error e) { // its caller would wait for ever
                 end(entry, null, e);
@@ -313,7 +314,13 @@ public final class MetaSession {
   }
 
   private void refillBlocks() {
-    refill(blocks.ids(), () -> new Mutation.GrantBlocks(BLOCKS_PER_GRANT, blocks.closeBelow()));
+    refill(blocks.ids(), () -> new Mutation.GrantBlocks(BLOCKS_PER_GRANT, closeBlocksBelow()));
+  }
+
+  /** A grant overtakes held changes, so it must leave their ids open. */
+  private long closeBlocksBelow() {
+    long unused = blocks.closeBelow(); // first: an id is retired after its change is queued
+    return Math.min(unused, pipeline.lowestHeldBlock());
   }
 
   private void refill(IdGrants grants, Supplier<Mutation> request) {

@@ -7,8 +7,10 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +67,10 @@ final class MutationPipeline {
   @GuardedBy("lock")
   private long changes;
 
+  /** Mutations that wait for barriers. No barrier is raised meanwhile, or they could starve. */
+  @GuardedBy("lock")
+  private int barrierWaiters;
+
   @GuardedBy("lock")
   private boolean halted;
 
@@ -91,16 +98,40 @@ final class MutationPipeline {
 
   /** As {@link #add(Supplier, long)}; what changes no file need not wait behind what is dirty. */
   PendingMutation add(Supplier<@Nullable Mutation> supplier, long end, boolean isInOrder) {
+    return add(supplier, end, isInOrder, _ -> !isInOrder);
+  }
+
+  /** As {@link #add(Supplier, long)}, at the position that suits a mutation like this one. */
+  PendingMutation addLike(Mutation like, Supplier<@Nullable Mutation> supplier, long end) {
+    Footprint footprint = Footprint.of(like);
+    if (!footprint.kind().isOrdered()) {
+      return add(supplier, end, false);
+    }
+    // An upload may need ids, or a synchronous change of its file, before its barrier can lift.
+    return switch (like) {
+      case Mutation.GrantBlocks _, Mutation.GrantInodes _, Mutation.CloseSession _ ->
+          add(supplier, end, true, _ -> true);
+      default -> add(supplier, end, true, file -> footprint.inodes().equals(List.of(file)));
+    };
+  }
+
+  private PendingMutation add(
+      Supplier<@Nullable Mutation> supplier,
+      long end,
+      boolean isInOrder,
+      Predicate<InodeId> precedesBarrierOf) {
     lock.lock();
     try {
       while (true) {
         if (ended != null) {
           throw new FsException(ended.errno(), "session ended", ended);
         }
-        if (isInOrder) {
+        InodeId uploading = ahead.barriers().firstFile();
+        boolean isHeld = uploading != null && !precedesBarrierOf.test(uploading);
+        if (isInOrder && !isHeld) {
           numberAhead();
         }
-        Mutation mutation = hasRoom() ? supplier.get() : null;
+        Mutation mutation = !isHeld && hasRoom() ? supplier.get() : null;
         if (mutation != null) {
           PendingMutation entry = new PendingMutation(nextSequence, supplier, mutation, end);
           open.put(nextSequence, entry);
@@ -109,9 +140,14 @@ final class MutationPipeline {
         }
         if (clock.runningNanos() - end >= 0) {
           throw new FsException(
-              Errno.ETIMEDOUT, "not sent: " + open.size() + " mutations open, none resolved");
+              Errno.ETIMEDOUT,
+              isHeld
+                  ? "not sent: closed inode " + uploading + " is still being uploaded"
+                  : "not sent: " + open.size() + " mutations open, none resolved");
         }
+        barrierWaiters += isHeld ? 1 : 0;
         awaitChange();
+        barrierWaiters -= isHeld ? 1 : 0;
       }
     } finally {
       lock.unlock();
@@ -153,16 +189,50 @@ final class MutationPipeline {
    * Takes a change whose caller is told at once that it is done.
    *
    * @param make runs under the lock, as in {@link #add}
-   * @return null if there is no such change, or the session is over
+   * @return null if there is no such change, a barrier refuses it, or the session is over
    */
   <T extends DirtyChange> @Nullable T addAhead(Supplier<@Nullable T> make) {
     lock.lock();
     try {
       T change = ended == null ? make.get() : null;
-      if (change != null) {
-        ahead.add(change);
+      return change != null && ahead.add(change) ? change : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Raises a barrier for a file; false if that is not possible now. */
+  boolean raiseBarrier(InodeId file) {
+    lock.lock();
+    try {
+      if (ended != null || barrierWaiters > 0) {
+        return false;
       }
-      return change;
+      ahead.barriers().raise(file);
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Undoes one {@link #raiseBarrier}. */
+  void liftBarrier(InodeId file) {
+    lock.lock();
+    try {
+      if (ended == null) {
+        ahead.barriers().lift(file);
+        signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** See {@link PartQueue#lowestHeldBlock}. */
+  long lowestHeldBlock() {
+    lock.lock();
+    try {
+      return ahead.lowestHeldBlock();
     } finally {
       lock.unlock();
     }
@@ -190,11 +260,10 @@ final class MutationPipeline {
   }
 
   /** Has all that was changed ahead leave with the next round of sending; ends when it is over. */
-  CompletableFuture<Void> pushAhead() {
+  CompletableFuture<Void> pushAhead(@Nullable InodeId file) {
     lock.lock();
     try {
-      ahead.cut();
-      return ahead.newest();
+      return ahead.push(file);
     } finally {
       lock.unlock();
     }
@@ -366,6 +435,7 @@ final class MutationPipeline {
         return List.of();
       }
       ended = reason;
+      ahead.barriers().liftAll();
       numberAhead();
       open.values().forEach(entry -> entry.impossible |= entry.attempts == 0);
       List<PendingMutation> left = new ArrayList<>(open.values());

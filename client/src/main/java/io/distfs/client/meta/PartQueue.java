@@ -1,6 +1,8 @@
 package io.distfs.client.meta;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   add --> waiting -- cut --> in a piece -- take --> that has a number, is sent in its turn --> remove
  * </pre>
+ *
+ * <p>Changes behind a {@linkplain QueueBarriers barrier} join the waiting ones when it is lifted.
  */
 final class PartQueue {
   /** What leaves together, at most: what one command may cut, too. */
@@ -35,6 +39,8 @@ final class PartQueue {
 
   private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
   private final List<Piece> pieces = new ArrayList<>();
+  private final QueueBarriers<Pending> barriers = new QueueBarriers<>(this::release);
+
   private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
 
   /** So many of the first pieces have their numbers. */
@@ -49,7 +55,17 @@ final class PartQueue {
    */
   private long sinceNanos;
 
-  private record Pending(DirtyChange change, CompletableFuture<Void> over) {}
+  private static final class Pending {
+    final DirtyChange change;
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    /** Whether it was pushed while it was held, and so leaves as soon as it is released. */
+    boolean isPushed;
+
+    Pending(DirtyChange change) {
+      this.change = change;
+    }
+  }
 
   /** What leaves together, and is carried out at once or not at all. */
   static final class Piece {
@@ -59,7 +75,7 @@ final class PartQueue {
 
     Mutation.Together mutation() {
       return new Mutation.Together(
-          parts.stream().map(each -> each.change().part()).toList(), true, List.of());
+          parts.stream().map(each -> each.change.part()).toList(), true, List.of());
     }
 
     /** Tells each what became of it; null if that will never be known. Not under the lock. */
@@ -70,31 +86,71 @@ final class PartQueue {
         for (int i = 0; i < parts.size(); i++) {
           parts
               .get(i)
-              .change()
+              .change
               .ended(i < outcomes.size() ? outcomes.get(i) : Outcome.refused(Errno.EIO));
         }
       } finally {
-        parts.forEach(each -> each.over().complete(null));
+        parts.forEach(each -> each.over.complete(null));
       }
     }
   }
 
-  void add(DirtyChange change) {
-    sinceNanos = waiting.isEmpty() ? change.sinceNanos() : older(sinceNanos, change);
-    newest = new CompletableFuture<>();
-    waiting.add(new Pending(change, newest));
+  /** False as for {@link QueueBarriers#add}. */
+  boolean add(DirtyChange change) {
+    if (!barriers.add(new Pending(change), change.inodes())) {
+      return false;
+    }
     count++;
     bytes += change.bytes();
+    return true;
+  }
+
+  private void release(Pending pending) {
+    DirtyChange change = pending.change;
+    sinceNanos = waiting.isEmpty() ? change.sinceNanos() : older(sinceNanos, change);
+    newest = pending.over;
+    waiting.add(pending);
     waitingBytes += change.bytes();
+    if (pending.isPushed) {
+      cut();
+    }
+  }
+
+  QueueBarriers<?> barriers() {
+    return barriers;
+  }
+
+  /** The lowest block id that a held change references, or {@code Long.MAX_VALUE}. */
+  long lowestHeldBlock() {
+    return barriers
+        .held()
+        .flatMap(pending -> blocksOf(pending.change.part().mutation()).stream())
+        .mapToLong(block -> block.block().value())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private static List<BlockInfo> blocksOf(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.WriteData write -> write.blocks();
+      case Mutation.RelocateData move -> move.blocks();
+      default -> List.of();
+    };
   }
 
   private static long older(long nanos, DirtyChange change) {
     return change.sinceNanos() - nanos < 0 ? change.sinceNanos() : nanos;
   }
 
-  /** Ends, never exceptionally, with the last one that was added. */
-  CompletableFuture<Void> newest() {
-    return newest;
+  /** See {@link DirtyQueue#push(InodeId)}. */
+  CompletableFuture<Void> push(@Nullable InodeId file) {
+    cut();
+    Pending held = barriers.lastBefore(file);
+    if (held == null) {
+      return newest;
+    }
+    held.isPushed = true;
+    return held.over;
   }
 
   /** How many are not committed. */
@@ -142,15 +198,15 @@ final class PartQueue {
 
   private Piece nextPiece() {
     Piece piece = new Piece();
-    piece.sinceNanos = waiting.getFirst().change().sinceNanos();
+    piece.sinceNanos = waiting.getFirst().change.sinceNanos();
     do {
       Pending next = waiting.remove();
       piece.parts.add(next);
-      piece.bytes += next.change().bytes();
-      piece.sinceNanos = older(piece.sinceNanos, next.change());
+      piece.bytes += next.change.bytes();
+      piece.sinceNanos = older(piece.sinceNanos, next.change);
     } while (hasWaiting()
         && piece.parts.size() < Mutation.Together.PARTS_MAX
-        && piece.bytes + waiting.getFirst().change().bytes() <= PIECE_BYTES_MAX);
+        && piece.bytes + waiting.getFirst().change.bytes() <= PIECE_BYTES_MAX);
     waitingBytes -= piece.bytes;
     return piece;
   }

@@ -59,6 +59,7 @@ public final class AttributeChanges {
     if (predicted != null) {
       return files.merged(predicted.subject());
     }
+    files.awaitClosed();
     try {
       return files.setAttributes(inode, change, credentials);
     } finally {
@@ -69,6 +70,7 @@ public final class AttributeChanges {
   /** As {@link Files#setAttributes(OpenDescriptor, AttributeChange, Credentials, Runnable)}. */
   public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
+    files.awaitClosed();
     try {
       return files.setAttributes(through, change, credentials, check);
     } finally {

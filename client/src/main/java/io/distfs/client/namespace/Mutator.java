@@ -138,6 +138,7 @@ final class Mutator {
   }
 
   private Effect commit(Mutation mutation, Supplier<Result> request) {
+    files.awaitClosed(); // for as long as the uploads move; the queue would wait one deadline
     Footprint footprint = Footprint.of(mutation);
     return behind.waited(
         affectedInodes(footprint),

@@ -167,7 +167,7 @@ public final class DistfsClient {
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {
-      asked.pushAheadBy(behind::push);
+      asked.pushUpToBy(behind::push);
     }
     BlockClient blocks =
         new BlockClient(

@@ -207,14 +207,14 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes makeNode(
       InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
-    files.awaitClosed();
+    files.admitCreation();
     return changes.makeNode(parent, name, mode, rdev, credentials);
   }
 
   @Override
   public Attributes makeSymlink(
       InodeId parent, FileName name, ByteString target, Credentials credentials) {
-    files.awaitClosed();
+    files.admitCreation();
     return changes.makeSymlink(parent, name, target, credentials);
   }
 
@@ -252,7 +252,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public OpenFile create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
-    files.awaitClosed();
+    files.admitCreation();
     return limit.open(() -> opener.create(parent, name, mode, openFlags, credentials));
   }
 

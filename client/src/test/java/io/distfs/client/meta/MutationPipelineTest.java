@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -55,10 +60,17 @@ class MutationPipelineTest {
   }
 
   private CompletableFuture<Outcome> ahead(long inode) {
-    Mutation punch = new Mutation.PunchHole(new InodeId(inode), 0, 1, Timestamp.EPOCH);
+    return ahead(punch(inode));
+  }
+
+  private static Mutation punch(long inode) {
+    return new Mutation.PunchHole(new InodeId(inode), 0, 1, Timestamp.EPOCH);
+  }
+
+  private CompletableFuture<Outcome> ahead(Mutation mutation) {
     Change change =
         new Change(
-            new Mutation.Together.Part(Timestamp.EPOCH, punch),
+            new Mutation.Together.Part(Timestamp.EPOCH, mutation),
             10,
             clock.nanos(),
             new CompletableFuture<>());
@@ -70,7 +82,7 @@ class MutationPipelineTest {
   void whatIsNotInOrderPassesThePiecesThatAreNotUnderWay() {
     for (int i = 1; i <= 6; i++) {
       var _ = ahead(i);
-      var _ = pipeline.pushAhead();
+      var _ = pipeline.pushAhead(null);
     }
     List<PendingMutation> underWay = Stream.generate(() -> next().entry()).limit(4).toList();
     assertThat(pipeline.next()).isNull();
@@ -86,7 +98,7 @@ class MutationPipelineTest {
   @Test
   void nothingMoreGoesAheadWhileSomethingOldIsUnderWay() {
     var _ = ahead(1);
-    var _ = pipeline.pushAhead();
+    var _ = pipeline.pushAhead(null);
     PendingMutation sent = next().entry();
     assertThat(pipeline.hasRoomAhead(MutationPipeline.NEVER_NANOS)).isTrue();
     assertThat(pipeline.hasRoomAhead(0)).isFalse();
@@ -99,7 +111,7 @@ class MutationPipelineTest {
     for (int i = 1; i <= 5 * Mutation.Together.PARTS_MAX; i++) {
       var _ = ahead(i);
     }
-    var _ = pipeline.pushAhead();
+    var _ = pipeline.pushAhead(null);
     List<MutationPipeline.Sending> sent = List.of(next(), next(), next(), next());
     assertThat(pipeline.next()).isNull();
     assertThat(pipeline.resolve(sent.getFirst().entry())).isTrue();
@@ -115,7 +127,7 @@ class MutationPipelineTest {
     CompletableFuture<Outcome> first = ahead(1);
     CompletableFuture<Outcome> second = ahead(2);
     assertThat(pipeline.next()).isNull();
-    var _ = pipeline.pushAhead();
+    var _ = pipeline.pushAhead(null);
     var _ = ahead(3);
     MutationPipeline.Sending all = next();
     assertThat(((Mutation.Together) all.mutation()).parts()).hasSize(2);
@@ -127,7 +139,7 @@ class MutationPipelineTest {
                 Outcome.of(new Result.Parts(List.of(Outcome.DONE, Outcome.refused(Errno.ENOSPC)))));
     assertThat(first).isCompletedWithValue(Outcome.DONE);
     assertThat(second).isCompletedWithValue(Outcome.refused(Errno.ENOSPC));
-    assertThat(pipeline.pushAhead()).as("the third").isNotDone();
+    assertThat(pipeline.pushAhead(null)).as("the third").isNotDone();
     assertThat(((Mutation.Together) next().mutation()).parts()).hasSize(1);
   }
 
@@ -140,6 +152,70 @@ class MutationPipelineTest {
     assertThat(waited.sequence).isEqualTo(2);
   }
 
+  private PendingMutation submit(Mutation mutation) {
+    return pipeline.addLike(mutation, () -> mutation, clock.nanos() + WAIT_NANOS);
+  }
+
+  private void raise(long inode) {
+    assertThat(pipeline.raiseBarrier(new InodeId(inode))).isTrue();
+  }
+
+  @Test
+  void contentTakesThePositionOfItsBarrierWhateverUploadEndsFirst() {
+    raise(1);
+    var _ = ahead(2);
+    raise(3);
+    raise(1);
+    var _ = ahead(4);
+    assertThat(pipeline.pushAhead(new InodeId(1))).isDone();
+    assertThat(pipeline.pushAhead(null)).isNotDone();
+
+    var _ = ahead(3);
+    pipeline.liftBarrier(new InodeId(3));
+    var _ = ahead(1);
+    pipeline.liftBarrier(new InodeId(1));
+    assertThat(pipeline.next()).as("closed twice").isNull();
+    pipeline.liftBarrier(new InodeId(1));
+
+    assertThat(Footprint.of(next().mutation()).inodes())
+        .map(InodeId::value)
+        .containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void onlyGrantsAndTheFilesOwnCommandsPassABarrier() {
+    raise(1);
+    var _ = ahead(2);
+    raise(2);
+
+    assertThat(submit(new Mutation.GrantBlocks(1, 0)).sequence).isEqualTo(1);
+    assertThat(submit(punch(1)).sequence).isEqualTo(2);
+    assertThatExceptionOfType(FsException.class)
+        .isThrownBy(() -> submit(punch(2)))
+        .withMessageContaining("still being uploaded");
+
+    pipeline.liftBarrier(new InodeId(1));
+    assertThat(submit(punch(2)).sequence).as("after the held change").isEqualTo(4);
+    raise(3);
+  }
+
+  @Test
+  void blocksOfHeldChangesKeepTheirGrantOpen() {
+    BlockInfo block = new BlockInfo(new BlockId(7), 1, 0, List.of(new ServerId(1)), 1);
+    raise(1);
+    var _ =
+        ahead(
+            new Mutation.WriteData(
+                new InodeId(2),
+                List.of(new Extent(0, 1, block.block(), 0)),
+                List.of(block),
+                Timestamp.EPOCH));
+
+    assertThat(pipeline.lowestHeldBlock()).isEqualTo(7);
+    pipeline.liftBarrier(new InodeId(1));
+    assertThat(pipeline.lowestHeldBlock()).isEqualTo(Long.MAX_VALUE);
+  }
+
   @Test
   void whatHasNotLeftIsLostWithTheSession() {
     CompletableFuture<Outcome> lost = ahead(1);
@@ -148,6 +224,6 @@ class MutationPipelineTest {
       boolean _ = entry.outcome.completeExceptionally(reason);
     }
     assertThat(lost).isCompletedWithValue(Outcome.refused(Errno.EIO));
-    assertThat(pipeline.pushAhead()).isDone();
+    assertThat(pipeline.pushAhead(null)).isDone();
   }
 }

@@ -16,7 +16,9 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.Footprint;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A client with leases keeps acknowledged bytes, bounds them, and commits them in order. */
 class AcknowledgedDataTest {
@@ -135,9 +138,10 @@ class AcknowledgedDataTest {
   }
 
   @Test
-  void noKindOfChangeOvertakesAClosedFile() {
+  void destructiveAndSynchronousChangesWaitForAClosedFile() {
     InodeId old = client.lookup("old").inode();
     Vfs.OpenFile log = client.create("log");
+    client.write(log, 0, new byte[1]);
     ByteString xattr = ByteString.of("user.a");
     holdBlocks(true);
     put("copy");
@@ -146,13 +150,11 @@ class AcknowledgedDataTest {
             () -> vfs.unlink(InodeId.ROOT, OLD, WHO),
             () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO),
             () -> vfs.link(old, InodeId.ROOT, NEW, WHO),
-            () -> vfs.makeSymlink(InodeId.ROOT, NEW, xattr, WHO),
-            () -> vfs.makeNode(InodeId.ROOT, NEW, NewMode.of(0040755), 0, WHO),
             () -> vfs.open(old, OpenFlags.WRITE_ONLY | OpenFlags.TRUNCATE, WHO),
-            () -> vfs.setAttributes(old, AttributeChange.ofMode(0), WHO),
+            () -> vfs.setAttributes(old, AttributeChange.ofMode(04755), WHO),
+            () -> vfs.setAttributes(old, AttributeChange.ofSize(1), WHO),
             () -> vfs.setXattr(old, xattr, xattr, 0, WHO),
             () -> vfs.allocate(log, 0, 0, 1),
-            () -> client.create("done"),
             () -> client.write(log, 0, new byte[1]))
         .map(AcknowledgedDataTest::start)
         .toList()
@@ -161,6 +163,83 @@ class AcknowledgedDataTest {
     commit();
     assertThat(client.names(InodeId.ROOT)).containsExactlyInAnyOrder("old", "log", "copy");
     TestClient.assertReadElsewhere(cluster, "old", LARGE);
+  }
+
+  /** Closes a large file whose blocks do not arrive, with the root leased and listed. */
+  private InodeId putHeld() {
+    clock.run(0); // nothing becomes overdue
+    client.create("lease");
+    client.names(InodeId.ROOT);
+    commit();
+    holdBlocks(true);
+    put("copy");
+    return client.lookup("copy").inode();
+  }
+
+  private List<String> committedNames() {
+    try (TestClient other = new TestClient(cluster)) {
+      return other.names(InodeId.ROOT);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void additiveChangesReturnAtOnceAndCommitAfterAClosedFile() {
+    InodeId copy = putHeld();
+    InodeId other = client.lookup("lease").inode();
+
+    vfs.makeSymlink(InodeId.ROOT, NEW, ByteString.of("copy"), WHO);
+    vfs.makeNode(InodeId.ROOT, FileName.of("directory"), NewMode.of(0040755), 0, WHO);
+    vfs.setAttributes(other, AttributeChange.ofMode(0), WHO);
+    client.write(vfs.open(other, OpenFlags.WRITE_ONLY, WHO), 0, new byte[1]);
+    client.create("done");
+    passSeveralDeadlines();
+
+    assertThat(committedNames()).isSubsetOf("old", "lease", "copy");
+    assertThat(cluster.attributes(other).size()).isZero();
+    assertThat(cluster.attributes(other).mode() & 0777).isNotZero();
+    commit();
+    assertThat(committedNames()).contains("new", "directory", "done");
+    assertThat(writtenFiles()).endsWith(copy, other);
+  }
+
+  private List<InodeId> writtenFiles() {
+    return cluster.applied().stream()
+        .flatMap(mutation -> Footprint.of(mutation).contents().stream())
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  @Timeout(60)
+  void closedFilesThatNeedQueriesAndSynchronousCommitsKeepTheirOrder() {
+    InodeId first = putHeld();
+    put("second");
+    put("third");
+    client.create("done");
+
+    cluster.hasRoom = false;
+    cluster.spareBytes(100 << 20);
+    passSeveralDeadlines();
+    commit();
+
+    assertThat(writtenFiles())
+        .endsWith(first, client.lookup("second").inode(), client.lookup("third").inode());
+    TestClient.assertReadElsewhere(cluster, "third", LARGE);
+  }
+
+  @Test
+  @Timeout(60)
+  void changesBehindAClosedFileAreLostWithItsSession() {
+    InodeId _ = putHeld();
+    client.create("done");
+
+    cluster.forgetSessions();
+    passSeveralDeadlines();
+    commit();
+
+    assertThat(committedNames()).doesNotContain("done");
+    await().atMost(LONG).until(() -> vfs.unsavedFiles().toString().contains("done"));
   }
 
   @Test
