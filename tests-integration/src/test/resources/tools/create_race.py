@@ -21,8 +21,7 @@ def race(side):
         try:
             file = os.open("name", os.O_RDWR | os.O_CREAT | os.O_TRUNC, mode)
         except OSError as error:
-            # ESTALE in place of EACCES is in docs/reference/known-issues.md.
-            if not (is_private and error.errno in (errno.EACCES, errno.ESTALE)):
+            if not (is_private and error.errno == errno.EACCES):
                 print(error, flush=True)
             continue
         if is_private and os.fstat(file).st_uid != users[side]:

@@ -9,8 +9,10 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ public final class RacingOpens {
 
   private final Vfs vfs;
   private final boolean unshared;
+  private final boolean checksPermissions;
 
   /** The arguments of {@link Vfs#create}. */
   public record Create(
@@ -40,6 +43,7 @@ public final class RacingOpens {
   public RacingOpens(Vfs vfs, FuseSettings settings) {
     this.vfs = vfs;
     this.unshared = settings.unshared();
+    this.checksPermissions = settings.options().contains("default_permissions");
   }
 
   /**
@@ -59,11 +63,13 @@ public final class RacingOpens {
 
   /**
    * As {@link Vfs#create}. The kernel checks no permissions on the result, so a file that another
-   * mount created first is opened here only if the mode bits settle that.
+   * mount created first is opened or denied here only if the mode bits settle that.
    *
    * @param onRefused receives any other such file, before ESTALE sends the kernel back to check it
+   * @param isBoundByMode whether the caller certainly has no capability that overrides permissions
    */
-  public Vfs.OpenFile create(Create call, Consumer<Attributes> onRefused) {
+  public Vfs.OpenFile create(
+      Create call, Consumer<Attributes> onRefused, BooleanSupplier isBoundByMode) {
     for (int round = 1; ; round++) {
       FsException lostRace;
       try {
@@ -79,6 +85,10 @@ public final class RacingOpens {
         continue;
       }
       if (!isPermitted(existing, call)) {
+        if (checksPermissions && isDenied(existing, call) && isBoundByMode.getAsBoolean()) {
+          throw new FsException(
+              Errno.EACCES, "uid " + call.caller.uid() + " may not open '" + call.name + "'");
+        }
         onRefused.accept(existing);
         throw lostRace;
       }
@@ -92,12 +102,11 @@ public final class RacingOpens {
 
   /**
    * For the owner, neither ACLs nor groups nor fs.protected_regular matter. For anybody else they
-   * do not if the file has no ACL, both other classes have access, and the directory is not sticky.
+   * do not if the file has no ACL, each class that the caller may be in has access, and the
+   * directory is not sticky.
    */
   private boolean isPermitted(Attributes file, Create call) {
-    int access = call.flags & O_ACCMODE;
-    boolean writes = access != O_RDONLY || (call.flags & O_TRUNC) != 0;
-    int needed = (access == O_WRONLY ? 0 : OWNER_READ) | (writes ? OWNER_WRITE : 0);
+    int needed = neededOwnerBits(call);
     if (file.type() != FileType.REGULAR) {
       return false;
     }
@@ -107,10 +116,27 @@ public final class RacingOpens {
     if (file.uid() == call.caller.uid()) {
       return (file.mode() & (needed | SET_IDS)) == needed;
     }
-    int groupAndOthers = (needed >> 3) | (needed >> 6);
+    int classes = (needed >> 3) | (call.caller.gid() == file.gid() ? 0 : needed >> 6);
     return file.bare()
-        && (file.mode() & (groupAndOthers | SET_IDS)) == groupAndOthers
+        && (file.mode() & (classes | SET_IDS)) == classes
         && (vfs.getAttributes(call.parent).mode() & STICKY) == 0;
+  }
+
+  /** Whatever the caller's groups and the ACL are: the group bits are the ACL's mask. */
+  private static boolean isDenied(Attributes file, Create call) {
+    int needed = neededOwnerBits(call);
+    IntStream classes =
+        file.uid() == call.caller.uid()
+            ? IntStream.of(needed)
+            : IntStream.of(needed >> 3, needed >> 6);
+    return file.type() == FileType.REGULAR
+        && classes.noneMatch(bits -> (file.mode() & bits) == bits);
+  }
+
+  private static int neededOwnerBits(Create call) {
+    int access = call.flags & O_ACCMODE;
+    boolean writes = access != O_RDONLY || (call.flags & O_TRUNC) != 0;
+    return (access == O_WRONLY ? 0 : OWNER_READ) | (writes ? OWNER_WRITE : 0);
   }
 
   private static <T> @Nullable T unless(Errno gone, Supplier<T> step) {

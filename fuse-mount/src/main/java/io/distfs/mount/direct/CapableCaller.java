@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CapableCaller {
   static final long CHOWN = 1;
+  private static final long DAC_OVERRIDE = 1L << 1;
+  private static final long DAC_READ_SEARCH = 1L << 2;
   static final long FOWNER = 1L << 3;
   static final long FSETID = 1L << 4;
   static final long SYS_ADMIN = 1L << 21;
@@ -93,6 +95,19 @@ final class CapableCaller {
       String groups = text(process, "gid_map");
       return inodes.get().stream()
           .allMatch(inode -> isMapped(users, inode.uid()) && isMapped(groups, inode.gid()));
+    } catch (IOException e) {
+      LOG.debug("capabilities of process {} cannot be read", pid, e);
+      return false;
+    }
+  }
+
+  /** Whether a caller is known to have no capability that overrides permission bits. */
+  static boolean isBoundByMode(int pid) {
+    try {
+      return pid != 0
+          && (effective(text(Path.of("/proc", Integer.toString(pid)), "status"))
+                  & (DAC_OVERRIDE | DAC_READ_SEARCH))
+              == 0;
     } catch (IOException e) {
       LOG.debug("capabilities of process {} cannot be read", pid, e);
       return false;

@@ -159,7 +159,11 @@ final class FileOperations {
     NewMode mode = newMode(exchange);
     var call =
         new RacingOpens.Create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
-    OpenFile file = opens.create(call, existing -> refusedCreates.add(exchange, name, existing));
+    OpenFile file =
+        opens.create(
+            call,
+            existing -> refusedCreates.add(exchange, name, existing),
+            () -> CapableCaller.isBoundByMode(exchange.pid()));
     handOut(
         file,
         flags,

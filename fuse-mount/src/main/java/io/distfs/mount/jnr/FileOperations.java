@@ -105,7 +105,7 @@ final class FileOperations {
               (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);
           NewMode masked = NewMode.of((int) mode);
           var call = new RacingOpens.Create(new InodeId(parent), fileName, masked, flags, caller);
-          OpenFile file = opens.create(call, _ -> {});
+          OpenFile file = opens.create(call, _ -> {}, () -> false);
           handOut(
               file, fileInfo, (attributes, _) -> replies.created(request, attributes, fileInfo));
         });

@@ -103,7 +103,13 @@ final class RacesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"644, 0, 0", "644, 1000, 1000", "666, 1000, 1001", "600, 1000, 1001"})
+  @CsvSource({
+    "644, 0, 0",
+    "644, 1000, 1000",
+    "666, 1000, 1001",
+    "660, 1000, 1001",
+    "600, 1000, 1001"
+  })
   void createOfANameThatComesAndGoesFailsOnlyForLackOfPermission(
       String mode, String user, String otherUser) {
     Path script = Checkout.file("tests-integration/src/test/resources/tools/create_race.py");
