@@ -305,6 +305,11 @@ public final class Files {
     behind.commit();
   }
 
+  /** Whether no change is buffered or queued. In this order, because data moves in it. */
+  public boolean isClean() {
+    return open.all().stream().noneMatch(OpenInode::isBuffered) && behind.queuedBytes() == 0;
+  }
+
   /** Whether anything written here may not be durable: not yet, or lost. */
   public boolean hasWritten() {
     return pool.usedBytes() > 0 || open.haveLost();

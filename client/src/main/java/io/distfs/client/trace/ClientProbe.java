@@ -19,6 +19,9 @@ public interface ClientProbe {
 
   boolean knowsLeader();
 
+  /** Whether the client holds nothing that the servers lack. */
+  boolean isClean();
+
   /** Whether uploads are waiting for the servers to free space. */
   boolean waitsForSpace();
 

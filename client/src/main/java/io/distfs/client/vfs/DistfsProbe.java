@@ -54,6 +54,11 @@ record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, Lon
   }
 
   @Override
+  public boolean isClean() {
+    return files.isClean();
+  }
+
+  @Override
   public boolean waitsForSpace() {
     return files.waitsForSpace();
   }

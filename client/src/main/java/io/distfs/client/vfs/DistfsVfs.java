@@ -44,6 +44,9 @@ import org.slf4j.LoggerFactory;
 final class DistfsVfs implements Vfs {
   private static final Logger LOG = LoggerFactory.getLogger(DistfsVfs.class);
 
+  /** With no data at stake, closing waits out a failover but no outage: the session expires. */
+  private static final Duration CLEAN_CLOSE_LIMIT = Duration.ofSeconds(5);
+
   private final MetadataClient metadata;
   private final Files files;
   private final Locks locks;
@@ -60,6 +63,7 @@ final class DistfsVfs implements Vfs {
   private final Listings listings;
   private final OpenLimit limit = OpenLimit.ofHeap();
   private final StatisticsCache statistics;
+  private final ClientClock clock;
   private final Duration deadline;
   private final Runnable onClosed;
   private final FrontEnd frontEnd;
@@ -79,7 +83,7 @@ final class DistfsVfs implements Vfs {
     this.cache = resolver.cache();
     this.leases = caches.leases();
     this.access = caches.access();
-    ClientClock clock = closing.clock();
+    this.clock = closing.clock();
     this.deadline = closing.deadline();
     this.onClosed = closing.onClosed();
     this.xattrs = caches.namespace().xattrs();
@@ -502,6 +506,9 @@ final class DistfsVfs implements Vfs {
   @Override
   public void close(Duration within) {
     Deadline end = files.flushAll(within);
+    if (files.isClean()) {
+      end = Deadline.in(clock, end.leftAtMost(CLEAN_CLOSE_LIMIT));
+    }
     access.flush(end);
     Duration left = end.leftAtMost(within);
     metadata.close(left);

@@ -58,6 +58,9 @@ public final class RunningMount {
     this.watch = KillWatch.of(device);
     this.report = device == null ? null : ExitReport.create(device);
     parts.monitoring().mounted(device);
+    if (report != null) {
+      parts.monitoring().whileCleanAndOffline(report::markClean);
+    }
   }
 
   /** How it is observed. */

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class MountMonitoring implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MountMonitoring.class);
 
+  private final ClientProbe client;
   private final Metrics metrics;
   private final CallMonitor calls;
   private final MountReporter reporter;
@@ -47,6 +48,7 @@ public final class MountMonitoring implements AutoCloseable {
       Metrics metrics,
       @Nullable HttpSettings http,
       Map<String, Route> serverRoutes) {
+    this.client = client;
     this.metrics = metrics;
     this.calls = new CallMonitor(metrics);
     this.reporter = new MountReporter(client, calls);
@@ -75,6 +77,19 @@ public final class MountMonitoring implements AutoCloseable {
             "no control socket, so distfs why and top cannot see this mount: {}", e.toString());
       }
     }
+  }
+
+  /** Runs a task periodically while the mount has neither a leader nor anything to send. */
+  public void whileCleanAndOffline(Runnable task) {
+    Runnable check =
+        () -> {
+          if (!client.knowsLeader() && client.isClean()) {
+            task.run();
+          }
+        };
+    var _ =
+        timer.scheduleWithFixedDelay(
+            check, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Applies reloaded settings; throws EINVAL, and changes nothing, if they are unusable. */

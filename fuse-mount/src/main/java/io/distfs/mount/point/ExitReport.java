@@ -5,7 +5,9 @@ import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,15 @@ public final class ExitReport {
     } catch (IOException | FsException e) {
       LOG.info("umount will flush, but not wait for this process: {}", e.toString());
       return null;
+    }
+  }
+
+  /** Tells the helper, by a new mtime, that a flush would wait for servers and send nothing. */
+  public void markClean() {
+    try {
+      Files.setLastModifiedTime(opened, FileTime.from(Instant.now()));
+    } catch (IOException e) {
+      LOG.debug("umount will wait for the servers: {} cannot be touched", file, e);
     }
   }
 

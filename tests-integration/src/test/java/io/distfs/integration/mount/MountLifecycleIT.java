@@ -96,6 +96,20 @@ final class MountLifecycleIT {
         """);
   }
 
+  /** The deadline is longer than the test may take. */
+  @Test
+  @Tag("full")
+  void helperDoesNotWaitForServersWhenNothingIsUnsent() {
+    run(
+        """
+        start operation-deadline=10min
+        kill -STOP "$SERVER"
+        while timeout -s KILL 2 stat mnt; do sleep 1; done # until the leases have expired
+        timeout 60 "$BIN/umount.fuse.distfs" mnt
+        test -z "$(findmnt -M "$PWD/mnt")"
+        """);
+  }
+
   @Test
   void umountFindsTheHelperByAnAbsolutePath() {
     run(
