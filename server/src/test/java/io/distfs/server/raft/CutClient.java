@@ -7,9 +7,11 @@ import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.transport.RpcClient.Outgoing;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * A client whose wires can be cut: then requests are lost without a word, and so are the replies to
@@ -18,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class CutClient implements RpcClient {
   private final RpcClient inner;
   private volatile boolean cut;
+  private volatile UnaryOperator<HostPort> route = UnaryOperator.identity();
   private volatile int payloadBytesMax = Integer.MAX_VALUE;
 
   CutClient(RpcClient inner) {
@@ -26,6 +29,10 @@ final class CutClient implements RpcClient {
 
   void dropAbove(int payloadBytes) {
     payloadBytesMax = payloadBytes;
+  }
+
+  void routeBy(UnaryOperator<HostPort> relays) {
+    route = relays;
   }
 
   void cut(boolean now) {
@@ -40,7 +47,7 @@ final class CutClient implements RpcClient {
       return lost(deadline);
     }
     return inner
-        .call(to, lane, kind, message, deadline)
+        .call(route.apply(to), lane, kind, message, deadline)
         .thenCompose(
             reply -> {
               if (cut) {
@@ -58,7 +65,7 @@ final class CutClient implements RpcClient {
       message.payload().close();
       return CompletableFuture.completedFuture(null);
     }
-    return inner.post(to, lane, kind, message, deadline);
+    return inner.post(route.apply(to), lane, kind, message, deadline);
   }
 
   private static <T> CompletableFuture<T> lost(Duration deadline) {

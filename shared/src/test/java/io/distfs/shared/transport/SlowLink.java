@@ -8,17 +8,22 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 
-/** A loopback TCP relay that carries {@link #BYTES_PER_SECOND} per connection and direction. */
-final class SlowLink implements AutoCloseable {
+/** A loopback TCP relay that carries a fixed rate per connection and direction. */
+public final class SlowLink implements AutoCloseable {
   private static final int STEP_BYTES = 4 << 10;
   private static final int STEP_MILLIS = 20;
   static final int BYTES_PER_SECOND = STEP_BYTES * 1000 / STEP_MILLIS;
 
   private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-  private volatile int stepMillis = STEP_MILLIS;
+  private volatile int stepMillis;
   private volatile CompletableFuture<Void> flowing = CompletableFuture.completedFuture(null);
 
   SlowLink(HostPort server) throws IOException {
+    this(server, BYTES_PER_SECOND);
+  }
+
+  public SlowLink(HostPort server, int bytesPerSecond) throws IOException {
+    stepMillis = STEP_BYTES * 1000 / bytesPerSecond;
     start(
         () -> {
           while (!listener.isClosed()) {
@@ -57,7 +62,7 @@ final class SlowLink implements AutoCloseable {
     }
   }
 
-  HostPort address() {
+  public HostPort address() {
     return new HostPort("127.0.0.1", listener.getLocalPort());
   }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three mounts see each other's changes at once. */
 final class CoherenceIT {
@@ -37,13 +39,15 @@ final class CoherenceIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"EVICTED", "PAUSED_WITHOUT_CONFLICT"})
   @Tag("full")
-  void nothingIsSeenThatWasReplacedWhileAMountIsEvicted() {
-    String round = Integer.toString(2 * List.of(Trouble.values()).indexOf(Trouble.EVICTED));
+  void nothingIsSeenThatWasReplacedInOneTrouble(Trouble trouble) {
+    String round = Integer.toString(2 * List.of(Trouble.values()).indexOf(trouble));
     Shell.Output output =
         OwnMachine.run(
             Duration.ofMinutes(10), TroublesMain.class, List.of(folder.toString(), round, "1"));
+    System.out.println(output.text());
     assertThat(output.status()).as(output.text()).isZero();
   }
 

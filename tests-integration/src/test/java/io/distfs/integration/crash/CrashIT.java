@@ -67,13 +67,20 @@ final class CrashIT {
 
   @Test
   void aKilledMountLeavesOneMoment() throws Exception {
-    play(1, 1);
+    play(1, 0, 1);
+  }
+
+  @Test
+  @Tag("full")
+  void powerCutAfterAnUnmountLosesNothing() throws Exception {
+    int round = List.of(Crash.values()).indexOf(Crash.UNMOUNT);
+    play(1, round, round + 1);
   }
 
   @Test
   @Tag("full")
   void aHundredCrashesLeaveOneMomentEach() throws Exception {
-    play(3, 100);
+    play(3, 0, 100);
   }
 
   @Test
@@ -125,7 +132,7 @@ final class CrashIT {
     assertThat(output.status()).as(output.text()).isZero();
   }
 
-  private void play(int servers, int rounds) throws Exception {
+  private void play(int servers, int firstRound, int rounds) throws Exception {
     for (int i = 1; i <= servers; i++) {
       disks.add(LoopDevice.xfs(folder.resolve("disk" + i), DEVICE_MEBIBYTES));
     }
@@ -136,7 +143,7 @@ final class CrashIT {
       for (int round = 0; round < rounds; round++) {
         Files.createDirectory(witness.path("round" + round));
       }
-      for (int first = 0; first < rounds; first += JUDGED_TOGETHER) {
+      for (int first = firstRound; first < rounds; first += JUDGED_TOGETHER) {
         Map<Integer, Recorder> records = new TreeMap<>();
         for (int round = first; round < Math.min(rounds, first + JUDGED_TOGETHER); round++) {
           records.put(round, round(cluster, round));
