@@ -19,6 +19,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,7 @@ public final class Files {
   private final CloseBarrier closed;
   private final WriteBehind behind;
   private final Rescue rescue;
+private final Redelivery redelivery;
 
   public Files(FileParts parts) {
     this(parts, new Rescue(List.of(), "", parts.background()));
@@ -96,6 +99,7 @@ public final class Files {
     this.changes = new FileChanges(parts, space, room);
     this.opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());
     this.copies = new RangeCopy(parts, changes, reader);
+this.redelivery = new Redelivery(parts, opens, changes, room, rescue);
   }
 
   /** How files come into use, and out of it. */
@@ -565,7 +569,14 @@ public final class Files {
     return new ClosingFlush(parts, open, unsaved).run(within);
   }
 
-  /** Lost data, a line each. */
+  /**
+ * Internal: starts to deliver rescued content, if that is due. Does not block.
+ *
+ * @param invalidate makes the kernel drop what a mutation has changed
+ */
+public void redeliver(Consumer<Mutation> invalidate) { redelivery.tick(invalidate); }
+
+/** Lost data, a line each. */
   public List<String> unsaved() {
     return unsaved.lines();
   }

@@ -10,10 +10,12 @@ import io.distfs.client.content.FlushBatch;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.rescue.Rescue;
+import io.distfs.client.rescue.SavedContent;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
@@ -51,6 +53,10 @@ final class OpenInode implements WriteBehind.Gathering {
 
   private volatile boolean closedAhead;
   private volatile boolean rescued;
+
+/** End of the rescued appends, and the content they follow. Guarded by the lock of the content. */
+private long rescuedEnd;
+private long rescuedVersion = -1;
 
   /** What all files have in common. */
   record Shared(
@@ -208,15 +214,53 @@ final class OpenInode implements WriteBehind.Gathering {
             : rescue.canSave() && !batch.wasRefused();
     if (isOwed) {
       rescued = true;
+Attributes known = known();
+long version = known == null ? -1 : known.content().version();
+List<ByteRange> places = batch.places(rescueShift(batch, version));
+boolean mayRetry = outlastsOutages() && !sessionEnded && batch.wasRefused() && known != null;
       rescue.add(
           new Rescue.Unsent(
               inode(),
-              size,
-              batch.places(content.shiftOf(batch)),
+              Math.max(size, places.getLast().offset() + places.getLast().length()), places,
               batch.payload(0, batch.bytes()),
-              sessionEnded && outlastsOutages()));
-    }
-  }
+              sessionEnded && outlastsOutages(), mayRetry ? new SavedContent.Base(batch.session(), version) : null));
+}
+}
+
+/** A failed append leaves its offset to the next one, which must not overwrite it in the rescue. */
+private long rescueShift(FlushBatch batch, long version) {
+long shift = content.shiftOf(batch);
+if (batch.isAppend()) {
+shift = version == rescuedVersion ? Math.max(shift, rescuedEnd) : shift;
+rescuedVersion = version;
+rescuedEnd = shift + batch.bytes();
+}
+return shift;
+}
+
+/**
+ * Starts to flush rescued bytes if the write lease proves that the content is still their base.
+ * The caller holds {@link #order} alone.
+ */
+boolean writeOnto(SavedContent.Base base, long offset, ByteBuffer source) {
+Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(source.remaining() / ChunkPool.CHUNK_BYTES + 2));
+try {
+return parts.behind().atomically(() -> {
+Attributes cached = parts.attributes().known(inode());
+if (cached == null || cached.content().version() != base.version() || !parts.behind().leases().mayChange(inode()) || isBuffered()) {
+return false;
+}
+closedAhead = false; // if these bytes fail again, they need no second rescue
+var writing = new FileContent.Writing(base.session(), parts.clock().now(), parts.clock().nanos());
+content.write(offset, source, spare, writing, _ -> {}).forEach(this::start);
+written();
+flushSoon();
+return true;
+});
+} finally {
+pool.release(List.copyOf(spare));
+}
+}
 
   /** Whether bytes that cannot be delivered now are kept, in memory or by the rescue. */
   boolean keepsUndelivered() {

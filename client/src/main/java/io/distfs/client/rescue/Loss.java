@@ -44,7 +44,8 @@ final class Loss implements AutoCloseable {
         content(inode)
             .add(List.of(new ByteRange(segment.offset(), segment.length())), blocks.read(segment));
       }
-      blocks.release(write.blocks());
+      content(inode).basedOn(null);
+blocks.release(write.blocks());
       return;
     }
     changes.add(change);

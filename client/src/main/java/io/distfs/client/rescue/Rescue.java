@@ -13,7 +13,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +29,11 @@ public final class Rescue {
   /** Lines logged per loss; the manifest has all. */
   private static final int LINES_MAX = 1000;
 
-  private final List<Path> directories;
+  /** Files that wait for delivery; further ones are only saved. */
+private static final int DELIVERABLE_MAX = 1024;
+
+private final List<Path> directories;
+private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
   private final String mount;
   private final Executor background;
   private final LossFence fence = new LossFence();
@@ -40,9 +46,10 @@ public final class Rescue {
    *
    * @param size of the file as its writer saw it
    * @param fences false if the next change fails already, with a more precise error
+   * @param base null unless it may be delivered later
    */
   public record Unsent(
-      InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences) {}
+      InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences, SavedContent.@Nullable Base base) {}
 
   /**
    * Nothing is written before the first loss.
@@ -94,6 +101,7 @@ public final class Rescue {
     for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
       loss.content(next.inode).add(next.places, next.data);
       loss.content(next.inode).extendTo(next.size);
+loss.content(next.inode).basedOn(next.base);
       if (next.fences) {
         loss.touch(next.inode);
       }
@@ -131,14 +139,23 @@ public final class Rescue {
   private void save(Loss loss) {
     try (loss) {
       for (Path directory : directories) {
-        if (RescueDirectory.save(directory, mount, loss)) {
+        if (RescueDirectory.save(directory, mount, loss, this::offer)) {
           return;
         }
       }
     }
   }
 
-  /** Returns when every loss reported so far is saved, or could not be. */
+  private void offer(SavedContent content) {
+if (deliverable.offer(content)) {
+LOG.warn("{} will be completed when there is space, unless it changes first", content.path());
+}
+}
+
+/** Saved content that waits for delivery, oldest first. The caller removes what it has finished. */
+public Queue<SavedContent> deliverable() { return deliverable; }
+
+/** Returns when every loss reported so far is saved, or could not be. */
   public void awaitSaved() {
     Waiting.until(saved);
   }

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ final class RescueDirectory {
    *
    * @return whether everything is saved and fsynced
    */
-  static boolean save(Path parent, String mount, Loss loss) {
+  static boolean save(Path parent, String mount, Loss loss, Consumer<SavedContent> onDeliverable) {
     try {
       Path directory = create(parent);
       Map<InodeId, String> saved = saveFiles(directory, loss);
@@ -57,7 +58,15 @@ final class RescueDirectory {
           loss.files().size(),
           directory,
           MANIFEST);
-      return saved.size() == loss.files().size();
+      if (saved.size() < loss.files().size()) { return false; }
+for (InodeId inode : loss.files()) {
+UnsentContent content = loss.content(inode);
+SavedContent.Base base = content.base();
+if (base != null) {
+onDeliverable.accept(new SavedContent(inode, loss.path(inode), base, directory.resolve(saved.get(inode)), content.ranges()));
+}
+}
+return true;
     } catch (IOException e) {
       LOG.error(
           "cannot rescue unsent content to {}: {}; check rescue-directory", parent, Reasons.of(e));

@@ -8,14 +8,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The undelivered writes to one file, oldest first. Owns their memory. Not thread-safe. */
 final class UnsentContent implements AutoCloseable {
   private final List<Write> writes = new ArrayList<>();
   private final List<Payload> memory = new ArrayList<>();
   private final Ranges ranges = new Ranges();
-  private long size;
+  private final Set<SavedContent.@Nullable Base> bases = new HashSet<>();
+private long size;
 
   private record Write(long offset, ByteBuffer data) {}
 
@@ -49,7 +53,13 @@ final class UnsentContent implements AutoCloseable {
     size = Math.max(size, end);
   }
 
-  long size() {
+  /** Notes what a write belongs on top of; null if that is unknown. */
+void basedOn(SavedContent.@Nullable Base base) { bases.add(base); }
+
+/** What all writes belong on top of, or null. */
+SavedContent.@Nullable Base base() { return bases.size() == 1 ? bases.iterator().next() : null; }
+
+long size() {
     return size;
   }
 
