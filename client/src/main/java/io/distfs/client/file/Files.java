@@ -69,7 +69,7 @@ public final class Files {
   private final CloseBarrier closed;
   private final WriteBehind behind;
   private final Rescue rescue;
-private final Redelivery redelivery;
+  private final Redelivery redelivery;
 
   public Files(FileParts parts) {
     this(parts, new Rescue(List.of(), "", parts.background()));
@@ -99,7 +99,7 @@ private final Redelivery redelivery;
     this.changes = new FileChanges(parts, space, room);
     this.opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());
     this.copies = new RangeCopy(parts, changes, reader);
-this.redelivery = new Redelivery(parts, opens, changes, room, rescue);
+    this.redelivery = new Redelivery(parts, opens, changes, room, rescue);
   }
 
   /** How files come into use, and out of it. */
@@ -570,13 +570,15 @@ this.redelivery = new Redelivery(parts, opens, changes, room, rescue);
   }
 
   /**
- * Internal: starts to deliver rescued content, if that is due. Does not block.
- *
- * @param invalidate makes the kernel drop what a mutation has changed
- */
-public void redeliver(Consumer<Mutation> invalidate) { redelivery.tick(invalidate); }
+   * Internal: starts to deliver rescued content, if that is due. Does not block.
+   *
+   * @param invalidate makes the kernel drop what a mutation has changed
+   */
+  public void redeliver(Consumer<Mutation> invalidate) {
+    redelivery.tick(invalidate);
+  }
 
-/** Lost data, a line each. */
+  /** Lost data, a line each. */
   public List<String> unsaved() {
     return unsaved.lines();
   }

@@ -54,9 +54,12 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile boolean closedAhead;
   private volatile boolean rescued;
 
-/** End of the rescued appends, and the content they follow. Guarded by the lock of the content. */
-private long rescuedEnd;
-private long rescuedVersion = -1;
+  /**
+   * End of the rescued appends, and the content they follow. Guarded by the lock of the content.
+   */
+  private long rescuedEnd;
+
+  private long rescuedVersion = -1;
 
   /** What all files have in common. */
   record Shared(
@@ -214,53 +217,66 @@ private long rescuedVersion = -1;
             : rescue.canSave() && !batch.wasRefused();
     if (isOwed) {
       rescued = true;
-Attributes known = known();
-long version = known == null ? -1 : known.content().version();
-List<ByteRange> places = batch.places(rescueShift(batch, version));
-boolean mayRetry = outlastsOutages() && !sessionEnded && batch.wasRefused() && known != null;
+      Attributes known = known();
+      long version = known == null ? -1 : known.content().version();
+      List<ByteRange> places = batch.places(rescueShift(batch, version));
+      boolean mayRetry = outlastsOutages() && !sessionEnded && batch.wasRefused() && known != null;
       rescue.add(
           new Rescue.Unsent(
               inode(),
-              Math.max(size, places.getLast().offset() + places.getLast().length()), places,
+              Math.max(size, places.getLast().offset() + places.getLast().length()),
+              places,
               batch.payload(0, batch.bytes()),
-              sessionEnded && outlastsOutages(), mayRetry ? new SavedContent.Base(batch.session(), version) : null));
-}
-}
+              sessionEnded && outlastsOutages(),
+              mayRetry ? new SavedContent.Base(batch.session(), version) : null));
+    }
+  }
 
-/** A failed append leaves its offset to the next one, which must not overwrite it in the rescue. */
-private long rescueShift(FlushBatch batch, long version) {
-long shift = content.shiftOf(batch);
-if (batch.isAppend()) {
-shift = version == rescuedVersion ? Math.max(shift, rescuedEnd) : shift;
-rescuedVersion = version;
-rescuedEnd = shift + batch.bytes();
-}
-return shift;
-}
+  /**
+   * A failed append leaves its offset to the next one, which must not overwrite it in the rescue.
+   */
+  private long rescueShift(FlushBatch batch, long version) {
+    long shift = content.shiftOf(batch);
+    if (batch.isAppend()) {
+      shift = version == rescuedVersion ? Math.max(shift, rescuedEnd) : shift;
+      rescuedVersion = version;
+      rescuedEnd = shift + batch.bytes();
+    }
+    return shift;
+  }
 
-/**
- * Starts to flush rescued bytes if the write lease proves that the content is still their base.
- * The caller holds {@link #order} alone.
- */
-boolean writeOnto(SavedContent.Base base, long offset, ByteBuffer source) {
-Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(source.remaining() / ChunkPool.CHUNK_BYTES + 2));
-try {
-return parts.behind().atomically(() -> {
-Attributes cached = parts.attributes().known(inode());
-if (cached == null || cached.content().version() != base.version() || !parts.behind().leases().mayChange(inode()) || isBuffered()) {
-return false;
-}
-closedAhead = false; // if these bytes fail again, they need no second rescue
-var writing = new FileContent.Writing(base.session(), parts.clock().now(), parts.clock().nanos());
-content.write(offset, source, spare, writing, _ -> {}).forEach(this::start);
-written();
-flushSoon();
-return true;
-});
-} finally {
-pool.release(List.copyOf(spare));
-}
-}
+  /**
+   * Starts to flush rescued bytes if the write lease proves that the content is still their base.
+   * The caller holds {@link #order} alone.
+   */
+  boolean writeOnto(SavedContent.Base base, long offset, ByteBuffer source) {
+    Deque<ByteBuffer> spare =
+        new ArrayDeque<>(acquire(source.remaining() / ChunkPool.CHUNK_BYTES + 2));
+    try {
+      return parts
+          .behind()
+          .atomically(
+              () -> {
+                Attributes cached = parts.attributes().known(inode());
+                if (cached == null
+                    || cached.content().version() != base.version()
+                    || !parts.behind().leases().mayChange(inode())
+                    || isBuffered()) {
+                  return false;
+                }
+                closedAhead = false; // if these bytes fail again, they need no second rescue
+                var writing =
+                    new FileContent.Writing(
+                        base.session(), parts.clock().now(), parts.clock().nanos());
+                content.write(offset, source, spare, writing, _ -> {}).forEach(this::start);
+                written();
+                flushSoon();
+                return true;
+              });
+    } finally {
+      pool.release(List.copyOf(spare));
+    }
+  }
 
   /** Whether bytes that cannot be delivered now are kept, in memory or by the rescue. */
   boolean keepsUndelivered() {

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes closed files that ran out of space, from their rescued bytes, once there is space again.
- * Thread-safe.
+ * Completes closed files that ran out of space, from their rescued bytes, once there is space
+ * again. Thread-safe.
  *
  * <p>The bytes wait on the local disk and hold no lease. In the write buffer they would block every
  * fsync, every recall, and the very removal that frees the space.
@@ -41,8 +41,10 @@ final class Redelivery {
   private static final int STEP_BYTES = 1 << 20;
 
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final Set<Errno> TRANSIENT = Set.of(Errno.ENOSPC, Errno.EDQUOT, Errno.ETIMEDOUT, Errno.EAGAIN);
-  private static final AttributeChange TOUCH = AttributeChange.ofTimes(null, new AttributeChange.TimeChange.Now());
+  private static final Set<Errno> TRANSIENT =
+      Set.of(Errno.ENOSPC, Errno.EDQUOT, Errno.ETIMEDOUT, Errno.EAGAIN);
+  private static final AttributeChange TOUCH =
+      AttributeChange.ofTimes(null, new AttributeChange.TimeChange.Now());
 
   private final FileParts parts;
   private final OpenFiles opens;
@@ -75,7 +77,7 @@ final class Redelivery {
     if (rescue.deliverable().isEmpty() || running.get()) {
       dueNanos = now + PAUSE_NANOS;
     } else if (now - dueNanos >= 0 && parts.behind().isOn() && running.compareAndSet(false, true)) {
-dueNanos = now + PAUSE_NANOS;
+      dueNanos = now + PAUSE_NANOS;
       parts.background().execute(() -> round(invalidate));
     }
   }
@@ -120,7 +122,8 @@ dueNanos = now + PAUSE_NANOS;
         LOG.debug("rescued bytes of {} go on waiting: {}", saved.path(), e.getMessage());
         return false;
       }
-      LOG.error("cannot complete {}: {}; restore it from {}", saved.path(), e.getMessage(), saved.copy());
+      LOG.error(
+          "cannot complete {}: {}; restore it from {}", saved.path(), e.getMessage(), saved.copy());
     }
     return true;
   }
@@ -135,7 +138,9 @@ dueNanos = now + PAUSE_NANOS;
     requireSession(saved);
     InodeId inode = saved.inode();
     Target target = new Target(inode, saved.base());
-    var base = new SavedContent.Base(saved.base().session(), saved.base().version() + stepsDone.getOrDefault(target, 0));
+    var base =
+        new SavedContent.Base(
+            saved.base().session(), saved.base().version() + stepsDone.getOrDefault(target, 0));
     OpenInode file = opens.open(inode, true, () -> null).file();
     try {
       requireWritable(file, base, new ByteRange(offset, bytes.length));

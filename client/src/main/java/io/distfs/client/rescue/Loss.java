@@ -45,7 +45,7 @@ final class Loss implements AutoCloseable {
             .add(List.of(new ByteRange(segment.offset(), segment.length())), blocks.read(segment));
       }
       content(inode).basedOn(null);
-blocks.release(write.blocks());
+      blocks.release(write.blocks());
       return;
     }
     changes.add(change);

@@ -30,10 +30,10 @@ public final class Rescue {
   private static final int LINES_MAX = 1000;
 
   /** Files that wait for delivery; further ones are only saved. */
-private static final int DELIVERABLE_MAX = 1024;
+  private static final int DELIVERABLE_MAX = 1024;
 
-private final List<Path> directories;
-private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
+  private final List<Path> directories;
+  private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
   private final String mount;
   private final Executor background;
   private final LossFence fence = new LossFence();
@@ -49,7 +49,12 @@ private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVE
    * @param base null unless it may be delivered later
    */
   public record Unsent(
-      InodeId inode, long size, List<ByteRange> places, Payload data, boolean fences, SavedContent.@Nullable Base base) {}
+      InodeId inode,
+      long size,
+      List<ByteRange> places,
+      Payload data,
+      boolean fences,
+      SavedContent.@Nullable Base base) {}
 
   /**
    * Nothing is written before the first loss.
@@ -101,7 +106,7 @@ private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVE
     for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
       loss.content(next.inode).add(next.places, next.data);
       loss.content(next.inode).extendTo(next.size);
-loss.content(next.inode).basedOn(next.base);
+      loss.content(next.inode).basedOn(next.base);
       if (next.fences) {
         loss.touch(next.inode);
       }
@@ -147,15 +152,19 @@ loss.content(next.inode).basedOn(next.base);
   }
 
   private void offer(SavedContent content) {
-if (deliverable.offer(content)) {
-LOG.warn("{} will be completed when there is space, unless it changes first", content.path());
-}
-}
+    if (deliverable.offer(content)) {
+      LOG.warn("{} will be completed when there is space, unless it changes first", content.path());
+    }
+  }
 
-/** Saved content that waits for delivery, oldest first. The caller removes what it has finished. */
-public Queue<SavedContent> deliverable() { return deliverable; }
+  /**
+   * Saved content that waits for delivery, oldest first. The caller removes what it has finished.
+   */
+  public Queue<SavedContent> deliverable() {
+    return deliverable;
+  }
 
-/** Returns when every loss reported so far is saved, or could not be. */
+  /** Returns when every loss reported so far is saved, or could not be. */
   public void awaitSaved() {
     Waiting.until(saved);
   }

@@ -58,15 +58,23 @@ final class RescueDirectory {
           loss.files().size(),
           directory,
           MANIFEST);
-      if (saved.size() < loss.files().size()) { return false; }
-for (InodeId inode : loss.files()) {
-UnsentContent content = loss.content(inode);
-SavedContent.Base base = content.base();
-if (base != null) {
-onDeliverable.accept(new SavedContent(inode, loss.path(inode), base, directory.resolve(saved.get(inode)), content.ranges()));
-}
-}
-return true;
+      if (saved.size() < loss.files().size()) {
+        return false;
+      }
+      for (InodeId inode : loss.files()) {
+        UnsentContent content = loss.content(inode);
+        SavedContent.Base base = content.base();
+        if (base != null) {
+          onDeliverable.accept(
+              new SavedContent(
+                  inode,
+                  loss.path(inode),
+                  base,
+                  directory.resolve(saved.get(inode)),
+                  content.ranges()));
+        }
+      }
+      return true;
     } catch (IOException e) {
       LOG.error(
           "cannot rescue unsent content to {}: {}; check rescue-directory", parent, Reasons.of(e));

@@ -12,7 +12,10 @@ import java.util.List;
  * @param path of the file, for messages
  * @param copy the local file that has the bytes at their offsets
  */
-public record SavedContent(InodeId inode, String path, Base base, Path copy, List<Ranges.Range> ranges) {
-  /** The content that the bytes belong on top of. A predicted version counts only in its session. */
+public record SavedContent(
+    InodeId inode, String path, Base base, Path copy, List<Ranges.Range> ranges) {
+  /**
+   * The content that the bytes belong on top of. A predicted version counts only in its session.
+   */
   public record Base(MetaSession session, long version) {}
 }

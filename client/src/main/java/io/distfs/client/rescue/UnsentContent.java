@@ -19,7 +19,7 @@ final class UnsentContent implements AutoCloseable {
   private final List<Payload> memory = new ArrayList<>();
   private final Ranges ranges = new Ranges();
   private final Set<SavedContent.@Nullable Base> bases = new HashSet<>();
-private long size;
+  private long size;
 
   private record Write(long offset, ByteBuffer data) {}
 
@@ -54,12 +54,16 @@ private long size;
   }
 
   /** Notes what a write belongs on top of; null if that is unknown. */
-void basedOn(SavedContent.@Nullable Base base) { bases.add(base); }
+  void basedOn(SavedContent.@Nullable Base base) {
+    bases.add(base);
+  }
 
-/** What all writes belong on top of, or null. */
-SavedContent.@Nullable Base base() { return bases.size() == 1 ? bases.iterator().next() : null; }
+  /** What all writes belong on top of, or null. */
+  SavedContent.@Nullable Base base() {
+    return bases.size() == 1 ? bases.iterator().next() : null;
+  }
 
-long size() {
+  long size() {
     return size;
   }
 

@@ -231,7 +231,7 @@ public final class DistfsClient {
     }
     metadata.onTick(_ -> blocks.tick());
     metadata.onTick(_ -> files.tick());
-metadata.onTick(_ -> files.redeliver(invalidations::add));
+    metadata.onTick(_ -> files.redeliver(invalidations::add));
     metadata.onTick(_ -> behind.tick());
     metadata.onTick(
         _ -> {

@@ -1,5 +1,8 @@
 package io.distfs.client.vfs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
@@ -20,8 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** A file that runs out of space after its close is completed when space returns. */
 class RedeliveryTest {
@@ -53,13 +54,17 @@ class RedeliveryTest {
   /** Writes and closes the files, and only then lets their uploads find the cluster full. */
   private void closeAndFill(int flags, String... names) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    cluster.faults = message -> {
-      if (message instanceof Query.RoomFor) {
-        closed.join();
-      }
-      return FakeCluster.Fault.NONE;
-    };
-    List<Vfs.OpenFile> files = Stream.of(names).map(name -> client.vfs.open(client.lookup(name).inode(), flags, Credentials.ROOT)).toList();
+    cluster.faults =
+        message -> {
+          if (message instanceof Query.RoomFor) {
+            closed.join();
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    List<Vfs.OpenFile> files =
+        Stream.of(names)
+            .map(name -> client.vfs.open(client.lookup(name).inode(), flags, Credentials.ROOT))
+            .toList();
     files.forEach(file -> client.write(file, 0, BYTES));
     files.forEach(client.vfs::flush);
     files.forEach(client.vfs::release);

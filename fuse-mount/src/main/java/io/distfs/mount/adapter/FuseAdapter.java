@@ -15,6 +15,9 @@ public interface FuseAdapter extends AutoCloseable {
   /** As {@link #awaitEnd()}; false if it takes longer than that. */
   boolean awaitEnd(Duration atMost) throws InterruptedException;
 
+  /** Whether it takes no more requests. Those of killed callers may still be running. */
+  boolean hasStopped();
+
   /** After the end: whether it came without an unmount, by a failure that the log names. */
   boolean hasFailed();
 

@@ -74,7 +74,11 @@ public final class RunningMount {
    * @return what could not be saved, a line each
    */
   public List<String> awaitEnd() throws InterruptedException {
-    parts.fuse().awaitEnd();
+    while (!parts.fuse().awaitEnd(IN_USE_MAX)) {
+      if (isDisconnected() && parts.monitoring().isCleanAndOffline()) {
+        return end(false); // requests without a caller would wait out their deadline
+      }
+    }
     return end(true);
   }
 
@@ -96,6 +100,10 @@ public final class RunningMount {
       LOG.warn("files on {} are still open; further calls on them fail", point);
     }
     return end(quiet);
+  }
+
+  private boolean isDisconnected() {
+    return parts.fuse().hasStopped() && !hasFailed();
   }
 
   /** Not where it was detached: another mount may have the path since. */
@@ -122,8 +130,10 @@ public final class RunningMount {
   }
 
   private List<String> close(boolean quiet) {
-    if (quiet) {
+    if (quiet || isDisconnected()) {
       watch.close(); // first: another mount may get the number of this one's device
+    }
+    if (quiet) {
       parts.fuse().close(); // else a worker may still use it; the process is about to end
     }
     parts.vfs().close(parts.flushTimeout());

@@ -163,6 +163,11 @@ public final class DirectMount implements FuseAdapter {
   }
 
   @Override
+  public boolean hasStopped() {
+    return workers.hasStopped();
+  }
+
+  @Override
   public boolean hasFailed() {
     return workers.hasFailed();
   }

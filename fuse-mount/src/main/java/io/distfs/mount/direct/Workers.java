@@ -42,6 +42,7 @@ final class Workers {
   private final AtomicInteger started = new AtomicInteger();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean failed;
+  private volatile boolean stopped;
 
   /** Carries out one request and answers it. */
   @FunctionalInterface
@@ -76,6 +77,10 @@ final class Workers {
   /** As {@link #awaitEnd()}; false if it takes longer than that. */
   boolean awaitEnd(Duration atMost) throws InterruptedException {
     return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  boolean hasStopped() {
+    return stopped;
   }
 
   /** Whether a worker ended for another reason than the unmount, and the mount with it. */
@@ -129,6 +134,7 @@ final class Workers {
       killed.remove(slot);
       if (!spare) {
         leadership.end(); // this one ends with the mount, or with an error that ends it
+        stopped = true;
         if (threads.decrementAndGet() == 0) {
           ended.countDown();
         }

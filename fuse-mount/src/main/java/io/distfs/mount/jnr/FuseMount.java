@@ -108,6 +108,11 @@ public final class FuseMount implements FuseAdapter {
   }
 
   @Override
+  public boolean hasStopped() {
+    return loop.hasStopped();
+  }
+
+  @Override
   public boolean hasFailed() {
     return loop.hasFailed();
   }

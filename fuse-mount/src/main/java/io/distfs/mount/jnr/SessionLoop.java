@@ -48,6 +48,7 @@ final class SessionLoop {
 
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean failed;
+  private volatile boolean stopped;
 
   /**
    * What the workers use.
@@ -102,6 +103,10 @@ final class SessionLoop {
     return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  boolean hasStopped() {
+    return stopped;
+  }
+
   /** Whether a worker ended for another reason than the unmount, and the mount with it. */
   boolean hasFailed() {
     return failed;
@@ -117,6 +122,7 @@ final class SessionLoop {
     } finally {
       killed.close(); // the mount is ending: every worker is about to
       locks.close();
+      stopped = true;
       if (threads.decrementAndGet() == 0) {
         ended.countDown();
       }

@@ -79,11 +79,16 @@ public final class MountMonitoring implements AutoCloseable {
     }
   }
 
-  /** Runs a task periodically while the mount has neither a leader nor anything to send. */
+  /** Whether the mount has neither a leader nor anything to send. */
+  public boolean isCleanAndOffline() {
+    return !client.knowsLeader() && client.isClean();
+  }
+
+  /** Runs a task periodically while {@link #isCleanAndOffline}. */
   public void whileCleanAndOffline(Runnable task) {
     Runnable check =
         () -> {
-          if (!client.knowsLeader() && client.isClean()) {
+          if (isCleanAndOffline()) {
             task.run();
           }
         };
