@@ -19,6 +19,8 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.FreePort;
@@ -168,11 +170,38 @@ class LazyExpiryTest {
     format(Level.LEASES);
     start(Level.LEASES, TIMEOUT);
     Holder holder = locker("locked");
+    assertThat(delegate(holder)).as("nor are locks delegated").isEqualTo(Errno.EAGAIN);
     LeasingClient other = mount();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> holderOf(other, holder.file()).equals(new Answer.Lock(null)));
     assertEnded(holder);
+  }
+
+  @Test
+  void mountWithoutDelegationsIsToldToRetryUntilAStaleOneIsRevoked() {
+    format(Level.HIGHEST);
+    start(Level.HIGHEST, TIMEOUT);
+    Holder holder = locker("delegated");
+    assertThat(delegate(holder)).isEqualTo(Errno.OK);
+    LeasingClient old = mount();
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              LeasedOutcome reply = old.mutate(new Mutation.SetLock(holder.file(), EXCLUSIVE));
+              if (reply.outcome().errno() == Errno.OK) {
+                return true;
+              }
+              assertThat(reply.inTheWay()).isNotEmpty();
+              old.await(reply.inTheWay());
+              return false;
+            });
+  }
+
+  private static Errno delegate(Holder holder) {
+    var acquire = new DelegationChange.Acquire(holder.file(), 1, List.of(EXCLUSIVE));
+    return holder.mount().mutate(new Mutation.Delegation(acquire)).outcome().errno();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.distfs.shared.inspect.LockInfo;
 import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ import picocli.CommandLine.Parameters;
     description = "List the holders of file locks, and the processes that wait for them.")
 final class LocksCommand implements Callable<Integer> {
   private static final int LISTED_MAX = 100_000;
+  private static final int RECALL_ROUNDS = 10;
+  private static final Duration RECALL_PAUSE = Duration.ofMillis(100);
 
   @Mixin private ClusterOptions options = new ClusterOptions();
 
@@ -35,13 +38,12 @@ final class LocksCommand implements Callable<Integer> {
   private @Nullable Path path;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     LocalMount mount = path == null ? null : LocalMount.of(path);
     try (AdminClient admin =
         new AdminClient(mount == null ? options.servers() : options.servers(mount))) {
       Inspector inspector = new InspectClient(admin).inspector();
-      List<LockInfo> locks =
-          mount == null || mount.entries().isEmpty() ? all(inspector) : at(mount, inspector);
+      List<LockInfo> locks = recalled(mount, inspector);
       options.print(
           () -> locks.stream().map(lock -> lock.json(true)).toList(),
           () -> SessionTables.locks(locks));
@@ -49,7 +51,24 @@ final class LocksCommand implements Callable<Integer> {
     }
   }
 
-  private List<LockInfo> at(LocalMount mount, Inspector inspector) throws IOException {
+  /** The locks, with delegations resolved into processes unless their mounts do not respond. */
+  private List<LockInfo> recalled(@Nullable LocalMount mount, Inspector inspector)
+      throws IOException, InterruptedException {
+    for (int round = 0; ; round++) {
+      List<LockInfo> locks = at(mount, inspector);
+      List<LockInfo> delegations = locks.stream().filter(LockInfo::isDelegation).toList();
+      if (delegations.isEmpty() || round == RECALL_ROUNDS || locks.size() == LISTED_MAX) {
+        return locks;
+      }
+      delegations.forEach(delegation -> inspector.recallDelegation(delegation.file().inode()));
+      Thread.sleep(RECALL_PAUSE);
+    }
+  }
+
+  private List<LockInfo> at(@Nullable LocalMount mount, Inspector inspector) throws IOException {
+    if (mount == null || mount.entries().isEmpty()) {
+      return all(inspector);
+    }
     FileState file = inspector.file(InodeId.ROOT, mount.entries());
     if (file == null) {
       throw new IOException(path + ": no such file; symlinks on the mount are not followed");

@@ -52,7 +52,7 @@ public final class SessionTables {
           lock.kind(),
           lock.mode(),
           lock.range(),
-          Integer.toString(lock.lock().pid()),
+          lock.isDelegation() ? UNKNOWN : Integer.toString(lock.lock().pid()),
           lock.holder().host(),
           Long.toString(lock.holder().session().value()));
     }

@@ -86,8 +86,9 @@ public final class Diagnosis {
         .filter(lock -> !lock.waiting())
         .filter(
             lock ->
-                new HeldLock(lock.holder().session(), lock.lock())
-                    .conflictsWith(wanted.session(), wanted.lock()))
+                lock.isDelegation()
+                    || new HeldLock(lock.holder().session(), lock.lock())
+                        .conflictsWith(wanted.session(), wanted.lock()))
         .findFirst()
         .orElse(null);
   }
@@ -152,7 +153,9 @@ public final class Diagnosis {
     SlowCall call = wait.call;
     LockInfo lock = wait.conflict;
     String awaited = wait.reason.phrase();
-    if (lock != null) {
+    if (lock != null && lock.isDelegation()) {
+      awaited = "the lock delegation,\n  held by " + lock.holder();
+    } else if (lock != null) {
       awaited =
           "a %s lock on bytes %s,%n  held by pid %d on %s"
               .formatted(lock.mode(), lock.range(), lock.lock().pid(), lock.holder());
@@ -171,10 +174,12 @@ public final class Diagnosis {
   }
 
   private static String remedy(Explained wait) {
-    Holder lease = wait.call.leaseHolder();
-    if (wait.conflict != null) {
-      return " End that process, or: " + Findings.evictCommand(wait.conflict.holder());
+    LockInfo lock = wait.conflict;
+    if (lock != null && !lock.isDelegation()) {
+      return " End that process, or: " + Findings.evictCommand(lock.holder());
     }
-    return lease == null ? "" : " Resume it, or wait for its session to time out.";
+    return lock == null && wait.call.leaseHolder() == null
+        ? ""
+        : " Resume it, or wait for its session to time out.";
   }
 }

@@ -26,11 +26,14 @@ final class Findings {
     }
     for (SessionInfo session : evidence.sessions()) {
       Holder holder = session.holder();
-      if (session.state() != SessionInfo.State.ACTIVE && file.leases().contains(holder.session())) {
+      boolean isDelegate = holder.session().equals(file.locks().delegate());
+      if (session.state() != SessionInfo.State.ACTIVE
+          && (isDelegate || file.leases().contains(holder.session()))) {
+        String held = isDelegate ? "its lock delegation" : "a lease on it";
         findings.add(
             warning(
                 "LEASE_HELD",
-                holder + " holds a lease on it and is " + session.state().word(),
+                holder + " holds " + held + " and is " + session.state().word(),
                 "Check that host, or: " + evictCommand(holder)));
       }
     }

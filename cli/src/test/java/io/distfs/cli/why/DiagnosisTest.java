@@ -32,7 +32,8 @@ class DiagnosisTest {
           INODE,
           ByteString.of("/db/app"),
           List.of(lock(READER, 512, 901), lock(WRITER, 0, 902)),
-          List.of());
+          List.of(),
+          null);
   private static final List<SessionInfo> SESSIONS =
       List.of(
           new SessionInfo(READER, SessionInfo.State.ACTIVE, 0, 1, null, Traffic.NONE),
@@ -45,6 +46,10 @@ class DiagnosisTest {
   }
 
   private static Diagnosis withLockWaiter(String path) {
+    return withLockWaiter(path, FILE);
+  }
+
+  private static Diagnosis withLockWaiter(String path, FileLocks file) {
     SlowCall call =
         new SlowCall(
             "setlk",
@@ -59,7 +64,7 @@ class DiagnosisTest {
             path,
             new MountCalls(List.of(call), List.of()),
             null,
-            Map.of(INODE, FILE),
+            Map.of(INODE, file),
             SESSIONS,
             List.of()));
   }
@@ -72,6 +77,15 @@ class DiagnosisTest {
         setlk on /db/app by pid 4711 (sqlite3) has waited 12.0 s for a write lock on bytes 0-511,
           held by pid 902 on web2:/mnt (session 17). End that process, or: distfs mounts evict 17
         """);
+  }
+
+  @Test
+  void delegationIsNotBlamedOnAProcess() {
+    FileLocks file = new FileLocks(INODE, FILE.path(), List.of(), List.of(), WRITER.session());
+    assertThat(withLockWaiter("/db/app", file).text())
+        .contains("for the lock delegation,\n  held by web2:/mnt (session 17). Resume it");
+    assertThat(findings(new FileState(file, List.of(), false, FileState.Layout.EMPTY)))
+        .containsExactly("LEASE_HELD");
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedKeepAlive;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,6 +155,11 @@ public final class LeaseKeeper {
    */
   @Deprecated
   public void changing(List<InodeId> inodes) {}
+
+  /** Internal: passes the recalls of lock delegations to a listener, which must not block. */
+  public void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {
+    recalls.onDelegationRecall(listener);
+  }
 
   /** Sends what is due. */
   public void tick() {

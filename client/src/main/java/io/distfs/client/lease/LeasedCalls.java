@@ -233,7 +233,8 @@ public final class LeasedCalls implements MetaCalls {
 
   private Outcome outcome(HostPort to, Command command, LeasedOutcome reply, long asked) {
     Outcome outcome = undressed(command.mutation(), reply.outcome());
-    if (!reply.inTheWay().isEmpty()) {
+    // A lock request waits by itself: it may have to be interruptible, and have no deadline.
+    if (!reply.inTheWay().isEmpty() && !(command.mutation() instanceof Mutation.SetLock)) {
       throw new InTheWayException(
           leased
               .awaitLease(to, new AwaitLease(command.session(), reply.inTheWay()), AWAIT_LIMIT)

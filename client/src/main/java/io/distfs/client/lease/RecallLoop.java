@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class RecallLoop {
   private final Set<Long> begun = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Line line;
+  private volatile BiConsumer<SessionId, AwaitRecall.Recall> delegations = (_, _) -> {};
 
   /** Questions for recalls to one leader: those that hang at an earlier one do not count. */
   private record Line(HostPort leader, SessionId session, AtomicInteger waits) {}
@@ -46,6 +48,10 @@ final class RecallLoop {
   RecallLoop(LeaseKeeper.Parts parts) {
     this.parts = parts;
     this.turns = new Turns(parts.writes(), parts.clock());
+  }
+
+  void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {
+    delegations = listener;
   }
 
   /** Asks this leader, unless that is being done. Called by one thread at a time. */
@@ -82,6 +88,11 @@ final class RecallLoop {
   private void heard(Line on, List<AwaitRecall.Recall> all) {
     List<AwaitRecall.Recall> recalls = new ArrayList<>();
     for (AwaitRecall.Recall one : all) {
+      if (one.kind() == AwaitRecall.Kind.RETURN_DELEGATION
+          || one.kind() == AwaitRecall.Kind.SURRENDER_DELEGATION) {
+        delegations.accept(on.session, one);
+        continue;
+      }
       if (!begun.add(one.number())) {
         continue;
       }

@@ -1,6 +1,7 @@
 package io.distfs.client.lock;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.lock.ClosingOpens.Closing;
@@ -31,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks of this client's files. The servers decide; here is only what has to be given up when
- * an owner or an open goes, and what is lost when the session is. Thread-safe.
+ * The locks of this client's files. The servers or {@link Delegations} decide; here is only what
+ * has to be given up when an owner or an open goes, and what is lost when the session is.
+ * Thread-safe.
  *
  * <p>A lock brings what others wrote to its file under it: once granted, the file is asked for anew
- * before the call returns. What was written there is committed before it is given up or changed.
+ * before the call returns. What was written there is committed before another mount gets it.
  *
  * <p>Without leases, other files written under it are brought by their fsync(2) or close(2) only,
  * as on NFS. The kernel does not tell which process has written what, and to flush every file at
@@ -49,7 +51,10 @@ public final class Locks {
   /** Changes nothing. */
   private static final Mutation NOTHING = new Mutation.NoteReads(List.of());
 
+  private static final Outcome DELEGATED_ELSEWHERE = Outcome.refused(Errno.EAGAIN);
+
   private final MetadataClient metadata;
+  private final Delegations delegations;
   private final Files files;
   private final Executor background;
   private final AtomicLong lastHandle = new AtomicLong();
@@ -63,8 +68,19 @@ public final class Locks {
 
   private volatile Consumer<Handle> onGranted = _ -> {};
 
-  /** Locks of these files. */
+  /** Locks of these files, all decided by the servers. */
   public Locks(MetadataClient metadata, Files files, Executor background) {
+    this(
+        metadata,
+        files,
+        background,
+        new Delegations(metadata, ClientClock.system(), background, () -> false));
+    metadata.onTick(_ -> delegations.tick(this::isLocked));
+  }
+
+  /** Locks of these files; the caller ticks the delegations. */
+  public Locks(MetadataClient metadata, Files files, Executor background, Delegations delegations) {
+    this.delegations = delegations;
     this.metadata = metadata;
     this.files = files;
     this.background = background;
@@ -137,31 +153,46 @@ public final class Locks {
   }
 
   private void acquire(MetaSession session, InodeId inode, FileLock lock, boolean wait) {
-    Mutation.SetLock wish = new Mutation.SetLock(inode, lock);
     List<Closing> leaving = closing.on(inode);
-    Outcome outcome = set(session, wish);
+    Outcome outcome = wait ? set(session, inode, lock) : tryLock(session, inode, lock);
     if (!wait
         && outcome.result() instanceof Result.LockDenied denied
         && mayHaveLeft(denied.holder(), session, leaving)) {
-      outcome = set(session, wish);
+      outcome = tryLock(session, inode, lock);
     }
-    if (outcome.result() instanceof Result.LockDenied && wait) {
-      AwaitLock turn = new AwaitLock(session.id(), lastWait.incrementAndGet(), inode, lock);
-      boolean done = false;
-      try {
-        while (outcome.result() instanceof Result.LockDenied) {
-          metadata.lockWaiter().await(session, turn);
-          outcome = set(session, wish);
-        }
-        done = outcome.errno() == Errno.OK;
-      } finally {
-        if (!done) {
-          metadata.lockWaiter().withdraw(turn);
-        }
-      }
+    if (outcome.errno() == Errno.EAGAIN && wait) {
+      outcome = delegations.atLeader(session, inode, () -> awaitLock(session, inode, lock));
     }
     if (outcome.errno() != Errno.OK) {
       throw new FsException(outcome.errno(), lock + " on inode " + inode);
+    }
+  }
+
+  /** Only a lock denies the request: another mount's delegation is waited for. */
+  private Outcome tryLock(MetaSession session, InodeId inode, FileLock lock) {
+    Outcome outcome = set(session, inode, lock);
+    while (outcome.equals(DELEGATED_ELSEWHERE)) {
+      HeldLock _ = holder(session, inode, lock); // returns once that delegation has ended
+      outcome = set(session, inode, lock);
+    }
+    return outcome;
+  }
+
+  private Outcome awaitLock(MetaSession session, InodeId inode, FileLock lock) {
+    AwaitLock turn = new AwaitLock(session.id(), lastWait.incrementAndGet(), inode, lock);
+    boolean done = false;
+    try {
+      Outcome outcome;
+      do {
+        metadata.lockWaiter().await(session, turn);
+        outcome = set(session, inode, lock);
+      } while (outcome.errno() == Errno.EAGAIN);
+      done = outcome.errno() == Errno.OK;
+      return outcome;
+    } finally {
+      if (!done) {
+        metadata.lockWaiter().withdraw(turn);
+      }
     }
   }
 
@@ -174,7 +205,11 @@ public final class Locks {
     return true;
   }
 
-  private Outcome set(MetaSession session, Mutation wish) {
+  private Outcome set(MetaSession session, InodeId inode, FileLock lock) {
+    return delegations.set(session, inode, lock, () -> send(session, mutationOf(inode, lock)));
+  }
+
+  private Outcome send(MetaSession session, Mutation wish) {
     metadata.requireServers();
     return metadata.outcome(session.submit(wish), wish.getClass().getSimpleName());
   }
@@ -184,7 +219,7 @@ public final class Locks {
     Owner owner = Owner.of(lock);
     if (file != null && file.knows(owner)) {
       file.unlocked(owner, lock.start(), lock.end());
-      giveUp(file.session(), new Mutation.SetLock(inode, lock));
+      giveUp(file.session(), inode, lock);
       // A lock that came when its caller was gone, and the open closed: nobody comes after this.
       forget(inode, known -> known.forgetReleased(owner));
     }
@@ -203,7 +238,7 @@ public final class Locks {
     long mark = file.begun(owner);
     file.unlocked(owner, 0, Long.MAX_VALUE);
     try {
-      giveUp(file.session(), unlockOf(inode, owner));
+      giveUp(file.session(), inode, unlockOf(owner));
     } catch (RuntimeException | Error e) { // whatever it was: others wait for these locks
       if (file.session().alive()) {
         background.execute(() -> unlockLater(inode, file, owner, mark));
@@ -213,15 +248,14 @@ public final class Locks {
     forget(inode, known -> known.forget(owner, mark));
   }
 
-  private static Mutation unlockOf(InodeId inode, Owner owner) {
-    return switch (owner.kind()) {
-      case RECORD -> new Mutation.UnlockOwner(inode, owner.owner());
-      case FLOCK ->
-          new Mutation.SetLock(
-              inode,
-              new FileLock(
-                  FileLock.Kind.FLOCK, FileLock.Mode.UNLOCK, 0, Long.MAX_VALUE, owner.owner(), 0));
-    };
+  private static FileLock unlockOf(Owner owner) {
+    return new FileLock(owner.kind(), FileLock.Mode.UNLOCK, 0, Long.MAX_VALUE, owner.owner(), 0);
+  }
+
+  private static Mutation mutationOf(InodeId inode, FileLock lock) {
+    return lock.kind() == FileLock.Kind.RECORD && lock.equals(unlockOf(Owner.of(lock)))
+        ? new Mutation.UnlockOwner(inode, lock.owner())
+        : new Mutation.SetLock(inode, lock);
   }
 
   /**
@@ -231,14 +265,17 @@ public final class Locks {
    */
   private void unlockLater(InodeId inode, LockedFile file, Owner owner, long mark) {
     MetaSession session = file.session();
-    Mutation all = unlockOf(inode, owner);
+    Mutation all = mutationOf(inode, unlockOf(owner));
     boolean done = false;
     while (!done && session.alive() && file.begun(owner) == mark) {
       Waiting.pause(RETRY_PAUSE);
       try {
         // Judged when it is numbered: a lock begun later comes after it in the order of commands.
         CompletableFuture<Outcome> sent =
-            session.submitNumbered(() -> file.begun(owner) == mark ? all : NOTHING);
+            delegations.atLeader(
+                session,
+                inode,
+                () -> session.submitNumbered(() -> file.begun(owner) == mark ? all : NOTHING));
         done = isGivenUp(metadata.outcome(sent, "unlock"));
       } catch (RuntimeException | Error e) {
         LOG.debug("locks on inode {} not given up yet: {}", inode, e.toString());
@@ -259,11 +296,11 @@ public final class Locks {
   }
 
   /** A session that is over, and an inode that is gone, have no locks. */
-  private void giveUp(MetaSession session, Mutation wish) {
+  private void giveUp(MetaSession session, InodeId inode, FileLock unlock) {
     if (session.alive()) {
-      Outcome outcome = set(session, wish);
+      Outcome outcome = set(session, inode, unlock);
       if (!isGivenUp(outcome)) {
-        throw new FsException(outcome.errno(), "releasing locks: " + wish);
+        throw new FsException(outcome.errno(), "releasing locks of inode " + inode + ": " + unlock);
       }
     }
   }
@@ -326,20 +363,21 @@ public final class Locks {
   public @Nullable FileLock conflicting(Handle handle, FileLock lock) {
     requireNotLost(handle);
     MetaSession session = metadata.session();
-    Query.FindLock query = new Query.FindLock(session.id(), handle.inode(), lock);
     List<Closing> leaving = closing.on(handle.inode());
-    HeldLock holder = holder(query);
+    HeldLock holder = holder(session, handle.inode(), lock);
     if (holder != null && mayHaveLeft(holder, session, leaving)) {
-      holder = holder(query);
+      holder = holder(session, handle.inode(), lock);
     }
     return holder == null ? null : holder.lock();
   }
 
-  private @Nullable HeldLock holder(Query.FindLock query) {
-    if (metadata.query(query) instanceof Answer.Lock found) {
+  private @Nullable HeldLock holder(MetaSession session, InodeId inode, FileLock lock) {
+    Query query = new Query.FindLock(session.id(), inode, lock);
+    if (delegations.find(session, inode, lock, () -> metadata.query(query))
+        instanceof Answer.Lock found) {
       return found.holder();
     }
-    throw new FsException(Errno.EPROTO, "unexpected response about locks on " + query.inode());
+    throw new FsException(Errno.EPROTO, "unexpected response about locks on " + inode);
   }
 
   /** A session is over, and its locks are free for others to take. */

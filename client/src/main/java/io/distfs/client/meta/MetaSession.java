@@ -172,6 +172,22 @@ public final class MetaSession {
         clock.runningNanos() + deadline.toNanos());
   }
 
+  /** Internal: sends a mutation once, outside the session's sequence, and ignores its outcome. */
+  public void sendUnnumbered(Mutation mutation) {
+    HostPort to = leaders.known();
+    if (to != null) {
+      var _ =
+          calls
+              .mutate(to, Command.system(mutation), ATTEMPT_LIMIT)
+              .whenComplete((outcome, thrown) -> LOG.debug("{}: {}", mutation, outcome, thrown));
+    }
+  }
+
+  /** Internal: treats the session as lost, because the servers will apply nothing more of it. */
+  public void abandon() {
+    onGone.accept(this);
+  }
+
   /** Its changes that nobody waits for. */
   public DirtyQueue dirty() {
     return dirty;

@@ -22,6 +22,7 @@ import io.distfs.client.lease.HeldLeases;
 import io.distfs.client.lease.LeaseKeeper;
 import io.distfs.client.lease.LeasedCalls;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.lock.Delegations;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.machine.Machine;
@@ -203,7 +204,9 @@ public final class DistfsClient {
                 command -> metadata.session().submitNumbered(command),
                 cache::invalidate),
             new AccessTimes.Limits(settings.cacheTimeout(), deadline));
-    Locks locks = new Locks(metadata, files, background);
+    Delegations delegations =
+        new Delegations(metadata, clock, background, () -> leases.believedNanos() > 0);
+    Locks locks = new Locks(metadata, files, background, delegations);
     NamespaceParts namespace =
         NamespaceParts.assemble(
             metadata, new Resolver(metadata, cache, clock, leases), files, behind, clock);
@@ -241,6 +244,7 @@ public final class DistfsClient {
           }
         });
     metadata.onTick(_ -> access.tick());
+    metadata.onTick(_ -> delegations.tick(locks::isLocked));
     if (leased != null) {
       LeaseKeeper keeper =
           new LeaseKeeper(
@@ -253,6 +257,7 @@ public final class DistfsClient {
                   clock,
                   background,
                   late.frontEnd));
+      keeper.onDelegationRecall(delegations::recalled);
       late.frontEnd.takeLeases = keeper::begin;
       metadata.onTick(_ -> keeper.tick());
     }

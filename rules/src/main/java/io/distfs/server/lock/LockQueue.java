@@ -180,6 +180,11 @@ public final class LockQueue<T> {
     return told;
   }
 
+  /** The inode's locks are unknown for now, so no deadlock may be inferred from them. */
+  public void forgetBlockers(InodeId inode) {
+    waits(inode).forEach(wait -> wait.blocker = null);
+  }
+
   private void letThrough(
       List<LockWait<T>> waits, Set<HeldLock> granted, List<Told<T>> told, long nowNanos) {
     List<HeldLock> letThrough = new ArrayList<>();

@@ -65,6 +65,7 @@ final class Keys {
   static final int SESSION_NAMED_TAG = 5;
   static final int SESSION_LEASES_TAG = 6;
   static final int SESSION_WRITTEN_TAG = 7;
+  static final int SESSION_REVOKED_TAG = 8;
 
   private Keys() {}
 
@@ -100,6 +101,11 @@ final class Keys {
     return after;
   }
 
+  /** Above the key of the inode's delegation, and below those of its locks. */
+  static byte[] firstLock(InodeId inode) {
+    return of(inode.value(), 0);
+  }
+
   static byte[] dentry(InodeId directory, FileName name) {
     return concat(directory.value(), name.bytes());
   }
@@ -131,6 +137,10 @@ final class Keys {
   /** What one command of a session touched. */
   static byte[] written(SessionId session, long sequence) {
     return tagged(SESSION_WRITTEN_TAG, session.value(), sequence);
+  }
+
+  static byte[] revoked(SessionId session, InodeId inode) {
+    return tagged(SESSION_REVOKED_TAG, session.value(), inode.value());
   }
 
   static byte[] held(SessionId session, InodeId inode) {

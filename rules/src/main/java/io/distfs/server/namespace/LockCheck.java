@@ -1,7 +1,9 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.rules.LockRanges;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +27,12 @@ final class LockCheck {
     inspection.each(
         Table.LOCK,
         (key, value) -> {
+          if (DelegationRow.isKey(key)) {
+            delegation(DelegationRow.decode(key, value));
+            return;
+          }
           LockRow row = LockRow.decode(key, value);
-          count(row);
+          count(row.held().session(), row.inode());
           holder(row);
           neighbours(row);
         });
@@ -35,10 +41,20 @@ final class LockCheck {
     inspection.compare("number of inodes with locks", 0, onInode.size());
   }
 
-  private void count(LockRow row) {
-    SessionId session = row.held().session();
+  private void delegation(DelegationRow row) {
+    count(row.session(), row.inode());
+    Records records = inspection.records();
+    if (records.session(row.session()) == null || records.inode(row.inode()) == null) {
+      inspection.problem("the delegation of inode " + row.inode() + " has no session or no inode");
+    }
+    if (!LockReader.rows(records.reader(), row.inode()).isEmpty()) {
+      inspection.problem("inode " + row.inode() + " has locks beside its delegation");
+    }
+  }
+
+  private void count(SessionId session, InodeId inode) {
     var _ = ofSession.merge(session, 1L, Long::sum);
-    var _ = onInode.merge(new Place(session.value(), row.inode().value()), 1L, Long::sum);
+    var _ = onInode.merge(new Place(session.value(), inode.value()), 1L, Long::sum);
   }
 
   private void holder(LockRow row) {
@@ -48,8 +64,7 @@ final class LockCheck {
     if (inspection.records().inode(row.inode()) == null) {
       inspection.problem(what(row) + " is on an inode that does not exist");
     }
-    boolean whole = row.lock().start() == 0 && row.lock().end() == Long.MAX_VALUE;
-    if (row.lock().kind() == FileLock.Kind.FLOCK && !whole) {
+    if (!row.lock().hasValidRange()) {
       inspection.problem(what(row) + " does not lock the whole file");
     }
   }

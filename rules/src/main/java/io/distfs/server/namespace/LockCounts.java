@@ -1,6 +1,5 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import java.util.ArrayList;
@@ -13,13 +12,12 @@ import java.util.List;
 final class LockCounts {
   private LockCounts() {}
 
-  /** Counts locks granted, or given up if negative. ENOLCK past a session's limit. */
+  /** Counts locks granted, or given up if negative. */
   static void add(MetaTransaction transaction, SessionId session, InodeId inode, int change) {
     if (change == 0) {
       return;
     }
-    long total = add(transaction, Keys.of(session.value()), change);
-    Refusal.when(change > 0 && total > Limits.LOCKS_SESSION_MAX, Errno.ENOLCK);
+    long _ = add(transaction, Keys.of(session.value()), change);
     long _ = add(transaction, Keys.of(session.value(), inode.value()), change);
   }
 

@@ -36,7 +36,7 @@ public final class LockReader {
   }
 
   static List<LockRow> rows(MetaReader reader, InodeId inode) {
-    return rows(reader, Keys.of(inode), Keys.after(inode));
+    return rows(reader, Keys.firstLock(inode), Keys.after(inode));
   }
 
   static List<LockRow> rows(MetaReader reader, byte[] from, byte[] to) {

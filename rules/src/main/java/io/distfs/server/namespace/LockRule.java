@@ -7,6 +7,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.LockRanges;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class LockRule {
   private LockRule() {}
 
-  /** EAGAIN as {@link Result.LockDenied}; EINVAL, ESTALE, ENOLCK. */
+  /** EAGAIN as {@link Result.LockDenied}; EINVAL, ESTALE, ENOLCK; EBUSY if delegated. */
   static Result set(Transition transition, Mutation.SetLock wish) {
     FileLock lock = wish.lock();
     checkRange(lock);
@@ -28,6 +29,9 @@ final class LockRule {
       return new Result.None(); // nothing can change there, but readers such as SQLite take locks
     }
     InodeId inode = transition.named(wish.inode()).id;
+    boolean acquires = lock.mode() != FileLock.Mode.UNLOCK;
+    Refusal.when(
+        acquires && DelegationRow.of(transition.transaction(), inode) != null, Errno.EBUSY);
     SessionId session = transition.session().session();
     List<LockRow> rows = LockReader.rows(transition.transaction(), inode);
     List<LockRow> own = rows.stream().filter(row -> row.isOf(session, lock)).toList();
@@ -76,6 +80,9 @@ final class LockRule {
     int more = after.size() - scene.own().size();
     Refusal.when(more > 0 && scene.count() + more > Limits.LOCKS_INODE_MAX, Errno.ENOLCK);
     LockCounts.add(transaction, session, inode, more);
+    Refusal.when(
+        more > 0 && LockCounts.total(transaction, session) > Limits.LOCKS_SESSION_MAX,
+        Errno.ENOLCK);
     Set<LockRow> added = new LinkedHashSet<>();
     after.forEach(lock -> added.add(new LockRow(inode, new HeldLock(session, lock))));
     for (LockRow row : scene.own()) {
@@ -98,7 +105,9 @@ final class LockRule {
 
   /** The session ends, and with it its locks: at most {@link Limits#LOCKS_SESSION_MAX}. */
   static void endSession(Transition transition, SessionId session) {
+    DelegationRule.dropRevoked(transition.transaction(), session);
     for (InodeId inode : LockCounts.inodes(transition.transaction(), session)) {
+      DelegationRule.drop(transition.transaction(), inode);
       for (FileLock.Kind kind : FileLock.Kind.values()) {
         byte[] prefix = LockRow.sessionPrefix(inode, kind, session);
         drop(transition.transaction(), session, inode, prefix);
@@ -109,6 +118,7 @@ final class LockRule {
   /** The inode goes for good: at most {@link Limits#LOCKS_INODE_MAX}. */
   static void removeInode(Transition transition, InodeId inode) {
     MetaTransaction transaction = transition.transaction();
+    DelegationRule.drop(transaction, inode);
     for (LockRow row : LockReader.rows(transaction, inode)) {
       transaction.delete(Table.LOCK, row.key());
       LockCounts.add(transaction, row.held().session(), inode, -1);
@@ -131,7 +141,6 @@ final class LockRule {
   }
 
   private static void checkRange(FileLock lock) {
-    boolean whole = lock.start() == 0 && lock.end() == Long.MAX_VALUE;
-    Refusal.when(lock.kind() == FileLock.Kind.FLOCK && !whole, Errno.EINVAL);
+    Refusal.when(!lock.hasValidRange(), Errno.EINVAL);
   }
 }

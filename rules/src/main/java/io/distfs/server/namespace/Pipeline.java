@@ -42,7 +42,8 @@ final class Pipeline {
       Transition transition, Command command, SessionState state) {
     long sequence = command.sequence();
     long expected = state.lastApplied() + 1;
-    if (sequence > expected) {
+    if (sequence > expected
+        || (sequence == expected && DelegationRule.defers(transition, state, command.mutation()))) {
       return new Outcome(Errno.EAGAIN, new Result.OutOfOrder(expected));
     }
     if (sequence < expected) {

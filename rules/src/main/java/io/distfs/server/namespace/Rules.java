@@ -59,6 +59,7 @@ final class Rules {
       case Mutation.ReclaimDone wish -> ReclaimRule.done(transition, wish);
       case Mutation.SetLock wish -> LockRule.set(transition, wish);
       case Mutation.UnlockOwner wish -> LockRule.unlockOwner(transition, wish);
+      case Mutation.Delegation wish -> DelegationRule.change(transition, wish.change());
       case Mutation.NoRoom _ -> throw new Refusal(Errno.ENOSPC);
       case Mutation.NotYet _ -> throw new Refusal(Errno.EAGAIN);
       case Mutation.RaiseLevel wish -> LevelRule.raise(transition, wish);

@@ -68,7 +68,16 @@ final class SessionCheck {
       case Keys.SESSION_NAMED_TAG -> named(session, key, value);
       case Keys.SESSION_LEASES_TAG -> takesLeases(session, key, value);
       case Keys.SESSION_WRITTEN_TAG -> written(session, key, value);
+      case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
+    }
+  }
+
+  private void revoked(SessionId session, DelegationRow row) {
+    SessionState state = records.session(session);
+    if (state == null || state.staleSince() == null) {
+      inspection.problem(
+          "session " + session + " is fenced because of inode " + row.inode() + ", but not stale");
     }
   }
 

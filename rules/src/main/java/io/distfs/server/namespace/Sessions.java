@@ -69,6 +69,7 @@ final class Sessions {
   /** Notes that a session takes leases, for the first time or after it was stale. */
   static Result takeLeases(Transition transition, Mutation.TakeLeases wish) {
     SessionState state = existing(transition, wish.session());
+    Refusal.when(DelegationRule.isFenced(transition, state), Errno.EAGAIN);
     if (state.staleSince() != null) {
       store(transition, state.withStaleSince(null));
     }

@@ -10,13 +10,16 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.rules.SessionLocks;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -278,5 +281,53 @@ class LockRulesTest {
     scenario
         .store()
         .write(List.of(new MetaStore.Change(Table.LOCK_COUNT, key, NumberCodec.encode(locks))));
+  }
+
+  private Errno change(DelegationChange change) {
+    return scenario.send(new Mutation.Delegation(change)).errno();
+  }
+
+  @Test
+  void delegationNeedsTheExactLocksAndNoneOfOthers() {
+    scenario.system(new Mutation.RaiseLevel(Level.HIGHEST));
+    FileLock own = record(Mode.SHARED, 0, 9, 1);
+    granted(theirs(own));
+    assertThat(change(new DelegationChange.Acquire(file, 7, List.of(own)))).isEqualTo(Errno.EBUSY);
+    granted(theirs(own.unlocked()));
+    granted(mine(own));
+    assertThat(change(new DelegationChange.Acquire(file, 7, List.of()))).isEqualTo(Errno.EBUSY);
+    assertThat(change(new DelegationChange.Acquire(file, 7, List.of(own)))).isEqualTo(Errno.OK);
+
+    assertThat(HexFormat.of().formatHex(scenario.store().get(Table.LOCK, Keys.of(file))))
+        .isEqualTo("01" + "0000000000000001" + "0000000000000007");
+    List<FileLock> conflicting = List.of(own, record(Mode.EXCLUSIVE, 0, 9, 2));
+    assertThat(change(new DelegationChange.Return(file, 7, conflicting))).isEqualTo(Errno.EINVAL);
+    assertThat(theirs(own).result()).isEqualTo(new Result.OutOfOrder(otherSequence));
+  }
+
+  @Test
+  void delegatedLocksFollowTheRulesOfTheStateMachine() {
+    Random random = new Random(1);
+    SessionLocks local = new SessionLocks(scenario.session(), List.of());
+    for (int pid = 0; pid < 3000; pid++) {
+      Mode mode = List.of(Mode.values()).get(random.nextInt(3));
+      long owner = random.nextInt(-1, 2);
+      long start = random.nextInt(12);
+      FileLock request =
+          random.nextInt(4) == 0
+              ? new FileLock(Kind.FLOCK, mode, 0, EOF, owner, pid)
+              : new FileLock(
+                  Kind.RECORD,
+                  mode,
+                  start,
+                  random.nextInt(6) == 0 ? EOF : start + random.nextInt(4),
+                  owner,
+                  pid);
+      HeldLock conflict = local.conflict(request);
+      local = local.after(request, conflict == null);
+      assertThat(mine(request))
+          .isEqualTo(conflict == null ? Outcome.DONE : denied(conflict.lock()));
+      assertThat(held()).isEqualTo(local.locks());
+    }
   }
 }

@@ -63,6 +63,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Members.class);
       kinds.remove(Mutation.TakeLeases.class);
       kinds.remove(Mutation.MarkStale.class);
+      kinds.remove(Mutation.Delegation.class);
       kinds.remove(Mutation.CountUsage.class);
       kinds.remove(Mutation.Together.class);
       kinds.removeAll( // see SnapshotModelTest

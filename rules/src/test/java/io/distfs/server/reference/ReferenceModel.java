@@ -213,6 +213,7 @@ public final class ReferenceModel {
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.Delegation _,
           Mutation.CountUsage _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,

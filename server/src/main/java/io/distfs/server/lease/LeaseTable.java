@@ -271,6 +271,11 @@ public final class LeaseTable {
     return late;
   }
 
+  /** For {@link #blockerOf}: a request waits for something that the table does not track. */
+  public void noteBlocked(SessionId waiter, SessionId holder, long nowNanos) {
+    blockers.note(waiter, holder, sessions.get(holder), nowNanos);
+  }
+
   /** The late session whose lease a request of this one has just waited for, or null. */
   public @Nullable SessionId blockerOf(SessionId waiter) {
     return blockers.of(waiter);

@@ -94,6 +94,10 @@ final class Arrival implements Waiter {
             command.session(), command.sequence(), command.lowestOpen(), new Mutation.NotYet()));
   }
 
+  Command command() {
+    return command;
+  }
+
   SessionId by() {
     return command.session();
   }
@@ -151,10 +155,20 @@ final class Arrival implements Waiter {
     Set<InodeId> told = bringsLeases ? ToldInodes.of(outcome.result(), entrant) : Set.of();
     ChangeGate.Granted granted =
         gate.landed(command, table, entrant, told, bringsLeases && mayGoOn);
-    List<Wanted> others = outcome.errno() == Errno.EAGAIN ? inTheWay : List.of();
     LeasedOutcome whole =
-        new LeasedOutcome(granted.generation(), granted.leases(), others, outcome);
+        new LeasedOutcome(granted.generation(), granted.leases(), awaited(outcome), outcome);
     responder.reply(LeaseCodec.encodeOutcome(whole), Payload.empty());
+  }
+
+  /**
+   * What the client is to wait for before it retries under a new number. Nothing if the command was
+   * out of order: that number is still unused.
+   */
+  private List<Wanted> awaited(Outcome outcome) {
+    if (!outcome.equals(Outcome.refused(Errno.EAGAIN))) {
+      return List.of();
+    }
+    return command.mutation() instanceof Mutation.SetLock ? DelegationRecalls.PENDING : inTheWay;
   }
 
   @Override

@@ -32,8 +32,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a session's command into the log when nobody else has a lease of what it changes. Until then
- * it is held up here, and the session's later ones behind it, as they are applied in their order.
+ * Lets a session's command into the log when nobody else has a lease of what it changes, or the
+ * delegation of what it locks. Until then it is held up here, and the session's later ones behind
+ * it, as they are applied in their order.
  *
  * <pre>
  * arrival ── nobody else has a lease ──────────────► log
@@ -59,6 +60,7 @@ final class ChangeGate {
   private final MetadataState state;
   private final LongSupplier nanoClock;
   private final Leases leases;
+  private final DelegationRecalls delegations;
   private final Batcher batcher;
 
   /** Has what is held up looked at again, on another thread. */
@@ -81,13 +83,14 @@ final class ChangeGate {
   }
 
   ChangeGate(
-      MetadataState state,
-      LongSupplier nanoClock,
+      MetadataService.Parts parts,
       Leases leases,
+      DelegationRecalls delegations,
       Batcher batcher,
       Runnable lookSoon) {
-    this.state = state;
-    this.nanoClock = nanoClock;
+    this.state = parts.state();
+    this.nanoClock = parts.nanoClock();
+    this.delegations = delegations;
     this.leases = leases;
     this.batcher = batcher;
     this.lookSoon = lookSoon;
@@ -138,6 +141,9 @@ final class ChangeGate {
 
   /** Lets a command in, if it may; false if it is to wait. */
   private boolean pass(Arrival arrival) {
+    if (delegations.blocks(arrival.command())) {
+      return false;
+    }
     if (!arrival.change().affectsLeases()) {
       submit(arrival, arrival.bytes(), arrival.cuts());
       return true;

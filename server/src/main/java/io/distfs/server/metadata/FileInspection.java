@@ -1,5 +1,6 @@
 package io.distfs.server.metadata;
 
+import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.NamespaceReader;
@@ -76,7 +77,13 @@ final class FileInspection {
         query(new Query.GetPath(inode)) instanceof Answer.Bytes found
             ? found.bytes()
             : ByteString.EMPTY;
-    return new FileLocks(inode, path, LockReader.held(snapshot, inode), locks.waiters(inode));
+    DelegationRow delegation = DelegationRow.of(snapshot, inode);
+    return new FileLocks(
+        inode,
+        path,
+        LockReader.held(snapshot, inode),
+        locks.waiters(inode),
+        delegation == null ? null : delegation.session());
   }
 
   private FileState.Layout layout(InodeId inode) {

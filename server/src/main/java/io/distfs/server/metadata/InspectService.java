@@ -1,5 +1,6 @@
 package io.distfs.server.metadata;
 
+import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.SessionIdentity;
@@ -42,6 +43,7 @@ public final class InspectService {
   private final LockService locks;
   private final SessionWatch watch;
   private final Leases leases;
+  private final DelegationRecalls delegations;
   private final ReadGate gate;
   private final MountReports reports = new MountReports();
 
@@ -49,6 +51,7 @@ public final class InspectService {
       MetadataService.Parts parts, MetadataService metadata, LockService locks, Metrics metrics) {
     this.parts = parts;
     this.locks = locks;
+    this.delegations = metadata.leases().delegations();
     this.watch = metadata.watch();
     this.leases = metadata.leases().leases();
     this.gate =
@@ -71,6 +74,11 @@ public final class InspectService {
       case InspectRequest.LockedFiles page ->
           InspectCodec.encodeLocks(files.lockedFiles(page.after()));
       case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases, now()));
+      case InspectRequest.RecallDelegation recall -> {
+        Optional.ofNullable(DelegationRow.of(snapshot, recall.inode()))
+            .ifPresent(delegations::recall);
+        yield ByteBuffer.allocate(0);
+      }
     };
   }
 

@@ -41,6 +41,7 @@ final class LeaseDesk {
   private final LeaseTimes times;
   private final Leases leases;
   private final RecallLine line;
+  private final DelegationRecalls delegations;
   private final ChangeGate gate;
   private final QuestionLine questions;
   private final FlushBarrier barrier;
@@ -56,7 +57,9 @@ final class LeaseDesk {
     this.times = LeaseTimes.of(parts.session());
     this.leases = new Leases(state::appliedIndex);
     this.line = new RecallLine(leases);
-    this.gate = new ChangeGate(state, nanoClock, leases, batcher, this::lookSoon);
+    this.delegations =
+        new DelegationRecalls(parts, leases, line, watch, new SystemCommands(batcher, this));
+    this.gate = new ChangeGate(parts, leases, delegations, batcher, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
     this.barrier = new FlushBarrier(leases, watch::isStale);
     state.onApplied(this::applied);
@@ -69,6 +72,10 @@ final class LeaseDesk {
 
   RecallLine line() {
     return line;
+  }
+
+  DelegationRecalls delegations() {
+    return delegations;
   }
 
   ChangeGate gate() {
@@ -144,6 +151,7 @@ final class LeaseDesk {
         switch (commands.get(i).mutation()) {
           case Mutation.CloseSession _ -> end(commands.get(i).session());
           case Mutation.ExpireSession expire -> end(expire.expired());
+          case Mutation.Delegation _ -> lookSoon();
           case Mutation.DeleteSnapshot _ -> snapshotDeleted(outcomes.get(i).result());
           case Mutation.Together together when together.flush() -> flushed(commands.get(i));
           default -> {}
@@ -226,6 +234,7 @@ final class LeaseDesk {
       LOG.info("read leases of sessions {} expired: no keep-alive", lapsed);
     }
     line.endPeriods(now);
+    delegations.tick();
     lookSoon();
   }
 

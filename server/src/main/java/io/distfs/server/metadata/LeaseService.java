@@ -43,6 +43,8 @@ import java.util.stream.Collectors;
  * LeaseTable} has the rules. Thread-safe; handlers never block.
  */
 public final class LeaseService {
+  private static final long DELEGATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final RaftEngine raft;
   private final MetadataState state;
   private final MetadataService metadata;
@@ -114,6 +116,10 @@ public final class LeaseService {
             && metadata.room().isAmple(metadata.space(snapshot), facts.sessionCount());
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
       reply(sign, alive, hasRoom, responder);
+      return;
+    }
+    if (desk.delegations().announceRevoked(snapshot, sign.session())) {
+      responder.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
       return;
     }
     var _ =
@@ -223,7 +229,10 @@ public final class LeaseService {
   private void awaitLease(Request request, Responder responder) {
     request.payload().close();
     AwaitLease wish = RecallCodec.decodeWish(request.header());
-    if (isServed(responder)) {
+    if (wish.wanted().equals(DelegationRecalls.PENDING)) {
+      responder.afterWhile(
+          DELEGATION_POLL_NANOS, () -> responder.reply(ByteBuffer.allocate(0), Payload.empty()));
+    } else if (isServed(responder)) {
       desk.line().await(wish, responder, nanoClock.getAsLong());
       desk.lookSoon();
     }

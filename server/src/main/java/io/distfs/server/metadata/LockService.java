@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.lock.LockQueue;
 import io.distfs.server.lock.LockQueue.Told;
+import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
@@ -50,6 +51,7 @@ public final class LockService {
   private final RaftEngine raft;
   private final MetadataState state;
   private final SessionWatch watch;
+  private final DelegationRecalls delegations;
   private final Executor readers;
   private final LongSupplier nanoClock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -59,6 +61,10 @@ public final class LockService {
 
   @GuardedBy("lock")
   private final Set<InodeId> unjudged = new HashSet<>();
+
+  /** Inodes whose waiters have met a delegation; each tick demands it again. */
+  @GuardedBy("lock")
+  private final Set<InodeId> delegated = new HashSet<>();
 
   /** Whether a judge is on its way or at work. */
   private final AtomicBoolean judging = new AtomicBoolean();
@@ -70,6 +76,7 @@ public final class LockService {
     this.raft = parts.raft();
     this.state = parts.state();
     this.watch = metadata.watch();
+    this.delegations = metadata.leases().delegations();
     this.readers = parts.readers();
     this.nanoClock = parts.nanoClock();
     state.onApplied(this::applied);
@@ -151,6 +158,10 @@ public final class LockService {
     lock.lock();
     try {
       told = queue.tick(nanoClock.getAsLong(), unjudged);
+      for (InodeId inode : delegated) {
+        noteChanged(inode);
+      }
+      delegated.clear();
       if (watch.hasStale()) {
         unjudged.addAll(queue.inodes()); // a holder may have become stale
       }
@@ -214,6 +225,7 @@ public final class LockService {
         return done ? queue.granted(session, set.inode(), set.lock()) : List.of();
       }
       case Mutation.UnlockOwner unlock -> noteChanged(unlock.inode());
+      case Mutation.Delegation delegation -> noteChanged(delegation.change().inode());
       case Mutation.CloseSession _ -> {
         unjudged.addAll(queue.inodes());
         return queue.endSession(session);
@@ -285,8 +297,14 @@ public final class LockService {
     // Taken after the inodes: what changes a lock after this snapshot marks its inode again.
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
-      inodes.forEach(
-          inode -> read.put(inode, new LinkedHashSet<>(LockReader.held(snapshot, inode))));
+      for (InodeId inode : inodes) {
+        DelegationRow delegation = DelegationRow.of(snapshot, inode);
+        if (delegation == null) {
+          read.put(inode, new LinkedHashSet<>(LockReader.held(snapshot, inode)));
+        } else {
+          waiters(inode).forEach(waiter -> delegations.demand(waiter.session(), delegation));
+        }
+      }
       // A waiter is told to try a lock whose holder is stale: the attempt ends that session.
       read.values().forEach(held -> held.removeIf(one -> watch.isStale(one.session())));
       lock.lock();
@@ -294,6 +312,12 @@ public final class LockService {
         for (SessionId session : asking) {
           if (!facts.hasSession(session)) {
             queue.endSession(session).forEach(ended -> gone.add(ended.asker()));
+          }
+        }
+        for (InodeId inode : inodes) {
+          if (!read.containsKey(inode)) {
+            delegated.add(inode);
+            queue.forgetBlockers(inode);
           }
         }
         told.addAll(queue.judge(read, nanoClock.getAsLong()));

@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
+import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.NamespaceReader;
 import io.distfs.server.namespace.SessionTerm;
@@ -17,6 +18,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
@@ -94,6 +96,7 @@ public final class MetadataService {
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
     this.sessionMillis = Math.toIntExact(parts.session().toMillis());
+    state.onApplied(expiry::applied);
     state.onLeadership(
         new Leadership() {
           @Override
@@ -163,8 +166,8 @@ public final class MetadataService {
     try {
       Command command = CommandCodec.decode(request.header());
       MutationGuard.requireFromClient(command);
-      MutationGuard.requireLevel(command.mutation(), state.level());
       Mutation logged = asLogged(command);
+      MutationGuard.requireLevel(logged, state.level());
       if (!logged.equals(command.mutation())) {
         bytes = CommandCodec.encode(with(command, logged));
       }
@@ -197,6 +200,9 @@ public final class MetadataService {
     return switch (mutation) {
       case Mutation.Allocate allocate -> withSpare(allocate);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
+      // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
+      case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
+          new Mutation.NotYet();
       default -> mutation;
     };
   }
@@ -327,6 +333,10 @@ public final class MetadataService {
 
   /** What a view of the state says. */
   private Answer answer(Query query, MetaStore.Snapshot snapshot) {
+    if (query instanceof Query.FindLock find
+        && leases.delegations().demand(find.session(), DelegationRow.of(snapshot, find.inode()))) {
+      throw new FsException(Errno.EAGAIN, "the lock delegation is being recalled; try again");
+    }
     if (query instanceof Query.FindLock find
         && expiry.endLockHolders(find.session(), find.inode(), find.lock())) {
       throw new FsException(Errno.EAGAIN, "the lock's stale holder is being ended; try again");

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.Genesis;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.LogEnds;
@@ -246,6 +247,11 @@ public final class MetadataState implements ReplicatedState {
   /** What a command of a session touched, see {@link StateFacts#written()}. */
   @Nullable Written written(SessionId session, long sequence) {
     return new StateFacts(store).written(session, sequence);
+  }
+
+  /** The inode's lock delegation as applied here, or null. */
+  @Nullable DelegationRow delegation(InodeId inode) {
+    return DelegationRow.of(store, inode);
   }
 
   /** See {@link StateFacts#takesLeases}; as applied here. */

@@ -152,6 +152,14 @@ final class RecallLine {
     }
   }
 
+  /** Sends recalls that the lease table does not track, if the session is listening. */
+  void offer(SessionId session, List<Recall> recalls) {
+    Listener listener = takeListener(session);
+    if (listener != null) {
+      tell(listener, recalls);
+    }
+  }
+
   private @Nullable Listener takeListener(SessionId session) {
     lock.lock();
     try {

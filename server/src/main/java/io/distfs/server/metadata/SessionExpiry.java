@@ -6,17 +6,22 @@ import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,6 +41,7 @@ final class SessionExpiry {
   /** Time for a client to report its open orphans under the session that replaces its lost one. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private final BooleanSupplier isLeader;
   private final MetadataState state;
   private final LongSupplier nanoClock;
   private final Supplier<Timestamp> clock;
@@ -48,6 +54,7 @@ final class SessionExpiry {
 
   SessionExpiry(
       MetadataService.Parts parts, SessionWatch watch, Leases leases, SystemCommands commands) {
+    this.isLeader = parts.raft()::isLeader;
     this.state = parts.state();
     this.nanoClock = parts.nanoClock();
     this.clock = parts.clock();
@@ -85,7 +92,7 @@ final class SessionExpiry {
       Set<SessionId> alive =
           facts.sessions().stream().map(SessionIdentity::session).collect(Collectors.toSet());
       List<SessionId> overdue = watch.overdue(alive, nowNanos, timeoutNanos);
-      watch.revoked().forEach(this::proposeExpiry); // the log did not take the first attempt
+      watch.revoked().forEach(this::proposeExpiry); // abandoned, or the first attempt failed
       contended.forEach(session -> end(session, "another client needs one of its write leases"));
       Set<SessionId> evicted = watch.evicted();
       evicted.forEach(session -> end(session, "it was evicted"));
@@ -132,6 +139,19 @@ final class SessionExpiry {
     }
     holders.forEach(holder -> end(holder, "session " + by + " needs its lock on inode " + inode));
     return true;
+  }
+
+  /** Ends the sessions that report locks lost to a revocation; their mounts have abandoned them. */
+  void applied(List<Command> applied, List<Outcome> outcomes) {
+    for (int i = 0; i < applied.size(); i++) {
+      if (applied.get(i).mutation() instanceof Mutation.Delegation(DelegationChange.Surrender lost)
+          && lost.hadLocks()
+          && outcomes.get(i).errno() == Errno.OK
+          && isLeader.getAsBoolean()) {
+        LOG.info("ending session {}: it has lost locks on inode {}", lost.session(), lost.inode());
+        watch.abandoned(lost.session());
+      }
+    }
   }
 
   private void markStale(SessionId session, long timeoutNanos) {

@@ -212,6 +212,17 @@ final class SessionWatch {
     }
   }
 
+  /** Decides that a session ends because its mount no longer uses it. */
+  void abandoned(SessionId session) {
+    lock.lock();
+    try {
+      stale.remove(session);
+      revoked.add(session);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Revoked sessions that {@link #overdue} last saw alive. */
   List<SessionId> revoked() {
     lock.lock();

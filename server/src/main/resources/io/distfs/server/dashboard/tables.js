@@ -41,7 +41,7 @@ const LOCK_COLUMNS = {
   'Lock': lock => `${lock.mode} (${lock.kind})`,
   'Bytes': lock => `${lock.start}–${lock.end >= 2 ** 63 ? 'end' : lock.end}`,
   'Host': lock => lock.host,
-  'PID': lock => lock.pid,
+  'PID': lock => lock.kind === 'delegation' ? '–' : lock.pid,
   'Session': lock => lock.session,
 };
 

@@ -31,6 +31,11 @@ public record FileLock(Kind kind, Mode mode, long start, long end, long owner, i
     }
   }
 
+  /** Whether the range suits the kind: flock(2) locks whole files only. */
+  public boolean hasValidRange() {
+    return kind != Kind.FLOCK || (start == 0 && end == Long.MAX_VALUE);
+  }
+
   /** What gives this range up. */
   public FileLock unlocked() {
     return new FileLock(kind, Mode.UNLOCK, start, end, owner, pid);

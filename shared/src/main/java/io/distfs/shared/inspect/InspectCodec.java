@@ -16,6 +16,7 @@ public final class InspectCodec {
   private static final int SESSIONS = 1;
   private static final int LOCKED_FILES = 2;
   private static final int ONE_FILE = 3;
+  private static final int RECALL_DELEGATION = 4;
 
   private InspectCodec() {}
 
@@ -29,6 +30,10 @@ public final class InspectCodec {
       case InspectRequest.LockedFiles files -> {
         out.u8(LOCKED_FILES);
         out.u63("after", files.after());
+      }
+      case InspectRequest.RecallDelegation recall -> {
+        out.u8(RECALL_DELEGATION);
+        IdCodec.write(out, recall.inode());
       }
       case InspectRequest.OneFile file -> {
         out.u8(ONE_FILE);
@@ -48,6 +53,7 @@ public final class InspectCodec {
     return switch (tag) {
       case SESSIONS -> new InspectRequest.Sessions(new SessionId(in.u63("after")));
       case LOCKED_FILES -> new InspectRequest.LockedFiles(in.u63("after"));
+      case RECALL_DELEGATION -> new InspectRequest.RecallDelegation(IdCodec.readInode(in));
       case ONE_FILE ->
           new InspectRequest.OneFile(
               IdCodec.readInode(in), Fields.readList(in, BytesCodec::readName));
@@ -97,6 +103,11 @@ public final class InspectCodec {
     Fields.writeBytes(out, file.path());
     Fields.writeList(out, file.granted(), LockCodec::write);
     Fields.writeList(out, file.waiting(), LockCodec::write);
+    SessionId delegate = file.delegate();
+    out.flag(delegate != null);
+    if (delegate != null) {
+      IdCodec.write(out, delegate);
+    }
   }
 
   private static FileLocks readLocks(WireReader in) {
@@ -104,7 +115,8 @@ public final class InspectCodec {
         IdCodec.readInode(in),
         Fields.readBytes(in),
         Fields.readList(in, LockCodec::readHeld),
-        Fields.readList(in, LockCodec::readHeld));
+        Fields.readList(in, LockCodec::readHeld),
+        in.flag("delegated") ? IdCodec.readSession(in) : null);
   }
 
   public static ByteBuffer encodeFile(FileState file) {

@@ -19,4 +19,7 @@ public sealed interface InspectRequest {
       names = List.copyOf(names);
     }
   }
+
+  /** Asks the holder of a file's lock delegation to return it; never revokes it. */
+  record RecallDelegation(InodeId inode) implements InspectRequest {}
 }

@@ -57,6 +57,10 @@ public final class Inspector {
     sessions.forEach(session -> holders.put(session.holder().session(), session.holder()));
     List<LockInfo> locks = new ArrayList<>();
     for (FileLocks file : files) {
+      Holder delegate = holders.get(file.delegate());
+      if (delegate != null) {
+        locks.add(LockInfo.delegation(file, delegate));
+      }
       for (boolean waiting : List.of(false, true)) {
         for (HeldLock held : waiting ? file.waiting() : file.granted()) {
           Holder holder = holders.get(held.session());
@@ -79,6 +83,11 @@ public final class Inspector {
       }
       return null;
     }
+  }
+
+  /** Has a file's locks returned to the leader soon, if the mount that decides them responds. */
+  public void recallDelegation(InodeId inode) {
+    ByteBuffer _ = ask(new InspectRequest.RecallDelegation(inode));
   }
 
   private ByteBuffer ask(InspectRequest request) {

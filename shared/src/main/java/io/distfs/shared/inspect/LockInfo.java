@@ -5,9 +5,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One granted or awaited lock. Immutable. */
+/** One granted or awaited lock, or a delegation. Immutable. */
 public record LockInfo(FileLocks file, Holder holder, FileLock lock, boolean waiting) {
+  /** A delegation blocks other sessions as an exclusive lock of the whole file does. */
+  static LockInfo delegation(FileLocks file, Holder holder) {
+    var whole =
+        new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, 0, Long.MAX_VALUE, 0, 0);
+    return new LockInfo(file, holder, whole, false);
+  }
+
+  /** Whether only the holder knows which locks the file has, if any. */
+  public boolean isDelegation() {
+    return !waiting && file.delegate() != null;
+  }
+
   public String kind() {
+    if (isDelegation()) {
+      return "delegation";
+    }
     return lock.kind() == FileLock.Kind.FLOCK ? "flock" : "posix";
   }
 

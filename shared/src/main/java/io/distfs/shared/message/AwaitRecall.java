@@ -41,6 +41,10 @@ public record AwaitRecall(SessionId session) {
     /** What is dirty is to be committed, and from then on it is a read lease. */
     SHARE,
     /** As {@link #SHARE}, and then nothing is believed any more, by the kernel neither. */
-    DROP
+    DROP,
+    /** The lock delegation whose ID is the recall's number is to be returned. */
+    RETURN_DELEGATION,
+    /** That delegation was revoked, and is to be surrendered. */
+    SURRENDER_DELEGATION
   }
 }

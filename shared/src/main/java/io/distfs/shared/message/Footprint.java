@@ -163,6 +163,7 @@ public record Footprint(
       case Mutation.Claim _ -> noInodes(MutationKind.CLAIM); // takes only leases that are free
       case Mutation.ChangeSettings _ -> noInodes(MutationKind.SETTINGS);
       case Mutation.SetLock _ -> noInodes(MutationKind.LOCK);
+      case Mutation.Delegation delegation -> noInodes(kindOf(delegation.change()));
       case Mutation.OpenSession _ -> noInodes(MutationKind.OPEN_SESSION);
       case Mutation.CloseSession _,
           Mutation.GrantInodes _,
@@ -224,6 +225,14 @@ public record Footprint(
   private static Footprint inTrash(List<InodeId> inodes, List<Entry> removed) {
     return new Footprint(
         MutationKind.TRASH, inodes, List.of(), removed, removed, List.of(), Cost.NONE);
+  }
+
+  private static MutationKind kindOf(DelegationChange change) {
+    return switch (change) {
+      case DelegationChange.Acquire _, DelegationChange.Return _ -> MutationKind.DELEGATION;
+      case DelegationChange.Revoke _ -> MutationKind.REVOCATION;
+      case DelegationChange.Surrender _ -> MutationKind.SURRENDER;
+    };
   }
 
   private static MutationKind kindOf(AccessChange change) {

@@ -384,6 +384,9 @@ public sealed interface Mutation {
    */
   record SetLock(InodeId inode, FileLock lock) implements Mutation {}
 
+  /** Begins or ends a lock delegation. Outcome {@link Result.None}. */
+  record Delegation(DelegationChange change) implements Mutation {}
+
   /**
    * In the log in place of a command that would have metadata grow where there is no room for it:
    * ENOSPC. The leader's to put there, so that the command has its turn and its answer.

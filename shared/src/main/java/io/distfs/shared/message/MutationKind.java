@@ -32,6 +32,9 @@ public enum MutationKind {
   COPY(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "copy"),
   SETTINGS(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "settings"),
   LOCK(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "lock"),
+  DELEGATION(FeatureLevel.LOCK_DELEGATION, SESSION, ALONE, ORDERED, REPORT, "lock"),
+  REVOCATION(FeatureLevel.LOCK_DELEGATION, LEADER, ALONE, ORDERED, REPORT, "lock"),
+  SURRENDER(FeatureLevel.LOCK_DELEGATION, ANYONE, ALONE, ORDERED, REPORT, "lock"),
   OPEN_SESSION(FeatureLevel.FIRST, ANYONE, ALONE, ORDERED, RETRY, "session"),
   UPDATE_SESSION(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "session"),
   REPORT_HELD(FeatureLevel.FIRST, SESSION, ALONE, OVERTAKES, RETRY, "open files"),
@@ -62,7 +65,7 @@ public enum MutationKind {
   public enum Sender {
     /** A client, within its session. */
     SESSION,
-    /** A client that has no session yet. */
+    /** A client that has no session yet, or whose session is fenced. */
     ANYONE,
     /** The leader, under the system session. */
     LEADER,

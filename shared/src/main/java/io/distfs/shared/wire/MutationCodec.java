@@ -29,6 +29,7 @@ public final class MutationCodec {
   private static final int APPEND_DATA = 30;
   private static final int SET_LOCK = 40;
   private static final int UNLOCK_OWNER = 41;
+  private static final int DELEGATION = 42;
   private static final int RENAME_WITH_WHITEOUT = 20;
   private static final int MAKE_UNNAMED = 21;
   private static final int DROP_PRIVILEGES = 22;
@@ -99,6 +100,7 @@ public final class MutationCodec {
       case Mutation.ReclaimDone done -> SessionMutationCodec.write(writer, done);
       case Mutation.SetLock set -> LockCodec.write(writer, set);
       case Mutation.UnlockOwner unlock -> LockCodec.write(writer, unlock);
+      case Mutation.Delegation delegation -> DelegationCodec.write(writer, delegation.change());
       case Mutation.RenameWithWhiteout rename -> NodeMutationCodec.write(writer, rename);
       case Mutation.MakeUnnamed make -> NodeMutationCodec.write(writer, make);
       case Mutation.MergeBlocks merge -> DataMutationCodec.writeMerges(writer, merge);
@@ -170,6 +172,7 @@ public final class MutationCodec {
       case RECLAIM_DONE -> SessionMutationCodec.readReclaimDone(reader);
       case SET_LOCK -> LockCodec.readSetLock(reader);
       case UNLOCK_OWNER -> LockCodec.readUnlockOwner(reader);
+      case DELEGATION -> new Mutation.Delegation(DelegationCodec.read(reader));
       case RENAME_WITH_WHITEOUT -> NodeMutationCodec.readRenameWithWhiteout(reader);
       case MAKE_UNNAMED -> NodeMutationCodec.readMakeUnnamed(reader);
       case MAKE_NODE_UNMASKED -> NodeMutationCodec.readMakeNodeUnmasked(reader);
@@ -233,6 +236,7 @@ public final class MutationCodec {
       case Mutation.ReclaimDone _ -> RECLAIM_DONE;
       case Mutation.SetLock _ -> SET_LOCK;
       case Mutation.UnlockOwner _ -> UNLOCK_OWNER;
+      case Mutation.Delegation _ -> DELEGATION;
       case Mutation.TakeSnapshot _ -> TAKE_SNAPSHOT;
       case Mutation.DeleteSnapshot _ -> DELETE_SNAPSHOT;
       case Mutation.PurgeSnapshots _ -> PURGE_SNAPSHOTS;

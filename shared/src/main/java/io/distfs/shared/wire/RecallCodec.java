@@ -10,6 +10,8 @@ import java.util.List;
 public final class RecallCodec {
   private static final int SHARE = 1;
   private static final int DROP = 2;
+  private static final int RETURN_DELEGATION = 3;
+  private static final int SURRENDER_DELEGATION = 4;
 
   private static final int RECALL_BYTES = 17;
   private static final int DONE_BYTES = 12;
@@ -64,6 +66,8 @@ public final class RecallCodec {
         switch (recall.kind()) {
           case SHARE -> SHARE;
           case DROP -> DROP;
+          case RETURN_DELEGATION -> RETURN_DELEGATION;
+          case SURRENDER_DELEGATION -> SURRENDER_DELEGATION;
         });
   }
 
@@ -77,6 +81,8 @@ public final class RecallCodec {
     return switch (tag) {
       case SHARE -> AwaitRecall.Kind.SHARE;
       case DROP -> AwaitRecall.Kind.DROP;
+      case RETURN_DELEGATION -> AwaitRecall.Kind.RETURN_DELEGATION;
+      case SURRENDER_DELEGATION -> AwaitRecall.Kind.SURRENDER_DELEGATION;
       default -> throw reader.unknown("kind of recall", tag);
     };
   }

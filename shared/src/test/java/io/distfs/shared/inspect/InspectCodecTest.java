@@ -51,14 +51,17 @@ class InspectCodecTest {
 
   @Test
   void filesKeepTheirFormat() {
-    FileLocks locks = new FileLocks(INODE, ByteString.of("/f"), List.of(LOCK), List.of());
+    FileLocks locks =
+        new FileLocks(INODE, ByteString.of("/f"), List.of(LOCK), List.of(), LOCK.session());
     FileState file = new FileState(locks, List.of(SESSION), true, new FileState.Layout(1, 2, 3));
     check(
         file,
         InspectCodec::encodeFile,
         InspectCodec::decodeFile,
         "0900000000000000020000002f660100070000000000000002010000000000000000ff0100000000"
-            + "00000400000000000000050000000000010007000000000000000101000000000000000200000000"
+            + "00000400000000000000050000000000"
+            + "010700000000000000"
+            + "010007000000000000000101000000000000000200000000"
             + "0000000300000000000000");
   }
 

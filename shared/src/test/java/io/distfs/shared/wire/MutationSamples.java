@@ -31,6 +31,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.BlockMerge;
+import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
@@ -209,6 +210,19 @@ final class MutationSamples {
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("count-usage", new Mutation.CountUsage());
+    InodeId delegated = new InodeId(9);
+    FileLock held = new FileLock(FileLock.Kind.RECORD, FileLock.Mode.SHARED, 1, 2, 3, 4);
+    all.put(
+        "acquire-delegation",
+        new Mutation.Delegation(new DelegationChange.Acquire(delegated, 7, List.of())));
+    all.put(
+        "return-delegation",
+        new Mutation.Delegation(new DelegationChange.Return(delegated, 7, List.of(held))));
+    all.put("revoke-delegation", new Mutation.Delegation(new DelegationChange.Revoke(delegated)));
+    all.put(
+        "surrender-delegation",
+        new Mutation.Delegation(
+            new DelegationChange.Surrender(delegated, 7, new SessionId(6), true)));
     all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",

@@ -50,6 +50,12 @@ public final class EmbeddedSystem implements AutoCloseable {
   public Vfs connectLikeAMount(AccessTimePolicy accessTimes) {
     ClientSettings usual = ClientSettings.defaults(List.of(server.address()), "test");
     Vfs vfs = DistfsClient.connect(usual.withAccessTimes(accessTimes).withWriteBehind(true));
+    takeLeases(vfs);
+    return vfs;
+  }
+
+  /** Has a client take leases, as a mount does. */
+  public static void takeLeases(Vfs vfs) {
     vfs.onInvalidate(
         new InvalidationListener() {
           @Override
@@ -60,7 +66,6 @@ public final class EmbeddedSystem implements AutoCloseable {
             return true;
           }
         });
-    return vfs;
   }
 
   /** Ends a client. */

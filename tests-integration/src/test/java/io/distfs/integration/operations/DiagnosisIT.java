@@ -115,6 +115,36 @@ final class DiagnosisIT {
   }
 
   @Test
+  @Order(1)
+  void sqliteLocksWithoutCommitsAndIsStillListed() throws Exception {
+    long before = commits();
+    Shell.bash(
+"""
+(echo 'create table t (a);'; for _ in $(seq 1000); do echo 'select * from t;'; done) | sqlite3 '%s'
+"""
+            .formatted(mounts.one().path("db")));
+    assertThat(commits() - before).as("for 4,000 lock requests").isBetween(1L, 100L);
+
+    Process locker =
+        python(
+            mounts.one(),
+            "db = os.open('db', flags)\nwhile True: fcntl.lockf(db, fcntl.LOCK_EX); time.sleep(0.01)");
+    awaitAsserted(
+        () ->
+            assertThat(json(0, "locks").findValuesAsText("pid"))
+                .containsExactly(Long.toString(locker.pid())));
+  }
+
+  private long commits() throws Exception {
+    return get("/metrics")
+        .lines()
+        .filter(
+            line -> line.startsWith("distfs_rpc_duration_seconds_count") && line.contains("mutate"))
+        .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
+  @Test
   @Order(2)
   void lockHolderIsListedAndNamed() throws Exception {
     Process holder = holdLocks(mounts.one(), LOCKED_FILES);

@@ -1,4 +1,4 @@
-package io.distfs.server.namespace;
+package io.distfs.shared.rules;
 
 import io.distfs.shared.fs.FileLock;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.List;
  *   then      ├shared┤├──────── exclusive ────────────┤
  * </pre>
  */
-final class LockRanges {
+public final class LockRanges {
   private LockRanges() {}
 
   /**
@@ -24,7 +24,7 @@ final class LockRanges {
    *
    * @param own disjoint
    */
-  static List<FileLock> after(List<FileLock> own, FileLock wish) {
+  public static List<FileLock> after(List<FileLock> own, FileLock wish) {
     long start = wish.start();
     long end = wish.end();
     List<FileLock> after = new ArrayList<>();

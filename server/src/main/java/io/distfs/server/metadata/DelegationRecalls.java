@@ -1,0 +1,132 @@
+package io.distfs.server.metadata;
+
+import io.distfs.server.namespace.DelegationRow;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.raft.RaftEngine;
+import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitLease;
+import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.Mutation;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets lock delegations back for the requests that need them. A waiting request asks again and
+ * again, so nothing has to survive a lost message or a change of leader. Thread-safe; never blocks.
+ */
+final class DelegationRecalls {
+  /**
+   * What a mount is told to wait for when its lock request is sent away. It names no real inode:
+   * version 0.1 passes it to AWAIT_LEASE, which would recall the leases of that inode.
+   */
+  static final List<AwaitLease.Wanted> PENDING =
+      List.of(new AwaitLease.Wanted(new InodeId(0), false));
+
+  private static final Logger LOG = LoggerFactory.getLogger(DelegationRecalls.class);
+
+  private final RaftEngine raft;
+  private final MetadataState state;
+  private final LongSupplier nanoClock;
+  private final Leases leases;
+  private final RecallLine line;
+  private final SessionWatch watch;
+  private final SystemCommands commands;
+
+  /** Recalled since the last tick. */
+  private final Set<DelegationRow> recalled = ConcurrentHashMap.newKeySet();
+
+  private final Set<DelegationRow> revoking = ConcurrentHashMap.newKeySet();
+
+  DelegationRecalls(
+      MetadataService.Parts parts,
+      Leases leases,
+      RecallLine line,
+      SessionWatch watch,
+      SystemCommands commands) {
+    this.raft = parts.raft();
+    this.state = parts.state();
+    this.nanoClock = parts.nanoClock();
+    this.leases = leases;
+    this.line = line;
+    this.watch = watch;
+    this.commands = commands;
+  }
+
+  /** Whether a command has to wait for a delegation, which is then demanded. */
+  boolean blocks(Command command) {
+    return command.mutation() instanceof Mutation.SetLock set
+        && set.lock().mode() != FileLock.Mode.UNLOCK
+        && raft.isLeader() // otherwise the command is to be redirected
+        && demand(command.session(), state.delegation(set.inode()));
+  }
+
+  /** Recalls another session's delegation, or revokes a stale one's; false if there is none. */
+  boolean demand(SessionId by, @Nullable DelegationRow delegation) {
+    if (delegation == null || delegation.session().equals(by)) {
+      return false;
+    }
+    leases.with(
+        table -> {
+          table.noteBlocked(by, delegation.session(), nanoClock.getAsLong());
+          return null;
+        });
+    if (watch.isStale(delegation.session())) {
+      revoke(by, delegation);
+    } else {
+      recall(delegation);
+    }
+    return true;
+  }
+
+  /** Asks the holder to return a delegation. */
+  void recall(DelegationRow delegation) {
+    if (recalled.add(delegation)) {
+      send(List.of(delegation), AwaitRecall.Kind.RETURN_DELEGATION);
+    }
+  }
+
+  private void revoke(SessionId by, DelegationRow delegation) {
+    if (revoking.add(delegation)) {
+      LOG.info(
+          "revoking the lock delegation of stale session {}: session {} needs inode {}",
+          delegation.session(),
+          by,
+          delegation.inode());
+      var _ =
+          commands
+              .propose(new Mutation.Delegation(new DelegationChange.Revoke(delegation.inode())))
+              .whenComplete((_, _) -> revoking.remove(delegation)); // the next demand retries
+    }
+  }
+
+  /** Tells a session that has resumed of its revoked delegations; false if there are none. */
+  boolean announceRevoked(MetaStore.Snapshot snapshot, SessionId session) {
+    List<DelegationRow> revoked = DelegationRow.revoked(snapshot, session);
+    if (!revoked.isEmpty()) {
+      send(revoked, AwaitRecall.Kind.SURRENDER_DELEGATION);
+    }
+    return !revoked.isEmpty();
+  }
+
+  private void send(List<DelegationRow> ofSession, AwaitRecall.Kind kind) {
+    line.offer(
+        ofSession.getFirst().session(),
+        ofSession.stream()
+            .map(row -> new AwaitRecall.Recall(row.id(), row.inode(), kind))
+            .toList());
+  }
+
+  /** Allows recalls to be repeated. */
+  void tick() {
+    recalled.clear();
+  }
+}
