@@ -272,6 +272,19 @@ class AcknowledgedDataTest {
   }
 
   @Test
+  void openFileThatFindsNoSpaceFailsOnlyItsOwnFsync() {
+    Vfs.OpenFile large = client.create("large");
+    Vfs.OpenFile log = client.create("log");
+    cluster.spareBytes(0);
+    clock.advance(Duration.ofSeconds(1)); // the free space is cached for that long
+    client.write(large, 0, LARGE);
+
+    vfs.sync(log, false);
+
+    TestClient.assertErrno(Errno.ENOSPC, () -> vfs.sync(large, false));
+  }
+
+  @Test
   void acknowledgedBytesNeverExceedTheUploadWindow() {
     cluster.link.connectedRemotely();
     long window = cluster.uplink().windowBytes();

@@ -120,6 +120,20 @@ class LockTest {
   }
 
   @Test
+  void waitOutlastsTheOperationDeadline() {
+    Duration deadline = Duration.ofSeconds(2);
+    one.vfs.lock(mine, flock(Mode.EXCLUSIVE, 1), false);
+    try (TestClient hasty = TestClient.alone(cluster, deadline)) {
+      CompletableFuture<Void> waiting = begin(hasty, hasty.open("file"), flock(Mode.EXCLUSIVE, 1));
+
+      Awaitility.await().during(deadline.plusMillis(500)).until(() -> !waiting.isDone());
+
+      one.vfs.lock(mine, flock(Mode.UNLOCK, 1), false);
+      assertThat(waiting).succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  @Test
   void waitDoesNotHoldUpTheSession() {
     one.vfs.lock(mine, flock(Mode.EXCLUSIVE, 1), false);
     CompletableFuture<Void> waiting = begin(two, theirs, flock(Mode.EXCLUSIVE, 1));

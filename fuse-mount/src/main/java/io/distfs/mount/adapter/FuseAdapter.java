@@ -6,13 +6,10 @@ import java.time.Duration;
  * A filesystem mounted through the kernel's FUSE. Thread-safe.
  *
  * <p>Life: mounted and answering when made; whoever unmounts (umount(8), fusermount -u) ends it,
- * which {@link #awaitEnd()} tells; {@link #close} then gives back what it holds.
+ * which {@link #awaitEnd} tells; {@link #close} then gives back what it holds.
  */
 public interface FuseAdapter extends AutoCloseable {
-  /** Waits until it is unmounted and the last request answered. */
-  void awaitEnd() throws InterruptedException;
-
-  /** As {@link #awaitEnd()}; false if it takes longer than that. */
+  /** Waits until it is unmounted and the last request answered; false if that takes longer. */
   boolean awaitEnd(Duration atMost) throws InterruptedException;
 
   /** Whether it takes no more requests. Those of killed callers may still be running. */

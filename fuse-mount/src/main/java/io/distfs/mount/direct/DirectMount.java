@@ -153,11 +153,6 @@ public final class DirectMount implements FuseAdapter {
   }
 
   @Override
-  public void awaitEnd() throws InterruptedException {
-    workers.awaitEnd();
-  }
-
-  @Override
   public boolean awaitEnd(Duration atMost) throws InterruptedException {
     return workers.awaitEnd(atMost);
   }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * A mounted filesystem. Thread-safe.
  *
  * <p>Life: {@link #open} mounts and starts the workers; whoever unmounts (umount(8), fusermount -u)
- * ends them, which {@link #awaitEnd()} tells; {@link #close} then gives back what libfuse holds.
+ * ends them, which {@link #awaitEnd} tells; {@link #close} then gives back what libfuse holds.
  */
 public final class FuseMount implements FuseAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(FuseMount.class);
@@ -95,11 +95,6 @@ public final class FuseMount implements FuseAdapter {
     FuseMount mount = new FuseMount(settings, vfs, calls);
     mount.loop.start();
     return mount;
-  }
-
-  @Override
-  public void awaitEnd() throws InterruptedException {
-    loop.awaitEnd();
   }
 
   @Override

@@ -93,12 +93,7 @@ final class SessionLoop {
     }
   }
 
-  /** Waits until the filesystem is unmounted and every request answered. */
-  void awaitEnd() throws InterruptedException {
-    ended.await();
-  }
-
-  /** As {@link #awaitEnd()}; false if it takes longer than that. */
+  /** Waits until the filesystem is unmounted and every request answered; false on timeout. */
   boolean awaitEnd(Duration atMost) throws InterruptedException {
     return ended.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
   }

@@ -87,6 +87,34 @@ class RocksDbMetaStoreTest extends MetaStoreContract {
   }
 
   @Test
+  void flippedBitInInlineDataIsAnError() throws IOException {
+    byte[] data = new byte[50_000];
+    new Random(1).nextBytes(data);
+    byte[] key = "inode--1x".getBytes(StandardCharsets.US_ASCII);
+    store.write(List.of(new MetaStore.Change(Table.INLINE, key, data)));
+    Path checkpoint = Files.createDirectory(folder.resolve("checkpoint"));
+    store.checkpoint(checkpoint);
+    String middle = new String(data, 25_000, 16, StandardCharsets.ISO_8859_1);
+    for (Path file : StateFolders.list(checkpoint)) {
+      byte[] bytes = Files.readAllBytes(file);
+      int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(middle);
+      if (at >= 0) {
+        bytes[at] ^= 1;
+        Files.write(file, bytes);
+      }
+    }
+
+    try (RocksDbMetaStore other = RocksDbMetaStore.open(folder.resolve("other"), SMALL)) {
+      assertThatThrownBy(
+              () -> {
+                other.load(checkpoint);
+                var _ = other.get(Table.INLINE, key);
+              })
+          .hasStackTraceContaining("mismatch");
+    }
+  }
+
+  @Test
   void whatWasChangedIsWrittenOutInAPause() {
     store.write(List.of(put(Table.INLINE, "inode--1x", "y".repeat(2 << 20))));
     store.flushInPause();
