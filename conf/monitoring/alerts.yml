@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: "A server's scrub has outlasted its period"
           description: "Run 'distfs health'; run 'distfs scrub', or raise scrub-period."
+      - alert: DistfsQuorumAtRisk
+        expr: max by (job) (distfs_health_check{code="QUORUM_AT_RISK"}) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The next failure of a voter stops the cluster"
+          description: "Run 'distfs health'; start the voters that are down, and stop no other."
       - alert: DistfsDomainAtRisk
         expr: max by (job) (distfs_health_check{code="DOMAIN_AT_RISK"}) == 1
         for: 1h

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.raft.RaftGroup;
 import io.distfs.server.raft.Voters;
 import io.distfs.server.setup.Entry;
 import io.distfs.server.setup.Joining;
@@ -147,14 +148,14 @@ class JoiningTest {
     await(state -> state.map().servers().size() == 3);
     away.close();
     // What the removal leaves. A real newcomer is in the map moments after it has its vote.
-    leader().changeVoters(Set.of(new ServerId(1), new ServerId(2))).join();
+    leader().reconfigure(new RaftGroup(Set.of(new ServerId(1), new ServerId(2)), Set.of())).join();
 
     start(3, third);
     Awaitility.await().atMost(SOON).until(() -> leader().voters().size() == 3);
     Awaitility.await("the end of that change: until then the next is refused")
         .atMost(SOON)
         .ignoreExceptions()
-        .untilAsserted(() -> leader().changeVoters(leader().voters()).join());
+        .untilAsserted(() -> leader().reconfigure(leader().group()).join());
     other.close();
     assertThat(administrator().ask(new AdminRequest.ChangeMembers(new MemberChange.SetCopies(2))))
         .isEqualTo(new AdminAnswer.Done());

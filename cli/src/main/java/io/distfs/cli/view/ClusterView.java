@@ -63,6 +63,9 @@ public final class ClusterView {
     ServerInfo leader = summary.leader();
     line(text, "leader", leader == null ? "none" : leader.id() + " at " + leader.address());
     line(text, "servers", summary.aliveCount() + " alive of " + state.map().servers().size());
+    if (summary.voters().size() < state.local().servers().size()) {
+      line(text, "voters", summary.votersAliveCount() + " alive of " + summary.voters().size());
+    }
     String versions = versions(state);
     if (!versions.isEmpty()) {
       line(text, "version", versions + ", level " + state.local().level() + next());

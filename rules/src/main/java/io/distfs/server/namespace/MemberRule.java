@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Servers come into the cluster: admitted first, with a number nobody had before, and put into the
- * map when they vote and have the state. Stateless.
+ * map when they have the state. Stateless.
  */
 final class MemberRule {
   private static final int WEIGHT_USUAL = 100;
@@ -146,7 +146,7 @@ final class MemberRule {
     ServerInfo place =
         servers.stream().filter(server -> server.id().equals(wanted)).findFirst().orElse(null);
     Refusal.when(place == null && asked != null, Errno.ENODEV);
-    Refusal.when(place == null && servers.size() >= MemberChange.SERVERS_MAX, Errno.EMLINK);
+    Refusal.when(place == null && servers.size() >= MemberChange.serversMax(transition.level()), Errno.EMLINK);
     return place;
   }
 

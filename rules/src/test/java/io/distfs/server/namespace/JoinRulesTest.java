@@ -14,6 +14,7 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
@@ -220,6 +221,18 @@ class JoinRulesTest {
     }
     assertThat(join(18, 18, null).errno()).isEqualTo(Errno.EMLINK);
     assertThat(number(join(18, 18, ONE))).isEqualTo(8);
+  }
+
+  @Test
+  void withLearnersThirtyTwoServersJoin() {
+    assertThat(apply(new Mutation.RaiseLevel(FeatureLevel.LEARNERS)).errno()).isEqualTo(Errno.OK);
+    for (int machine = 12; machine < 43; machine++) {
+      ServerId joined = new ServerId(number(join(machine, machine, null)));
+      assertThat(apply(new Mutation.SeatServer(joined)).errno()).isEqualTo(Errno.OK);
+    }
+    assertThat(facts.clusterMap().servers()).hasSize(32);
+    assertThat(join(43, 43, null).errno()).isEqualTo(Errno.EMLINK);
+    assertThat(number(join(43, 43, ONE))).isEqualTo(33);
   }
 
   @Test

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * The servers of the map that the leader leaves out of its sums. Immutable.
  *
- * @param nonVoters those that are not in the Raft group
+ * @param nonVoters learners, and servers that are not in the Raft group
  * @param departing those that are draining or leaving
  */
 public record ServerRoles(Set<ServerId> nonVoters, Set<ServerId> departing) {

@@ -11,6 +11,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.transport.Retry;
 import java.io.Console;
 import java.io.PrintWriter;
@@ -124,8 +125,8 @@ final class RecoverCommand implements Callable<Integer> {
     requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);
     print(
-        "Server %s has joined cluster %s. Start it; it then counts towards the" + " quorum.",
-        self.id(), state.map().cluster());
+        "Server %s has joined cluster %s. Start it; it then counts towards the quorum%s.",
+        self.id(), state.map().cluster(), state.map().servers().size() + state.local().waiting().size() > MemberChange.VOTERS_MAX ? " or is a learner" : "");
   }
 
   /** The recovered cluster's index only grows, so this misses a lead that it has since made up. */

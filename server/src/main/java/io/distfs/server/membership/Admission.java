@@ -7,6 +7,7 @@ import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.Members;
 import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.raft.RaftGroup;
 import io.distfs.server.raft.Voters;
 import io.distfs.server.replication.Peers;
 import io.distfs.shared.cluster.HostPort;
@@ -22,7 +23,6 @@ import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.NettyRpcClient;
-import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.MemberCodec;
@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /** What a learner may lack when it enters the map; it is sent entries a little later than the voters. */
+  private static final long LAG_ENTRIES_MAX = 1_000;
 
   private final Parts parts;
 
@@ -127,9 +131,9 @@ public final class Admission {
     if (!underWay.compareAndSet(false, true)) {
       return;
     }
-    var _ =
-        responding(toGreet(waiting))
-            .thenComposeAsync(greeted -> takeNext(waiting, greeted))
+    long applied = parts.state().appliedIndex();
+ var _ = responding(toGreet(waiting))
+            .thenComposeAsync(greeted -> takeNext(waiting, greeted, applied))
             .whenComplete(
                 (_, error) -> {
                   underWay.set(false);
@@ -140,12 +144,7 @@ public final class Admission {
   }
 
   private List<Members.Waiting> candidates() {
-    try {
-      return Membership.candidates(
-          parts.state().clusterMap(), parts.state().members(), parts.voters().voters());
-    } catch (NotLeaderException _) { // since a moment: they are the next leader's
-      return List.of();
-    }
+    return Membership.candidates(parts.state().clusterMap(), parts.state().members(), parts.voters().group().servers());
   }
 
   /** An out voter too: a greeting returns the vote, so only a failed one may take it away. */
@@ -159,11 +158,11 @@ public final class Admission {
   }
 
   /** Servers lost before a recovery may stay away for ever: the group is not to wait for them. */
-  private CompletableFuture<Set<ServerId>> responding(List<ServerId> servers) {
-    Set<ServerId> responding = ConcurrentHashMap.newKeySet();
+  private CompletableFuture<Map<ServerId, Greeting>> responding(List<ServerId> servers) {
+    Map<ServerId, Greeting> responding = new ConcurrentHashMap<>();
     CompletableFuture<?>[] asked =
         servers.stream()
-            .map(id -> greet(id).handle((_, error) -> error == null && responding.add(id)))
+            .map(id -> greet(id).handle((greeting, _) -> greeting == null ? null : responding.put(id, greeting)))
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(asked).thenApply(_ -> responding);
   }
@@ -192,25 +191,44 @@ public final class Admission {
         .toList();
   }
 
-  private CompletableFuture<?> takeNext(List<Members.Waiting> waiting, Set<ServerId> greeted) {
+  private CompletableFuture<?> takeNext(List<Members.Waiting> waiting, Map<ServerId, Greeting> greeted, long appliedIndex) {
     ServerStates states = parts.state().serverStates();
     List<Members.Waiting> heard =
         waiting.stream()
             .filter(
                 each ->
-                    greeted.contains(each.server().id())
+                    greeted.containsKey(each.server().id())
                         && !states.of(each.server().id()).leaving())
             .toList();
     answering = heard;
-    Set<ServerId> group = parts.voters().voters();
-    Set<ServerId> responsive = new HashSet<>(parts.board().responsive());
-    responsive.addAll(greeted);
+    RaftGroup group = parts.voters().group();
     ServerId self = parts.raft().leader();
-    Membership.Step step = self == null ? null : Departures.next(states, group, responsive, self);
-    if (step == null) {
-      step = Membership.next(parts.state().clusterMap(), parts.state().members(), heard, group);
+    if (self == null || !parts.raft().isLeader() || group.voters().isEmpty()) {
+      return CompletableFuture.completedFuture(null);
     }
-    return step == null ? CompletableFuture.completedFuture(null) : take(step);
+    MetadataState state = parts.state();
+    GroupPlanner planner =
+        new GroupPlanner(state.clusterMap(), state.members(), states, group, state.level(), contacts(heard, greeted, appliedIndex));
+    if (planner.joiningLearners().findAny().isPresent()) {
+      parts.voters().retainLog(true);
+    }
+    Membership.Step step = planner.next(self);
+    return step == null ? CompletableFuture.completedFuture(null) : take(step, planner);
+  }
+
+  private GroupPlanner.Contacts contacts(List<Members.Waiting> heard, Map<ServerId, Greeting> greeted, long appliedIndex) {
+    Set<ServerId> responsive = new HashSet<>(parts.board().responsive());
+    responsive.addAll(greeted.keySet());
+    Set<ServerId> caughtUp = new HashSet<>();
+    greeted.forEach(
+        (server, greeting) -> {
+          Introduction there = greeting.introduction();
+          if (there != null && there.logEnd() > Math.max(0, appliedIndex - LAG_ENTRIES_MAX)) {
+            caughtUp.add(server);
+          }
+        });
+    Set<ServerId> ready = VoterPolicy.ready(parts.state().clusterMap(), parts.state().members(), parts.board().members(), appliedIndex);
+    return new GroupPlanner.Contacts(responsive, ready, heard, caughtUp);
   }
 
   /** Those behind the one that failed last, then from the front on. */
@@ -222,12 +240,19 @@ public final class Admission {
     return inTurn;
   }
 
-  private CompletableFuture<?> take(Membership.Step step) {
+  private CompletableFuture<?> take(Membership.Step step, GroupPlanner planner) {
     CompletableFuture<?> taken =
         switch (step) {
-          case Membership.Step.Vote vote -> parts.voters().changeVoters(vote.voters());
-          case Membership.Step.Seat seat ->
-              parts.commands().propose(new Mutation.SeatServer(seat.newcomer()));
+          case Membership.Step.Vote vote -> parts.voters().reconfigure(planner.withVoters(vote.voters()));
+          case Membership.Step.MoveVote move -> {
+            List<RaftGroup> stages = planner.stages(move);
+            yield parts.voters().reconfigure(stages.getFirst()).thenCompose(_ -> parts.voters().reconfigure(stages.getLast()));
+          }
+          case Membership.Step.Learn(Set<ServerId> learners) -> parts.voters().reconfigure(new RaftGroup(planner.group().voters(), learners));
+          case Membership.Step.Seat seat -> {
+            parts.voters().retainLog(false);
+            yield parts.commands().propose(new Mutation.SeatServer(seat.newcomer()));
+          }
           case Membership.Step.HandOver(ServerId heir) -> {
             parts.raft().transferLeadership(heir);
             yield CompletableFuture.completedFuture(null);
@@ -250,7 +275,7 @@ public final class Admission {
     return switch (step) {
       case Membership.Step.Vote vote -> vote.newcomers().stream().findFirst().orElse(null);
       case Membership.Step.Seat seat -> seat.newcomer();
-      case Membership.Step.HandOver _, Membership.Step.Retire _ -> null;
+      case Membership.Step.MoveVote _, Membership.Step.Learn _, Membership.Step.HandOver _, Membership.Step.Retire _ -> null;
     };
   }
 }

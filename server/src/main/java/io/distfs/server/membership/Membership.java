@@ -30,6 +30,12 @@ final class Membership {
     /** These are to vote: newcomers that do not yet, or all but one that was removed. */
     record Vote(Set<ServerId> newcomers, Set<ServerId> voters) implements Step {}
 
+    /** A learner is to take a voter's vote. */
+    record MoveVote(ServerId from, ServerId to) implements Step {}
+
+    /** These are to be the learners. */
+    record Learn(Set<ServerId> learners) implements Step {}
+
     /** The newcomer is to come into the map: only now do blocks go to it. */
     record Seat(ServerId newcomer) implements Step {}
 
@@ -44,7 +50,7 @@ final class Membership {
    * Who may be in need of a step: those that wait, and servers of the map whose vote went to a
    * newcomer that was removed since. These come back to their own place.
    *
-   * @param group who votes now
+   * @param group the voters and learners
    */
   static List<Members.Waiting> candidates(ClusterMap map, Members members, Set<ServerId> group) {
     List<Members.Waiting> waiting = members.waiting();

@@ -8,6 +8,7 @@ import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.ServerState;
 import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.raft.RaftGroup;
 import io.distfs.server.raft.Voters;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
@@ -16,9 +17,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -63,9 +64,9 @@ public final class ServerMonitor {
 
   /** One round, about twice a second. */
   public void run() {
+ publishRoles();
     if (!parts.raft().isLeader()) {
       clock.reset();
-      parts.board().setRoles(ServerRoles.NORMAL);
       return;
     }
     boolean idle =
@@ -75,7 +76,6 @@ public final class ServerMonitor {
     parts.board().keepOnly(map);
     List<ClusterState.Member> reports = parts.board().members();
     clock.tick(map, reports, parts.nanoClock().getAsLong());
-    publishRoles(map, states);
     if (idle && parts.state().level() >= Level.SELF_HEALING) {
       List<ServerPolicy.Observed> servers =
           map.servers().stream().map(info -> observe(info, states.of(info.id()), reports)).toList();
@@ -87,30 +87,37 @@ public final class ServerMonitor {
     }
   }
 
-  private void publishRoles(ClusterMap map, ServerStates states) {
-    Set<ServerId> nonVoters = new HashSet<>(map.servers().stream().map(ServerInfo::id).toList());
+  /** On followers too, so that the roles are right from the first moment of a leadership. */
+  private void publishRoles() {
+    RaftGroup group = parts.voters().group();
+    if (group.voters().isEmpty()) {
+      return;
+    }
+    ServerStates states = parts.state().serverStates();
+    Set<ServerId> nonVoters = new HashSet<>(parts.state().clusterMap().servers().stream().map(ServerInfo::id).toList());
     Set<ServerId> departing = new HashSet<>(nonVoters);
     departing.removeIf(id -> !states.of(id).isDeparting());
-    try {
-      nonVoters.removeAll(parts.voters().voters());
-      parts.board().setRoles(new ServerRoles(nonVoters, departing));
-    } catch (NotLeaderException _) {
-      LOG.debug("leadership ended while the voters were read");
-    }
+    nonVoters.removeAll(group.voters());
+    nonVoters.addAll(group.learners()); // some are about to enter the map
+    parts.board().setRoles(new ServerRoles(nonVoters, departing));
   }
 
   /**
-   * Whether a dead server has yet to lose its vote; until then a further failure may cost the
+   * Whether a dead server has yet to lose its vote, or a learner to take one; until then a further failure may cost the
    * quorum. Thread-safe.
    */
   public boolean isDroppingVotes() {
-    Set<ServerId> voters =
-        parts.state().clusterMap().servers().stream()
+    MetadataState state = parts.state();
+ ClusterMap map = state.clusterMap();
+ Set<ServerId> voters = map.servers().stream()
             .map(ServerInfo::id)
             .filter(parts.board().roles()::votes)
             .collect(Collectors.toSet());
-    return Departures.dropVotes(parts.state().serverStates(), voters, parts.board().responsive())
-        != null;
+    Set<ServerId> responsive = parts.board().responsive();
+    Set<ServerId> ready = VoterPolicy.ready(map, state.members(), parts.board().members(), state.appliedIndex());
+    return Departures.dropVotes(state.serverStates(), voters, responsive) != null
+        || (state.level() >= FeatureLevel.LEARNERS
+            && new VoterPolicy(map, state.serverStates(), voters, responsive, ready).restore().isPresent());
   }
 
   private ServerPolicy.Observed observe(

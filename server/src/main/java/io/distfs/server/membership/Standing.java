@@ -3,6 +3,7 @@ package io.distfs.server.membership;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.raft.RaftGroup;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -20,7 +21,9 @@ import io.distfs.shared.transport.Reception;
 import io.distfs.shared.wire.ClusterCodec;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -111,14 +114,14 @@ public final class Standing {
    * server that was replaced never hears of one again. Now and then else: a majority that comes
    * back after its cluster was recovered without it has a leader.
    */
-  public void run(RaftEngine raft) {
+  public void run(RaftEngine raft, RaftGroup group) {
     if (!round.stream().allMatch(CompletableFuture::isDone)) {
       return;
     }
     List<CompletableFuture<Greeting>> finished = round;
     round = List.of();
     boolean hasLeader = raft.leader() != null;
-    checkRecovery(finished, hasLeader);
+    checkRecovery(finished, hasLeader, group);
     if (!hasLeader || ++calls % CALLS_WITH_LEADER == 0) {
       round = others.get().stream().map(server -> greet(server, hasLeader)).toList();
     }
@@ -138,12 +141,12 @@ public final class Standing {
             });
   }
 
-  private void checkRecovery(List<CompletableFuture<Greeting>> greetings, boolean hasLeader) {
+  private void checkRecovery(List<CompletableFuture<Greeting>> greetings, boolean hasLeader, RaftGroup group) {
     FsException over = null;
-    int responding = 1;
+    Set<ServerId> responding = new HashSet<>(Set.of(folder.self().id()));
     for (CompletableFuture<Greeting> greeting : greetings) {
       if (!greeting.isCompletedExceptionally()) {
-        responding++;
+        Optional.ofNullable(greeting.resultNow().identity().server()).ifPresent(responding::add);
       } else if (greeting.exceptionNow() instanceof FsException e && e.errno() == Errno.ESTALE) {
         over = e;
       }
@@ -151,7 +154,7 @@ public final class Standing {
     if (over == null) {
       return;
     }
-    switch (conflict.next(hasLeader || 2 * responding > greetings.size() + 1)) {
+    switch (conflict.next(hasLeader || group.hasQuorum(responding))) {
       case WAIT -> LOG.debug("{}; waiting for a quorum", over.detail());
       case RETIRE -> onFailure.accept(end(recovered(over)));
       case KEEP_SERVING -> {

@@ -43,6 +43,7 @@ public final class ClusterMetrics {
         cluster::health);
     cluster.filesystem();
     cluster.replicas();
+cluster.voters();
     cluster.dataServices();
   }
 
@@ -122,6 +123,21 @@ public final class ClusterMetrics {
               Stream.of(ServerStatus.State.values())
                   .forEach(each -> out.add(0, Metrics.label(each)));
               state.local().servers().forEach(server -> out.add(1, Metrics.label(server.state())));
+            }));
+  }
+
+  private void voters() {
+    metrics.gauges(
+        "voters",
+        "Servers that vote, up or down. More than half must be up.",
+        List.of("state"),
+        source(
+            HealthMonitor.Sample::state,
+            (state, out) -> {
+              Stream.of("up", "down").forEach(label -> out.add(0, label));
+              state.local().servers().stream()
+                  .filter(ServerStatus::voter)
+                  .forEach(voter -> out.add(1, voter.isUp() ? "up" : "down"));
             }));
   }
 

@@ -44,11 +44,13 @@ final class EngineOptions extends NodeOptions {
   private final RpcClient transport;
   private final Function<Endpoint, HostPort> addresses;
   private final LogDisk disk;
+  private final ReplyGate replies;
 
-  private EngineOptions(RpcClient transport, Function<Endpoint, HostPort> addresses, LogDisk disk) {
-    this.transport = transport;
+  private EngineOptions(RpcClient transport, Function<Endpoint, HostPort> addresses, LogDisk disk, ReplyGate replies) {
+ this.transport = transport;
     this.addresses = addresses;
     this.disk = disk;
+this.replies = replies;
   }
 
   /**
@@ -60,11 +62,10 @@ final class EngineOptions extends NodeOptions {
       RaftSettings settings,
       RpcClient transport,
       Function<Endpoint, HostPort> addresses,
-      LogDisk disk)
-      throws IOException {
+      LogDisk disk, ReplyGate replies) throws IOException {
     RaftFolder folder = new RaftFolder(settings.folder());
     folder.create();
-    EngineOptions options = new EngineOptions(transport, addresses, disk);
+    EngineOptions options = new EngineOptions(transport, addresses, disk, replies);
     options.setCatchupMargin(CATCHUP_ENTRIES_MAX);
     options.setElectionTimeoutMs((int) settings.electionTimeout().toMillis());
     // JRaft's timer drops the whole log where nothing was applied since the last snapshot, and a
@@ -107,4 +108,8 @@ final class EngineOptions extends NodeOptions {
   LogDisk disk() {
     return disk;
   }
+
+  ReplyGate replies() {
+ return replies;
+}
 }

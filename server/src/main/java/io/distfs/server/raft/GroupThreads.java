@@ -1,7 +1,10 @@
 package io.distfs.server.raft;
 
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -11,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads JRaft runs odd jobs of our groups on. One job is none for them: when the leader takes
@@ -46,13 +50,16 @@ final class GroupThreads extends ThreadPoolExecutor {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("distfs-raft-late").factory());
 
+  /** The server to which this thread has last sent a request: a task does not say which replicator it wakes. */
+  private static final ThreadLocal<@Nullable Endpoint> RECIPIENT = new ThreadLocal<>();
+
   /** Whether this thread is in such a task: what that one starts must wait until it is done. */
   private final ThreadLocal<Boolean> waking = ThreadLocal.withInitial(() -> false);
 
   private final ThreadLocal<WakeOrder> order =
       ThreadLocal.withInitial(() -> new WakeOrder(this::needed));
 
-  private volatile int needed;
+  private volatile List<Endpoint> voters = List.of();
   private volatile long landedNanos = System.nanoTime();
 
   /** Without threads of its own. */
@@ -74,12 +81,8 @@ final class GroupThreads extends ThreadPoolExecutor {
     return jobs;
   }
 
-  /**
-   * Gives a group its threads, or tells them of its new size.
-   *
-   * @param members how many vote
-   */
-  static void follow(String group, int members) {
+  /** Gives a group its threads, or tells them of its new voters. */
+  static void follow(String group, List<PeerId> voters) {
     GroupThreads threads =
         BY_GROUP.computeIfAbsent(
             group,
@@ -88,7 +91,11 @@ final class GroupThreads extends ThreadPoolExecutor {
               ThreadPoolsFactory.registerThreadPool(name, made);
               return made;
             });
-    threads.needed = members / 2;
+    threads.voters = voters.stream().map(PeerId::getEndpoint).toList();
+  }
+
+  static void sendingTo(Endpoint server) {
+    RECIPIENT.set(server);
   }
 
   /** An entry that was proposed in this group has its outcome. */
@@ -101,7 +108,7 @@ final class GroupThreads extends ThreadPoolExecutor {
 
   /** Followers that make a majority with the leader. */
   private int needed() {
-    return needed;
+    return voters.size() / 2;
   }
 
   /** Tasks that went to another thread so far. */
@@ -126,13 +133,19 @@ final class GroupThreads extends ThreadPoolExecutor {
           () -> wakeLate(task, followers, now), PATIENCE_NANOS, TimeUnit.NANOSECONDS);
     }
     FutureTask<?> inPlace = new FutureTask<>(task, null);
-    waking.set(true);
+    RECIPIENT.set(null);
+waking.set(true);
     try {
       inPlace.run();
     } finally {
       waking.set(false);
     }
-    followers.woke(System.nanoTime());
+    Endpoint recipient = RECIPIENT.get();
+    if (recipient == null || voters.contains(recipient)) {
+      followers.woke(System.nanoTime());
+    } else {
+      followers.wokeLearner(System.nanoTime());
+    }
     return inPlace;
   }
 

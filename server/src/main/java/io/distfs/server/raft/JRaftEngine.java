@@ -64,6 +64,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private final Timer commits = new Timer();
+  private final ReplyGate replies = new ReplyGate();
   private volatile int groupSize;
   private volatile long abstainsUntilNanos = System.nanoTime();
 
@@ -131,11 +132,12 @@ public final class JRaftEngine implements RaftEngine, Voters {
   }
 
   private void init(RaftSettings settings, RpcClient transport) throws IOException {
-    followGroup(born.servers().size());
+    Configuration founders = names.voters(born.servers().stream().map(ServerInfo::id).toList());
+    followGroup(founders);
     NodeManager.getInstance().addAddress(names.peer(self).getEndpoint());
-    EngineOptions options = EngineOptions.of(settings, transport, this::address, disk);
+    EngineOptions options = EngineOptions.of(settings, transport, this::address, disk, replies);
     if (born.server(self) != null) {
-      options.setInitialConf(names.voters(born.servers().stream().map(ServerInfo::id).toList()));
+      options.setInitialConf(founders.copy());
     } // else the engine waits: whoever leads the group sends it the log, with the group in it
     options.setFsm(adapter);
     options.setServiceFactory(new LogStoreFactory(disk, this::logIsDamaged));
@@ -150,7 +152,10 @@ public final class JRaftEngine implements RaftEngine, Voters {
     logEndAtStart = node.getLastLogIndex();
     Configuration group = node.getCurrentConf();
     if (group != null && !group.isEmpty()) {
-      followGroup(group.size());
+      followGroup(group);
+      if (group.getLearners().contains(names.peer(self))) {
+        ElectionTimer.start(node);
+      }
     }
     LOG.info("Raft member {} of {} in {}", self, group, settings.folder());
   }
@@ -160,10 +165,10 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return logEndAtStart;
   }
 
-  private void followGroup(int voters) {
-    groupSize = voters;
-    disk.follow(voters);
-    GroupThreads.follow(names.group(), voters);
+  private void followGroup(Configuration group) {
+    groupSize = group.size();
+    disk.follow(group.size());
+    GroupThreads.follow(names.group(), group.listPeers());
   }
 
   /** As the state says; one that has just begun knows only whom the cluster began with. */
@@ -377,22 +382,44 @@ public final class JRaftEngine implements RaftEngine, Voters {
   }
 
   @Override
-  public CompletableFuture<Void> changeVoters(Set<ServerId> servers) {
-    CompletableFuture<Void> changed = new CompletableFuture<>();
+  public RaftGroup group() {
+    Configuration known = disk.hangs() ? null : node.getCurrentConf(); // as in leader()
+    return known == null
+        ? RaftGroup.UNKNOWN
+        : new RaftGroup(names.servers(known.getPeers()), names.servers(known.getLearners()));
+  }
+
+  @Override
+  public CompletableFuture<Void> reconfigure(RaftGroup target) {
+    long term = leadingTerm();
     trigger.hold(true);
-    node.changePeers(
-        names.voters(servers),
+    CompletableFuture<Void> changed = CompletableFuture.completedFuture(null);
+    for (RaftGroup stage : group().pathTo(target)) {
+      changed = changed.thenCompose(_ -> commit(stage, term));
+    }
+    // After a failure it is tried again, and the copy goes on from where it is.
+    return changed.thenRun(() -> trigger.hold(false));
+  }
+
+  private CompletableFuture<Void> commit(RaftGroup stage, long term) {
+    CompletableFuture<Status> ended = new CompletableFuture<>();
+    if (term == StateAdapter.NOT_LEADING || term != leadingTerm()) {
+      trigger.hold(false);
+      ended.complete(new Status(RaftError.EPERM, "this server does not lead"));
+    } else {
+      replies.closeDuring(() -> node.changePeers(names.configuration(stage), ended::complete));
+    }
+    return ended.thenAccept(
         status -> {
-          if (status.isOk()) {
-            trigger.hold(false); // else it is tried again, and the copy goes on from where it is
-            changed.complete(null);
-          } else {
-            changed.completeExceptionally(
-                new FsException(
-                    Errno.EAGAIN, "the Raft configuration is unchanged: " + status.getErrorMsg()));
+          if (!status.isOk()) {
+            throw new FsException(Errno.EAGAIN, "the Raft configuration is unchanged: " + status.getErrorMsg());
           }
         });
-    return changed;
+  }
+
+  @Override
+  public void retainLog(boolean isNeeded) {
+    trigger.hold(isNeeded);
   }
 
   /**

@@ -40,6 +40,12 @@ record PeerNames(ClusterId cluster) {
     return voters;
   }
 
+  Configuration configuration(RaftGroup group) {
+    Configuration configuration = voters(group.voters());
+    group.learners().forEach(server -> configuration.addLearner(peer(server)));
+    return configuration;
+  }
+
   Set<ServerId> servers(Collection<PeerId> peers) {
     Set<ServerId> servers = new TreeSet<>();
     for (PeerId peer : peers) {

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +47,7 @@ final class StateAdapter extends StateMachineAdapter {
   private final ReplicatedState state;
   private final SnapshotTrigger trigger;
   private final Consumer<Throwable> onFailure;
-  private final IntConsumer onGroup;
+  private final Consumer<Configuration> onGroup;
   private final SnapshotFiles snapshotFiles = new SnapshotFiles();
   private volatile long leadingTerm = NOT_LEADING;
   private volatile long term;
@@ -56,13 +55,13 @@ final class StateAdapter extends StateMachineAdapter {
 
   /**
    * @param onFailure told once why the node has stopped for good
-   * @param onGroup told how many vote when that has changed
+   * @param onGroup told the voters when they have changed
    */
   StateAdapter(
       ReplicatedState state,
       SnapshotTrigger trigger,
       Consumer<Throwable> onFailure,
-      IntConsumer onGroup) {
+      Consumer<Configuration> onGroup) {
     this.onGroup = onGroup;
     this.state = state;
     this.trigger = trigger;
@@ -247,7 +246,7 @@ final class StateAdapter extends StateMachineAdapter {
   @Override
   public void onConfigurationCommitted(Configuration group) {
     LOG.info("voters are now {}", group);
-    onGroup.accept(group.size());
+    onGroup.accept(group);
   }
 
   @Override

@@ -1,33 +1,47 @@
 package io.distfs.server.raft;
 
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.id.ServerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What a member that does not run has in its folder: its log and its last snapshot. */
 public final class StoppedMember implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoppedMember.class);
   private static final String SNAPSHOT_PREFIX = "snapshot_";
 
   private final RaftFolder folder;
   private final LogStore log;
+ private final ConfigurationEntry lastInLog;
 
-  private StoppedMember(RaftFolder folder, LogStore log) {
+  private StoppedMember(RaftFolder folder, LogStore log, ConfigurationEntry lastInLog) {
     this.folder = folder;
     this.log = log;
+this.lastInLog = lastInLog;
   }
 
   /**
@@ -55,9 +69,34 @@ public final class StoppedMember implements AutoCloseable {
                 + root
                 + " away");
       }
-      return new StoppedMember(folder, log);
+      return new StoppedMember(folder, log, options.getConfigurationManager().getLastConfiguration());
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "Raft directory " + root + ": " + e, e);
+    }
+  }
+
+  /**
+   * The voters at the end of the log. A quorum needs a majority of each set: there are two during a change, and none before the
+   * first election or if they cannot be read.
+   */
+  public List<Set<ServerId>> voters(ClusterId cluster) {
+    Stream<List<PeerId>> halves =
+        lastInLog.isEmpty() ? votersInSnapshot() : Stream.of(lastInLog.getConf().getPeers(), lastInLog.getOldConf().getPeers());
+    return halves.filter(peers -> !peers.isEmpty()).map(new PeerNames(cluster)::servers).toList();
+  }
+
+  private Stream<List<PeerId>> votersInSnapshot() {
+    try {
+      Path snapshot = newestSnapshot();
+      LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+      if (snapshot == null || !table.loadFromFile(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
+        return Stream.empty();
+      }
+      return Stream.of(table.getMeta().getPeersList(), table.getMeta().getOldPeersList())
+          .map(names -> names.stream().map(PeerId::parsePeer).toList());
+    } catch (IOException | RuntimeException e) { // a recovery may not need this snapshot at all
+      LOG.warn("the voters cannot be read from the snapshot in {}: {}", folder.snapshot(), e.toString());
+      return Stream.empty();
     }
   }
 

@@ -87,7 +87,8 @@ final class TransportRpcClient implements RpcClient {
       InvokeCallback callback,
       long timeoutMillis) {
     ReplyDelivery delivery = new ReplyDelivery(callback, inPlace(endpoint, request));
-    var _ = send(endpoint, request, timeoutMillis).whenComplete(delivery);
+    GroupThreads.sendingTo(endpoint);
+ var _ = engine().replies().pass(send(endpoint, request, timeoutMillis)).whenComplete(delivery);
     delivery.sent();
   }
 
@@ -115,11 +116,16 @@ final class TransportRpcClient implements RpcClient {
         : Lane.RAFT;
   }
 
-  private CompletableFuture<Reply> send(Endpoint endpoint, Object request, long timeoutMillis) {
+  private EngineOptions engine() {
     EngineOptions engine = options;
     if (engine == null) {
       throw new IllegalStateException("RPC before init");
     }
+    return engine;
+  }
+
+  private CompletableFuture<Reply> send(Endpoint endpoint, Object request, long timeoutMillis) {
+    EngineOptions engine = engine();
     if (engine.disk().hangs()) {
       return CompletableFuture.failedFuture(
           new FsException(

@@ -13,12 +13,17 @@ public interface Voters {
    */
   Set<ServerId> voters();
 
+  /** The newest configuration in this server's log, committed or not; on any server. */
+  RaftGroup group();
+
   /**
-   * Makes these the group, in one change: newcomers first get all there is, without a vote. Only
-   * one change at a time.
+   * Changes voters and learners. A new voter first catches up, without a vote. Only one change at a time.
    *
-   * @return completes when the new group is in force; or exceptionally FsException EAGAIN when
-   *     nothing was changed: a newcomer could not be reached, or this server does not lead
+   * @return completes when the target is in force; or exceptionally FsException EAGAIN if a new voter could not be reached, or
+   *     this server does not lead. A server that was to change its role may then have none
    */
-  CompletableFuture<Void> changeVoters(Set<ServerId> servers);
+  CompletableFuture<Void> reconfigure(RaftGroup target);
+
+  /** Keeps more of the log, for a learner that downloads a snapshot. A successful {@link #reconfigure} ends that too. */
+  void retainLog(boolean isNeeded);
 }

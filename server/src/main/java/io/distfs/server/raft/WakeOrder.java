@@ -53,6 +53,11 @@ final class WakeOrder {
     lastNanos = nowNanos;
   }
 
+  /** A learner has been sent the entry, which brings the majority no closer. */
+  void wokeLearner(long nowNanos) {
+    lastNanos = nowNanos;
+  }
+
   /** A commit has had its time without them. One that waits may be a hiccup. Another thread. */
   void lateOnesAreDue(boolean isWaiting, long nowNanos) {
     if (isWaiting && hasWaited) {

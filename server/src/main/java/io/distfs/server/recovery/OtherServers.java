@@ -12,9 +12,11 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -55,15 +57,20 @@ public final class OtherServers {
               }
             });
         int responding = others - silent.size();
-        long voteless =
-            silent.stream().filter(server -> roster.out().contains(server.id())).count();
-        long voters = Math.max(Math.min(VOTERS_MIN, others + 1), others + 1 - voteless);
-        if (responding > 0 && responding + 1 > voters / 2) {
+        Set<ServerId> present = new HashSet<>(Set.of(folder.self().id()));
+        map.servers().stream().filter(server -> !silent.contains(server)).forEach(server -> present.add(server.id()));
+        if (responding > 0 && roster.voters().stream().allMatch(voters -> isMajority(present, voters, roster.out()))) {
           throw quorum("%d of the %d other servers respond".formatted(responding, others));
         }
       }
     }
     return List.copyOf(silent);
+  }
+
+  /** An absent voter that is out may have lost its vote after the end of this server's log. */
+  private static boolean isMajority(Set<ServerId> present, Set<ServerId> voters, Set<ServerId> out) {
+    long remaining = voters.stream().filter(id -> present.contains(id) || !out.contains(id)).count();
+    return 2 * voters.stream().filter(present::contains).count() > Math.max(Math.min(VOTERS_MIN, voters.size()), remaining);
   }
 
   private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {

@@ -130,8 +130,9 @@ public final class Recovery {
    *
    * @param map with the addresses that work on this machine
    * @param out servers that were unresponsive for long, and may have lost their votes
+   * @param voters a quorum needs a majority of each of these sets
    */
-  public record Roster(ClusterMap map, Set<ServerId> out) {}
+  public record Roster(ClusterMap map, Set<ServerId> out, List<Set<ServerId>> voters) {}
 
   /** Reads who the other servers are. */
   public Roster members() {
@@ -148,8 +149,16 @@ public final class Recovery {
               map.servers().stream()
                   .map(ServerInfo::id)
                   .filter(id -> state.serverStates().of(id).out())
-                  .collect(Collectors.toSet()));
+                  .collect(Collectors.toSet()), voters(map));
         });
+  }
+
+  /** Without a log that says otherwise, every server counts as a voter. */
+  private List<Set<ServerId>> voters(ClusterMap map) {
+    try (StoppedMember member = StoppedMember.open(layout.raft())) {
+      List<Set<ServerId>> logged = member == null ? List.of() : member.voters(map.cluster());
+      return logged.isEmpty() ? List.of(map.servers().stream().map(ServerInfo::id).collect(Collectors.toSet())) : logged;
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.MemberChange;
@@ -201,6 +202,13 @@ public final class JoinService {
             });
   }
 
+  private static FsException tooManyServers(int level) {
+    return new FsException(
+        Errno.EMLINK,
+        "there are %d servers, which is the maximum%s; '--replace N' replaces one"
+            .formatted(MemberChange.serversMax(level), level < FeatureLevel.LEARNERS ? " until 'distfs upgrade' has run" : ""));
+  }
+
   private static MemberChange change(Newcomer newcomer) {
     ServerWish wish = newcomer.wish();
     return new MemberChange.Join(
@@ -225,12 +233,7 @@ public final class JoinService {
       case ENODEV ->
           throw new FsException(
               Errno.ENODEV, "there is no server " + replaces + ": 'distfs servers' lists them");
-      case EMLINK ->
-          throw new FsException(
-              Errno.EMLINK,
-              "there are "
-                  + MemberChange.SERVERS_MAX
-                  + " servers, which is the maximum; '--replace N' replaces one");
+      case EMLINK -> throw tooManyServers(parts.state().level());
       case EEXIST ->
           throw new FsException(
               Errno.EEXIST, "this server's key was removed, or belongs to another machine");

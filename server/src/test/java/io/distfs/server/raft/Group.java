@@ -7,6 +7,7 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Three members on loopback, each with its folder. Confined to the test's thread. */
+/** Members on loopback, each with its folder. Confined to the test's thread. */
 final class Group implements AutoCloseable {
   /** Elections took up to 3.7 s on a quiet machine; this one may be busy. */
   static final Duration ELECTION_MAX = Duration.ofSeconds(20);
@@ -30,10 +31,15 @@ final class Group implements AutoCloseable {
   private static final int SERVERS = 3;
 
   private final Path folder;
-  private final ClusterMap map = TestMaps.of(SERVERS);
+  private final ClusterMap map;
   private final Map<ServerId, Member> members = new HashMap<>();
 
   Group(Path folder) {
+ this(folder, SERVERS);
+}
+
+ Group(Path folder, int servers) {
+ map = TestMaps.of(servers);
     this.folder = folder;
     map.servers().forEach(server -> start(server.id()));
   }
@@ -78,7 +84,11 @@ final class Group implements AutoCloseable {
     member.close();
   }
 
-  Member member(ServerId id) {
+  ClusterId cluster() {
+return map.cluster();
+}
+
+Member member(ServerId id) {
     return Objects.requireNonNull(members.get(id));
   }
 

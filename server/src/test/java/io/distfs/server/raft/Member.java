@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /** One server of a test cluster: engine, toy state, its own transport, and wires to cut. */
 final class Member implements AutoCloseable {
@@ -27,6 +28,7 @@ final class Member implements AutoCloseable {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final AtomicInteger filePieces = new AtomicInteger();
   private volatile boolean cut;
+ private volatile BooleanSupplier deafWhen = () -> false;
 
   private Member(RaftSettings settings, ToyState state, HostPort address) {
     this.id = settings.self();
@@ -46,8 +48,7 @@ final class Member implements AutoCloseable {
                       == RaftMessage.GET_FILE.number()) {
                     filePieces.incrementAndGet();
                   }
-                  if (cut) {
-                    request.payload().close();
+                  if (cut || deafWhen.getAsBoolean()) { request.payload().close();
                   } else {
                     engine.requests().handle(request, responder);
                   }
@@ -71,6 +72,11 @@ final class Member implements AutoCloseable {
   void cut(boolean now) {
     cut = now;
     client.cut(now);
+  }
+
+  /** Drops the requests that arrive while this holds. */
+  void deafWhen(BooleanSupplier condition) {
+    deafWhen = condition;
   }
 
   CutClient client() {

@@ -127,7 +127,7 @@ class ThreeMembersTest {
         .ignoreException(ExecutionException.class) // the first tries come too early, often
         .until(
             () -> {
-              group.leader().engine().changeVoters(voters).get(20, SECONDS);
+              group.leader().engine().reconfigure(new RaftGroup(voters, Set.of())).get(20, SECONDS);
               return true;
             });
     assertThat(group.leader().engine().voters()).isEqualTo(voters);

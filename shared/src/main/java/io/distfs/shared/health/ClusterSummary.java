@@ -37,6 +37,8 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     json.put("leaderAddress", leader == null ? null : leader.address().toString());
     json.put("serversAlive", aliveCount());
     json.put("servers", state.map().servers().size());
+    json.put("votersAlive", voters().isEmpty() ? null : votersAliveCount());
+    json.put("voters", voters().isEmpty() ? null : voters().size());
     json.put("level", state.local().level());
     json.put("levelOfAllServers", levelOfAll());
     json.put("rawTotalBytes", totalBytes());
@@ -121,9 +123,22 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     return null;
   }
 
-  /** Leader or follower. */
+  /** Leader, follower, or learner for a server without a vote. */
   public String role(ServerInfo server) {
-    return server.id().equals(state.leader()) ? "leader" : "follower";
+    if (server.id().equals(state.leader())) {
+      return "leader";
+    }
+    return status(server).map(ServerStatus::voter).orElse(true) ? "follower" : "learner";
+  }
+
+  /** The voters; empty unless a leader that reports them has responded. */
+  public List<ServerStatus> voters() {
+    return state.local().servers().stream().filter(ServerStatus::voter).toList();
+  }
+
+  /** The number of voters that are up. */
+  public long votersAliveCount() {
+    return voters().stream().filter(ServerStatus::isUp).count();
   }
 
   /** The number of servers that have reported recently. */

@@ -9,6 +9,7 @@ import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,6 +27,9 @@ public final class Health {
   private static final int SPACE_FULL_PERCENT = 2;
   private static final long SKEW_MILLIS_MAX = 2_000;
   private static final Duration REPAIR_IDLE_MAX = Duration.ofMinutes(1);
+
+  /** With no more servers, QUORUM_AT_RISK would only repeat every SERVER_DOWN. */
+  private static final int SMALL_CLUSTER_SERVERS = 3;
 
   /**
    * Scripts rely on the exit status of {@code distfs status}, so further codes do not change it.
@@ -61,7 +65,8 @@ public final class Health {
     } else {
       state.map().servers().forEach(server -> health.server(server.id()));
       state.local().waiting().forEach(health::waiting);
-      health.blocks();
+      health.quorum();
+health.blocks();
       health.space();
       health.versions();
       observed.servers().forEach(health::vitals);
@@ -94,7 +99,25 @@ public final class Health {
     add(
         HealthCode.NO_LEADER,
         (state.leader() == null ? "no leader" : "the leader does not respond")
-            + (silent.isEmpty() ? "" : "; no response from " + silent));
+            + (silent.isEmpty() ? "" : "; no response from " + silent)
+            + (observed.voters().isEmpty() || observed.voters().size() >= state.map().servers().size()
+                ? ""
+                : "; the voters are servers " + ids(observed.voters().stream())));
+  }
+
+  private void quorum() {
+    List<ServerStatus> voters = state.local().servers().stream().filter(ServerStatus::voter).toList();
+    List<ServerId> down = voters.stream().filter(voter -> !voter.isUp()).map(ServerStatus::server).toList();
+    if (state.local().servers().size() > SMALL_CLUSTER_SERVERS && !down.isEmpty() && 2 * (down.size() + 1) >= voters.size()) {
+      add(
+          HealthCode.QUORUM_AT_RISK,
+          "only %d of %d voters are up, so the next failure of one stops the cluster (down: server %s)"
+              .formatted(voters.size() - down.size(), voters.size(), ids(down.stream())));
+    }
+  }
+
+  private static String ids(Stream<ServerId> servers) {
+    return servers.sorted().map(ServerId::toString).collect(Collectors.joining(", "));
   }
 
   private void server(ServerId id) {

@@ -1,10 +1,12 @@
 package io.distfs.shared.health;
 
+
+
 /** What can be wrong with a cluster. Alerts depend on the names, so none is ever renamed. */
 public enum HealthCode {
   NO_LEADER(
       Severity.CRITICAL,
-      "start a majority of the servers; if they are lost, see 'distfs-server recover'"),
+      "start a majority of the voters; if they are lost, see 'distfs-server recover'"),
   BLOCKS_LOST(
       Severity.CRITICAL, "bring back a server that had them; 'distfs verify' names the files"),
   BLOCKS_LAST_COPY(Severity.CRITICAL, "stop no server until more are made"),
@@ -12,6 +14,7 @@ public enum HealthCode {
   BLOCKS_UNCOUNTED(Severity.WARNING, "wait, and stop no server meanwhile"),
   REPAIR_STALLED(Severity.WARNING, "start or add a server, or free space"),
   SERVER_DOWN(Severity.WARNING, "start it, or replace it with 'distfs-server join --replace'"),
+  QUORUM_AT_RISK(Severity.WARNING, "start the voters that are down, and stop no other"),
   SERVER_STARTING(Severity.WARNING, "wait; other replicas serve its blocks"),
   SPACE_LOW(Severity.WARNING, "remove files, or add capacity"),
   SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),

@@ -10,18 +10,19 @@ import java.util.Set;
  *
  * @param servers those that sent their vitals
  * @param unreachable those that did not respond at all
+ * @param voters as of the observer's log; empty if unknown
  * @param repairIdle how long replicas have been missing without one being made
  * @param totalBytes size of the filesystem; 0 if unknown
  */
 public record Observations(
     List<Polled> servers,
-    Set<ServerId> unreachable,
+    Set<ServerId> unreachable, Set<ServerId> voters,
     Duration repairIdle,
     long totalBytes,
     long freeBytes) {
   /** Where only the cluster state is at hand. */
   public static final Observations NONE =
-      new Observations(List.of(), Set.of(), Duration.ZERO, 0, 0);
+      new Observations(List.of(), Set.of(), Set.of(), Duration.ZERO, 0, 0);
 
   /** A server's vitals, with the observer's Unix times of request and response. */
   public record Polled(ServerId server, Vitals vitals, long askedMillis, long answeredMillis) {

@@ -16,11 +16,22 @@ public sealed interface MemberChange {
   /** So many servers can vote, and for the time being every server does. */
   int SERVERS_MAX = 7;
 
+  /** The same from {@link FeatureLevel#LEARNERS} on. The leader sends the log to each. */
+  int SERVERS_WITH_LEARNERS_MAX = 32;
+
+  /** From that level on, further servers are Raft learners. */
+  int VOTERS_MAX = 7;
+
+  /** The most servers that can join a cluster at a feature level. */
+  static int serversMax(long level) {
+    return level >= FeatureLevel.LEARNERS ? SERVERS_WITH_LEARNERS_MAX : SERVERS_MAX;
+  }
+
   /**
    * Admits a server, and takes its key. Outcome {@link Result.Granted}: its number; the same for a
    * folder that was admitted before, which may have another key now. As {@link AccessChange.Enroll}
    * for the token; besides ENODEV: no such server to replace; EMLINK: there are {@link
-   * #SERVERS_MAX}; EEXIST: the key is another's, or was removed.
+   * #serversMax}; EEXIST: the key is another's, or was removed.
    *
    * @param token null where root of a server's machine vouches for it
    * @param folder identity of its data folder

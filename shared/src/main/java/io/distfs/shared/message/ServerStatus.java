@@ -6,6 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader's view of a server in the cluster map. */
 public record ServerStatus(ServerId server, State state, boolean voter) {
+  /** Whether it is neither silent nor out. */
+  public boolean isUp() {
+    return state != State.SILENT && state != State.OUT;
+  }
+
   /** Whether a server's replicas count, and whether it receives new ones. */
   public enum State {
     /** Responsive. */

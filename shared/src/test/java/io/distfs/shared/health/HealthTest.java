@@ -16,6 +16,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.wire.HealthCodec;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,10 +48,17 @@ class HealthTest {
   private Vitals vitals = new Vitals(12_000, 0, false, false);
   private List<AwaitedMount> awaited = List.of();
   private List<WaitingServer> waiting = List.of();
+ private List<ServerStatus> statuses = nineServers(Set.of(6, 7, 8, 9));
   private Activity activity = new Activity("scrub", "reading", 1, 1, false);
 
   private static ServerReport report(ServerId server, boolean diskFull) {
     return new ServerReport(server, 1000, 0, 0, 1, 0, diskFull).withProgram(PROGRAM, null);
+  }
+
+  private static List<ServerStatus> nineServers(Set<Integer> silent) {
+    return IntStream.rangeClosed(1, 9)
+        .mapToObj(id -> new ServerStatus(new ServerId(id), silent.contains(id) ? ServerStatus.State.SILENT : ServerStatus.State.UP, id <= 7))
+        .toList();
   }
 
   private HealthReport evaluate() {
@@ -68,13 +77,13 @@ class HealthTest {
             List.of(
                 new ClusterState.Member(report(ONE, false), 0),
                 new ClusterState.Member(second, ageMillis)),
-            new ClusterState.Local(level, null, "", repair, List.of(), waiting, awaited));
+            new ClusterState.Local(level, null, "", repair, List.of(), waiting, awaited, statuses));
     return Health.evaluate(
         state,
         List.of(activity),
         new Observations(
             List.of(new Observations.Polled(TWO, vitals, 5_000, 10_000)),
-            Set.of(TWO),
+            Set.of(TWO), Set.of(TWO),
             repairIdle,
             1000,
             freeBytes));
@@ -89,7 +98,8 @@ class HealthTest {
       case BLOCKS_UNCOUNTED -> repair = null;
       case REPAIR_STALLED -> activity = new Activity("repair", "no target", 0, -1, true);
       case SERVER_DOWN -> ageMillis++;
-      case SERVER_STARTING -> second = second.withOpening(true);
+      case QUORUM_AT_RISK -> statuses = nineServers(Set.of(5, 6, 7));
+case SERVER_STARTING -> second = second.withOpening(true);
       case SPACE_LOW -> freeBytes--;
       case SPACE_FULL -> freeBytes = 19;
       case METADATA_DISK_FULL -> second = report(TWO, true);
@@ -127,7 +137,7 @@ class HealthTest {
         .startsWith("health: critical\n\nSPACE_FULL")
         .contains("about 10 min", "x:/a??b", "REPAIR_STALLED", "0.2.0, 0.3.0");
     provoke(HealthCode.NO_LEADER);
-    assertThat(evaluate().text()).contains("server 2 at host2:7400");
+    assertThat(evaluate().text()).contains("server 2 at host2:7400", "the voters are servers 2");
   }
 
   @Test
