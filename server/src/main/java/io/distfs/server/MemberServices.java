@@ -117,7 +117,9 @@ final class MemberServices {
     chores.every(DUTY_PERIOD, "recording log positions", logNotes::run);
     chores.every(STANDING_PERIOD, "agreeing on the session timeout", sessions::run);
     chores.every(
-        STANDING_PERIOD, "this server's standing", () -> parts.standing().run(parts.raft(), parts.raft().group()));
+        STANDING_PERIOD,
+        "this server's standing",
+        () -> parts.standing().run(parts.raft(), parts.raft().group()));
   }
 
   /** Who takes which kind from connections. */

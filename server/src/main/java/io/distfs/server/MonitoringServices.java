@@ -59,7 +59,10 @@ final class MonitoringServices {
             List.of(core.raft().logWrites(), blocks.fsyncs()), this::diskErrors, isScrubOverdue);
     health =
         new HealthMonitor(
-            new HealthMonitor.Parts(cluster::state, () -> core.raft().group().voters(), core.maintenance()::status,
+            new HealthMonitor.Parts(
+                cluster::state,
+                () -> core.raft().group().voters(),
+                core.maintenance()::status,
                 figures,
                 this::ownVitals,
                 core.rpc(),

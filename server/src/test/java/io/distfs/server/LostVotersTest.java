@@ -52,29 +52,40 @@ class LostVotersTest {
     all.forEach(server -> Formatter.format(data(server), map, server));
     all.forEach(this::start);
     List<ServerId> voters = awaitSevenVoters();
-    ServerId learner = all.stream().filter(server -> !voters.contains(server)).findFirst().orElseThrow();
+    ServerId learner =
+        all.stream().filter(server -> !voters.contains(server)).findFirst().orElseThrow();
     List<ServerId> lost = voters.subList(0, 4);
     try (TestClient client = new TestClient(addresses)) {
       client.open();
       client.create("kept");
       client.verifyAt(address(learner), client.mark());
       lost.forEach(this::stop);
-      await().atMost(SOON).until(() -> running.keySet().stream().allMatch(server -> client.cluster(address(server)).leader() == null));
+      await()
+          .atMost(SOON)
+          .until(
+              () ->
+                  running.keySet().stream()
+                      .allMatch(server -> client.cluster(address(server)).leader() == null));
     }
 
     stop(learner);
     try (DataFolder directory = DataFolder.open(data(learner))) {
       Recovery recovery = new Recovery(directory, StoreSettings.DEFAULT);
-      assertThat(OtherServers.requireMinority(directory, recovery.members())).extracting(ServerInfo::id).isEqualTo(lost);
+      assertThat(OtherServers.requireMinority(directory, recovery.members()))
+          .extracting(ServerInfo::id)
+          .isEqualTo(lost);
       recovery.asNewCluster();
     }
     List<ServerId> survivors = List.copyOf(running.keySet());
     start(learner);
-    await().atMost(SOON).until(() -> survivors.stream().map(this::data).allMatch(DataFolder::isEnded));
+    await()
+        .atMost(SOON)
+        .until(() -> survivors.stream().map(this::data).allMatch(DataFolder::isEnded));
     survivors.forEach(this::stop);
     for (ServerId server : Stream.concat(survivors.stream(), lost.stream()).toList()) {
       try (DataFolder directory = DataFolder.open(data(server), DataFolder.Purpose.JOIN)) {
-        new Recovery(directory, StoreSettings.DEFAULT).join(OtherServers.successor(directory, address(learner)));
+        new Recovery(directory, StoreSettings.DEFAULT)
+            .join(OtherServers.successor(directory, address(learner)));
       }
       start(server);
     }
@@ -84,7 +95,11 @@ class LostVotersTest {
       client.open();
       assertThatThrownBy(() -> client.create("kept")).hasMessageContaining("EEXIST");
       long index = client.mark();
-      assertThat(addresses.stream().map(server -> client.verifyAt(server, index).stateHash()).distinct()).hasSize(1);
+      assertThat(
+              addresses.stream()
+                  .map(server -> client.verifyAt(server, index).stateHash())
+                  .distinct())
+          .hasSize(1);
     }
   }
 
@@ -95,7 +110,9 @@ class LostVotersTest {
               .atMost(SOON)
               .until(
                   () -> client.cluster(address(RunningServers.leader(running))).local().servers(),
-                  servers -> servers.stream().filter(ServerStatus::isUp).count() == 9 && servers.stream().filter(ServerStatus::voter).count() == 7);
+                  servers ->
+                      servers.stream().filter(ServerStatus::isUp).count() == 9
+                          && servers.stream().filter(ServerStatus::voter).count() == 7);
       return settled.stream().filter(ServerStatus::voter).map(ServerStatus::server).toList();
     }
   }
@@ -109,7 +126,8 @@ class LostVotersTest {
   }
 
   private void start(ServerId server) {
-    running.put(server, ServerAssembly.start(ServerSettings.of(data(server), address(server)), _ -> {}));
+    running.put(
+        server, ServerAssembly.start(ServerSettings.of(data(server), address(server)), _ -> {}));
   }
 
   private void stop(ServerId server) {

@@ -146,7 +146,9 @@ final class MemberRule {
     ServerInfo place =
         servers.stream().filter(server -> server.id().equals(wanted)).findFirst().orElse(null);
     Refusal.when(place == null && asked != null, Errno.ENODEV);
-    Refusal.when(place == null && servers.size() >= MemberChange.serversMax(transition.level()), Errno.EMLINK);
+    Refusal.when(
+        place == null && servers.size() >= MemberChange.serversMax(transition.level()),
+        Errno.EMLINK);
     return place;
   }
 

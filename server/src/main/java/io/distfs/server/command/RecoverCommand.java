@@ -126,7 +126,11 @@ final class RecoverCommand implements Callable<Integer> {
     recovery.join(state);
     print(
         "Server %s has joined cluster %s. Start it; it then counts towards the quorum%s.",
-        self.id(), state.map().cluster(), state.map().servers().size() + state.local().waiting().size() > MemberChange.VOTERS_MAX ? " or is a learner" : "");
+        self.id(),
+        state.map().cluster(),
+        state.map().servers().size() + state.local().waiting().size() > MemberChange.VOTERS_MAX
+            ? " or is a learner"
+            : "");
   }
 
   /** The recovered cluster's index only grows, so this misses a lead that it has since made up. */

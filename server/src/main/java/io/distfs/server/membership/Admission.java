@@ -47,7 +47,10 @@ import org.slf4j.LoggerFactory;
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  /** What a learner may lack when it enters the map; it is sent entries a little later than the voters. */
+  /**
+   * What a learner may lack when it enters the map; it is sent entries a little later than the
+   * voters.
+   */
   private static final long LAG_ENTRIES_MAX = 1_000;
 
   private final Parts parts;
@@ -132,7 +135,8 @@ public final class Admission {
       return;
     }
     long applied = parts.state().appliedIndex();
- var _ = responding(toGreet(waiting))
+    var _ =
+        responding(toGreet(waiting))
             .thenComposeAsync(greeted -> takeNext(waiting, greeted, applied))
             .whenComplete(
                 (_, error) -> {
@@ -144,7 +148,8 @@ public final class Admission {
   }
 
   private List<Members.Waiting> candidates() {
-    return Membership.candidates(parts.state().clusterMap(), parts.state().members(), parts.voters().group().servers());
+    return Membership.candidates(
+        parts.state().clusterMap(), parts.state().members(), parts.voters().group().servers());
   }
 
   /** An out voter too: a greeting returns the vote, so only a failed one may take it away. */
@@ -162,7 +167,12 @@ public final class Admission {
     Map<ServerId, Greeting> responding = new ConcurrentHashMap<>();
     CompletableFuture<?>[] asked =
         servers.stream()
-            .map(id -> greet(id).handle((greeting, _) -> greeting == null ? null : responding.put(id, greeting)))
+            .map(
+                id ->
+                    greet(id)
+                        .handle(
+                            (greeting, _) ->
+                                greeting == null ? null : responding.put(id, greeting)))
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(asked).thenApply(_ -> responding);
   }
@@ -191,7 +201,8 @@ public final class Admission {
         .toList();
   }
 
-  private CompletableFuture<?> takeNext(List<Members.Waiting> waiting, Map<ServerId, Greeting> greeted, long appliedIndex) {
+  private CompletableFuture<?> takeNext(
+      List<Members.Waiting> waiting, Map<ServerId, Greeting> greeted, long appliedIndex) {
     ServerStates states = parts.state().serverStates();
     List<Members.Waiting> heard =
         waiting.stream()
@@ -208,7 +219,13 @@ public final class Admission {
     }
     MetadataState state = parts.state();
     GroupPlanner planner =
-        new GroupPlanner(state.clusterMap(), state.members(), states, group, state.level(), contacts(heard, greeted, appliedIndex));
+        new GroupPlanner(
+            state.clusterMap(),
+            state.members(),
+            states,
+            group,
+            state.level(),
+            contacts(heard, greeted, appliedIndex));
     if (planner.joiningLearners().findAny().isPresent()) {
       parts.voters().retainLog(true);
     }
@@ -216,7 +233,8 @@ public final class Admission {
     return step == null ? CompletableFuture.completedFuture(null) : take(step, planner);
   }
 
-  private GroupPlanner.Contacts contacts(List<Members.Waiting> heard, Map<ServerId, Greeting> greeted, long appliedIndex) {
+  private GroupPlanner.Contacts contacts(
+      List<Members.Waiting> heard, Map<ServerId, Greeting> greeted, long appliedIndex) {
     Set<ServerId> responsive = new HashSet<>(parts.board().responsive());
     responsive.addAll(greeted.keySet());
     Set<ServerId> caughtUp = new HashSet<>();
@@ -227,7 +245,12 @@ public final class Admission {
             caughtUp.add(server);
           }
         });
-    Set<ServerId> ready = VoterPolicy.ready(parts.state().clusterMap(), parts.state().members(), parts.board().members(), appliedIndex);
+    Set<ServerId> ready =
+        VoterPolicy.ready(
+            parts.state().clusterMap(),
+            parts.state().members(),
+            parts.board().members(),
+            appliedIndex);
     return new GroupPlanner.Contacts(responsive, ready, heard, caughtUp);
   }
 
@@ -243,12 +266,17 @@ public final class Admission {
   private CompletableFuture<?> take(Membership.Step step, GroupPlanner planner) {
     CompletableFuture<?> taken =
         switch (step) {
-          case Membership.Step.Vote vote -> parts.voters().reconfigure(planner.withVoters(vote.voters()));
+          case Membership.Step.Vote vote ->
+              parts.voters().reconfigure(planner.withVoters(vote.voters()));
           case Membership.Step.MoveVote move -> {
             List<RaftGroup> stages = planner.stages(move);
-            yield parts.voters().reconfigure(stages.getFirst()).thenCompose(_ -> parts.voters().reconfigure(stages.getLast()));
+            yield parts
+                .voters()
+                .reconfigure(stages.getFirst())
+                .thenCompose(_ -> parts.voters().reconfigure(stages.getLast()));
           }
-          case Membership.Step.Learn(Set<ServerId> learners) -> parts.voters().reconfigure(new RaftGroup(planner.group().voters(), learners));
+          case Membership.Step.Learn(Set<ServerId> learners) ->
+              parts.voters().reconfigure(new RaftGroup(planner.group().voters(), learners));
           case Membership.Step.Seat seat -> {
             parts.voters().retainLog(false);
             yield parts.commands().propose(new Mutation.SeatServer(seat.newcomer()));
@@ -275,7 +303,11 @@ public final class Admission {
     return switch (step) {
       case Membership.Step.Vote vote -> vote.newcomers().stream().findFirst().orElse(null);
       case Membership.Step.Seat seat -> seat.newcomer();
-      case Membership.Step.MoveVote _, Membership.Step.Learn _, Membership.Step.HandOver _, Membership.Step.Retire _ -> null;
+      case Membership.Step.MoveVote _,
+          Membership.Step.Learn _,
+          Membership.Step.HandOver _,
+          Membership.Step.Retire _ ->
+          null;
     };
   }
 }

@@ -18,12 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the steps of {@link VoterPolicy}, {@link Departures} and {@link Membership}, and keeps every other responsive server a
- * learner. Pure.
+ * Orders the steps of {@link VoterPolicy}, {@link Departures} and {@link Membership}, and keeps
+ * every other responsive server a learner. Pure.
  *
  * @param level the cluster's feature level
  */
-record GroupPlanner(ClusterMap map, Members members, ServerStates states, RaftGroup group, int level, Contacts contacts) {
+record GroupPlanner(
+    ClusterMap map,
+    Members members,
+    ServerStates states,
+    RaftGroup group,
+    int level,
+    Contacts contacts) {
   /**
    * What the leader has heard from the servers.
    *
@@ -32,18 +38,30 @@ record GroupPlanner(ClusterMap map, Members members, ServerStates states, RaftGr
    * @param answering the {@link Membership#candidates} that respond, in the order of their turns
    * @param caughtUp those of them that have nearly the whole log
    */
-  record Contacts(Set<ServerId> responsive, Set<ServerId> ready, List<Members.Waiting> answering, Set<ServerId> caughtUp) {}
+  record Contacts(
+      Set<ServerId> responsive,
+      Set<ServerId> ready,
+      List<Members.Waiting> answering,
+      Set<ServerId> caughtUp) {}
 
   /** The next step, or null if there is none. */
   Membership.@Nullable Step next(ServerId leader) {
     Set<ServerId> voters = group.voters();
-    VoterPolicy policy = new VoterPolicy(map, states, voters, contacts.responsive(), contacts.ready());
+    VoterPolicy policy =
+        new VoterPolicy(map, states, voters, contacts.responsive(), contacts.ready());
     List<Members.Waiting> toVote = contacts.answering().stream().filter(this::getsVote).toList();
     return Optional.ofNullable(level >= FeatureLevel.LEARNERS ? policy.next(leader) : null)
-        .or(() -> Optional.ofNullable(Departures.next(states, voters, contacts.responsive(), leader)))
+        .or(
+            () ->
+                Optional.ofNullable(Departures.next(states, voters, contacts.responsive(), leader)))
         .or(() -> Optional.ofNullable(Membership.next(map, members, toVote, voters)))
         .or(this::updateLearners)
-        .or(() -> joiningLearners().filter(contacts.caughtUp()::contains).findFirst().map(Membership.Step.Seat::new))
+        .or(
+            () ->
+                joiningLearners()
+                    .filter(contacts.caughtUp()::contains)
+                    .findFirst()
+                    .map(Membership.Step.Seat::new))
         .orElse(null);
   }
 
@@ -58,15 +76,17 @@ record GroupPlanner(ClusterMap map, Members members, ServerStates states, RaftGr
   RaftGroup withVoters(Set<ServerId> voters) {
     return new RaftGroup(
         voters,
-        Stream.concat(map.servers().stream(), members.waiting().stream().map(Members.Waiting::server))
+        Stream.concat(
+                map.servers().stream(), members.waiting().stream().map(Members.Waiting::server))
             .map(ServerInfo::id)
             .filter(id -> !voters.contains(id) && learns(id))
             .collect(Collectors.toSet()));
   }
 
   /**
-   * The two configurations of a move. JRaft confirms reads with the new voters alone, even in a joint configuration; if it
-   * swapped two servers at once, a majority of those and one of the old voters could be disjoint.
+   * The two configurations of a move. JRaft confirms reads with the new voters alone, even in a
+   * joint configuration; if it swapped two servers at once, a majority of those and one of the old
+   * voters could be disjoint.
    */
   List<RaftGroup> stages(Membership.Step.MoveVote move) {
     Set<ServerId> voters = new TreeSet<>(group.voters());
@@ -82,12 +102,16 @@ record GroupPlanner(ClusterMap map, Members members, ServerStates states, RaftGr
     if (state.leaving()) {
       return false;
     }
-    return group.learners().contains(server) ? responds || !state.out() : responds && hasAllVoters();
+    return group.learners().contains(server)
+        ? responds || !state.out()
+        : responds && hasAllVoters();
   }
 
   private Optional<Membership.Step> updateLearners() {
     RaftGroup wanted = withVoters(group.voters());
-    return wanted.equals(group) ? Optional.empty() : Optional.of(new Membership.Step.Learn(wanted.learners()));
+    return wanted.equals(group)
+        ? Optional.empty()
+        : Optional.of(new Membership.Step.Learn(wanted.learners()));
   }
 
   private boolean getsVote(Members.Waiting candidate) {

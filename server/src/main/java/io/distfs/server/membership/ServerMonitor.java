@@ -64,7 +64,7 @@ public final class ServerMonitor {
 
   /** One round, about twice a second. */
   public void run() {
- publishRoles();
+    publishRoles();
     if (!parts.raft().isLeader()) {
       clock.reset();
       return;
@@ -94,7 +94,8 @@ public final class ServerMonitor {
       return;
     }
     ServerStates states = parts.state().serverStates();
-    Set<ServerId> nonVoters = new HashSet<>(parts.state().clusterMap().servers().stream().map(ServerInfo::id).toList());
+    Set<ServerId> nonVoters =
+        new HashSet<>(parts.state().clusterMap().servers().stream().map(ServerInfo::id).toList());
     Set<ServerId> departing = new HashSet<>(nonVoters);
     departing.removeIf(id -> !states.of(id).isDeparting());
     nonVoters.removeAll(group.voters());
@@ -103,21 +104,25 @@ public final class ServerMonitor {
   }
 
   /**
-   * Whether a dead server has yet to lose its vote, or a learner to take one; until then a further failure may cost the
-   * quorum. Thread-safe.
+   * Whether a dead server has yet to lose its vote, or a learner to take one; until then a further
+   * failure may cost the quorum. Thread-safe.
    */
   public boolean isDroppingVotes() {
     MetadataState state = parts.state();
- ClusterMap map = state.clusterMap();
- Set<ServerId> voters = map.servers().stream()
+    ClusterMap map = state.clusterMap();
+    Set<ServerId> voters =
+        map.servers().stream()
             .map(ServerInfo::id)
             .filter(parts.board().roles()::votes)
             .collect(Collectors.toSet());
     Set<ServerId> responsive = parts.board().responsive();
-    Set<ServerId> ready = VoterPolicy.ready(map, state.members(), parts.board().members(), state.appliedIndex());
+    Set<ServerId> ready =
+        VoterPolicy.ready(map, state.members(), parts.board().members(), state.appliedIndex());
     return Departures.dropVotes(state.serverStates(), voters, responsive) != null
         || (state.level() >= FeatureLevel.LEARNERS
-            && new VoterPolicy(map, state.serverStates(), voters, responsive, ready).restore().isPresent());
+            && new VoterPolicy(map, state.serverStates(), voters, responsive, ready)
+                .restore()
+                .isPresent());
   }
 
   private ServerPolicy.Observed observe(

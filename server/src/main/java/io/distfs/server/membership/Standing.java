@@ -141,7 +141,8 @@ public final class Standing {
             });
   }
 
-  private void checkRecovery(List<CompletableFuture<Greeting>> greetings, boolean hasLeader, RaftGroup group) {
+  private void checkRecovery(
+      List<CompletableFuture<Greeting>> greetings, boolean hasLeader, RaftGroup group) {
     FsException over = null;
     Set<ServerId> responding = new HashSet<>(Set.of(folder.self().id()));
     for (CompletableFuture<Greeting> greeting : greetings) {

@@ -17,21 +17,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the voters of a cluster that has more servers than votes. Pure, so any leader continues where the last one stopped.
+ * Chooses the voters of a cluster that has more servers than votes. Pure, so any leader continues
+ * where the last one stopped.
  *
  * @param responsive the servers that respond, the leader among them
- * @param ready the servers that could take a vote now; see {@link #ready(ClusterMap, Members, List, long)}
+ * @param ready the servers that could take a vote now; see {@link #ready(ClusterMap, Members, List,
+ *     long)}
  */
 record VoterPolicy(
-    ClusterMap map, ServerStates states, Set<ServerId> voters, Set<ServerId> responsive, Set<ServerId> ready) {
+    ClusterMap map,
+    ServerStates states,
+    Set<ServerId> voters,
+    Set<ServerId> responsive,
+    Set<ServerId> ready) {
   /** Reports are a second or two old, in which a busy leader commits thousands of entries. */
   private static final long LAG_ENTRIES_MAX = 20_000;
 
   /**
-   * The servers that follow the log, have space for it, and are not being replaced. One whose failure domain is not yet in the
-   * map would pass for a domain of its own.
+   * The servers that follow the log, have space for it, and are not being replaced. One whose
+   * failure domain is not yet in the map would pass for a domain of its own.
    */
-  static Set<ServerId> ready(ClusterMap map, Members members, List<ClusterState.Member> reports, long appliedIndex) {
+  static Set<ServerId> ready(
+      ClusterMap map, Members members, List<ClusterState.Member> reports, long appliedIndex) {
     Set<ServerId> ready = new TreeSet<>();
     for (ClusterState.Member member : reports) {
       ServerReport report = member.report();
@@ -53,7 +60,8 @@ record VoterPolicy(
   /** The next step, or null if the votes are where they should be. */
   Membership.@Nullable Step next(ServerId leader) {
     if (voters.size() > MemberChange.VOTERS_MAX) { // 'format' makes every server a voter
-      return dead().or(() -> dispensable(leader))
+      return dead()
+          .or(() -> dispensable(leader))
           .map(server -> new Membership.Step.Vote(Set.of(), without(server)))
           .orElse(null);
     }
@@ -63,9 +71,12 @@ record VoterPolicy(
   /** The step that gives a learner a vacant vote, or that of a dead voter. */
   Optional<Membership.Step> restore() {
     if (voters.size() < MemberChange.VOTERS_MAX) {
-      return successor(voters).map(server -> new Membership.Step.Vote(Set.of(server), with(server)));
+      return successor(voters)
+          .map(server -> new Membership.Step.Vote(Set.of(server), with(server)));
     }
-    return dead().flatMap(from -> successor(without(from)).map(to -> new Membership.Step.MoveVote(from, to)));
+    return dead()
+        .flatMap(
+            from -> successor(without(from)).map(to -> new Membership.Step.MoveVote(from, to)));
   }
 
   /** Each move narrows the difference between two domains, so the moves end. */
@@ -79,17 +90,24 @@ record VoterPolicy(
   }
 
   private Optional<ServerId> dead() {
-    return voters.stream().filter(id -> states.of(id).out() && !responsive.contains(id)).min(Comparator.naturalOrder());
+    return voters.stream()
+        .filter(id -> states.of(id).out() && !responsive.contains(id))
+        .min(Comparator.naturalOrder());
   }
 
-  /** A voter of the domain that has most. None while any voter is down, because the quorum may need the others. */
+  /**
+   * A voter of the domain that has most. None while any voter is down, because the quorum may need
+   * the others.
+   */
   private Optional<ServerId> dispensable(ServerId leader) {
     if (!responsive.containsAll(voters)) {
       return Optional.empty();
     }
     return voters.stream()
         .filter(id -> !id.equals(leader))
-        .max(Comparator.comparingLong((ServerId id) -> neighbours(id, voters)).thenComparing(Comparator.naturalOrder()));
+        .max(
+            Comparator.comparingLong((ServerId id) -> neighbours(id, voters))
+                .thenComparing(Comparator.naturalOrder()));
   }
 
   /** The best server to vote beside these. */
@@ -105,7 +123,9 @@ record VoterPolicy(
   /** How many other servers of a set are in this server's failure domain. */
   private long neighbours(ServerId server, Set<ServerId> among) {
     String domain = domain(server);
-    return domain.isEmpty() ? 0 : among.stream().filter(id -> !id.equals(server) && domain(id).equals(domain)).count();
+    return domain.isEmpty()
+        ? 0
+        : among.stream().filter(id -> !id.equals(server) && domain(id).equals(domain)).count();
   }
 
   private String domain(ServerId server) {

@@ -43,7 +43,7 @@ public final class ClusterMetrics {
         cluster::health);
     cluster.filesystem();
     cluster.replicas();
-cluster.voters();
+    cluster.voters();
     cluster.dataServices();
   }
 

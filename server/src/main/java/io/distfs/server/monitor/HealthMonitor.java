@@ -62,7 +62,8 @@ public final class HealthMonitor {
    * @param maintenance asked only while this server leads, like {@code figures}
    */
   public record Parts(
-      Supplier<ClusterState> state, Supplier<Set<ServerId>> voters,
+      Supplier<ClusterState> state,
+      Supplier<Set<ServerId>> voters,
       Supplier<MaintenanceStatus> maintenance,
       Supplier<LeaderFigures> figures,
       Supplier<Vitals> own,
@@ -139,7 +140,8 @@ public final class HealthMonitor {
 
     return new Observations(
         polled,
-        unreachable, parts.voters().get(),
+        unreachable,
+        parts.voters().get(),
         repairIdle,
         figures == null ? 0 : figures.totalBytes(),
         figures == null ? 0 : figures.freeBytes());

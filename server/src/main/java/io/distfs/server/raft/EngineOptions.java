@@ -46,11 +46,15 @@ final class EngineOptions extends NodeOptions {
   private final LogDisk disk;
   private final ReplyGate replies;
 
-  private EngineOptions(RpcClient transport, Function<Endpoint, HostPort> addresses, LogDisk disk, ReplyGate replies) {
- this.transport = transport;
+  private EngineOptions(
+      RpcClient transport,
+      Function<Endpoint, HostPort> addresses,
+      LogDisk disk,
+      ReplyGate replies) {
+    this.transport = transport;
     this.addresses = addresses;
     this.disk = disk;
-this.replies = replies;
+    this.replies = replies;
   }
 
   /**
@@ -62,7 +66,9 @@ this.replies = replies;
       RaftSettings settings,
       RpcClient transport,
       Function<Endpoint, HostPort> addresses,
-      LogDisk disk, ReplyGate replies) throws IOException {
+      LogDisk disk,
+      ReplyGate replies)
+      throws IOException {
     RaftFolder folder = new RaftFolder(settings.folder());
     folder.create();
     EngineOptions options = new EngineOptions(transport, addresses, disk, replies);
@@ -110,6 +116,6 @@ this.replies = replies;
   }
 
   ReplyGate replies() {
- return replies;
-}
+    return replies;
+  }
 }

@@ -50,7 +50,10 @@ final class GroupThreads extends ThreadPoolExecutor {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("distfs-raft-late").factory());
 
-  /** The server to which this thread has last sent a request: a task does not say which replicator it wakes. */
+  /**
+   * The server to which this thread has last sent a request: a task does not say which replicator
+   * it wakes.
+   */
   private static final ThreadLocal<@Nullable Endpoint> RECIPIENT = new ThreadLocal<>();
 
   /** Whether this thread is in such a task: what that one starts must wait until it is done. */
@@ -134,7 +137,7 @@ final class GroupThreads extends ThreadPoolExecutor {
     }
     FutureTask<?> inPlace = new FutureTask<>(task, null);
     RECIPIENT.set(null);
-waking.set(true);
+    waking.set(true);
     try {
       inPlace.run();
     } finally {

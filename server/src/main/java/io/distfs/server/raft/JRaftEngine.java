@@ -412,7 +412,8 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return ended.thenAccept(
         status -> {
           if (!status.isOk()) {
-            throw new FsException(Errno.EAGAIN, "the Raft configuration is unchanged: " + status.getErrorMsg());
+            throw new FsException(
+                Errno.EAGAIN, "the Raft configuration is unchanged: " + status.getErrorMsg());
           }
         });
   }

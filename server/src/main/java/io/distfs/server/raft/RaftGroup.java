@@ -37,13 +37,15 @@ public record RaftGroup(Set<ServerId> voters, Set<ServerId> learners) {
   }
 
   /**
-   * The configurations that lead to the target, which is the last. JRaft refuses a change in which a server is a voter on
-   * one side and a learner on the other, so such a server has neither role in between.
+   * The configurations that lead to the target, which is the last. JRaft refuses a change in which
+   * a server is a voter on one side and a learner on the other, so such a server has neither role
+   * in between.
    */
   List<RaftGroup> pathTo(RaftGroup target) {
     Set<ServerId> throughout = new TreeSet<>(target.learners);
     throughout.removeAll(voters);
-    return Stream.of(new RaftGroup(voters, throughout), new RaftGroup(target.voters, throughout), target)
+    return Stream.of(
+            new RaftGroup(voters, throughout), new RaftGroup(target.voters, throughout), target)
         .distinct()
         .filter(stage -> stage.equals(target) || !stage.equals(this))
         .toList();

@@ -3,9 +3,10 @@ package io.distfs.server.raft;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Holds back the followers' responses while JRaft begins a change of voters. JRaft probes a new voter first and only then
- * waits for a response that shows it to be up to date. A promoted learner is up to date already: if its one response came in
- * between, the change would hang until the next log entry. Thread-safe.
+ * Holds back the followers' responses while JRaft begins a change of voters. JRaft probes a new
+ * voter first and only then waits for a response that shows it to be up to date. A promoted learner
+ * is up to date already: if its one response came in between, the change would hang until the next
+ * log entry. Thread-safe.
  */
 final class ReplyGate {
   private volatile CompletableFuture<Void> opened = CompletableFuture.completedFuture(null);

@@ -36,12 +36,12 @@ public final class StoppedMember implements AutoCloseable {
 
   private final RaftFolder folder;
   private final LogStore log;
- private final ConfigurationEntry lastInLog;
+  private final ConfigurationEntry lastInLog;
 
   private StoppedMember(RaftFolder folder, LogStore log, ConfigurationEntry lastInLog) {
     this.folder = folder;
     this.log = log;
-this.lastInLog = lastInLog;
+    this.lastInLog = lastInLog;
   }
 
   /**
@@ -69,19 +69,22 @@ this.lastInLog = lastInLog;
                 + root
                 + " away");
       }
-      return new StoppedMember(folder, log, options.getConfigurationManager().getLastConfiguration());
+      return new StoppedMember(
+          folder, log, options.getConfigurationManager().getLastConfiguration());
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "Raft directory " + root + ": " + e, e);
     }
   }
 
   /**
-   * The voters at the end of the log. A quorum needs a majority of each set: there are two during a change, and none before the
-   * first election or if they cannot be read.
+   * The voters at the end of the log. A quorum needs a majority of each set: there are two during a
+   * change, and none before the first election or if they cannot be read.
    */
   public List<Set<ServerId>> voters(ClusterId cluster) {
     Stream<List<PeerId>> halves =
-        lastInLog.isEmpty() ? votersInSnapshot() : Stream.of(lastInLog.getConf().getPeers(), lastInLog.getOldConf().getPeers());
+        lastInLog.isEmpty()
+            ? votersInSnapshot()
+            : Stream.of(lastInLog.getConf().getPeers(), lastInLog.getOldConf().getPeers());
     return halves.filter(peers -> !peers.isEmpty()).map(new PeerNames(cluster)::servers).toList();
   }
 
@@ -89,13 +92,15 @@ this.lastInLog = lastInLog;
     try {
       Path snapshot = newestSnapshot();
       LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
-      if (snapshot == null || !table.loadFromFile(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
+      if (snapshot == null
+          || !table.loadFromFile(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE).toString())) {
         return Stream.empty();
       }
       return Stream.of(table.getMeta().getPeersList(), table.getMeta().getOldPeersList())
           .map(names -> names.stream().map(PeerId::parsePeer).toList());
     } catch (IOException | RuntimeException e) { // a recovery may not need this snapshot at all
-      LOG.warn("the voters cannot be read from the snapshot in {}: {}", folder.snapshot(), e.toString());
+      LOG.warn(
+          "the voters cannot be read from the snapshot in {}: {}", folder.snapshot(), e.toString());
       return Stream.empty();
     }
   }

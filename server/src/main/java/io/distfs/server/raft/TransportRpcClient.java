@@ -88,7 +88,7 @@ final class TransportRpcClient implements RpcClient {
       long timeoutMillis) {
     ReplyDelivery delivery = new ReplyDelivery(callback, inPlace(endpoint, request));
     GroupThreads.sendingTo(endpoint);
- var _ = engine().replies().pass(send(endpoint, request, timeoutMillis)).whenComplete(delivery);
+    var _ = engine().replies().pass(send(endpoint, request, timeoutMillis)).whenComplete(delivery);
     delivery.sent();
   }
 

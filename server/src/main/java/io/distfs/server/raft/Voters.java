@@ -17,13 +17,18 @@ public interface Voters {
   RaftGroup group();
 
   /**
-   * Changes voters and learners. A new voter first catches up, without a vote. Only one change at a time.
+   * Changes voters and learners. A new voter first catches up, without a vote. Only one change at a
+   * time.
    *
-   * @return completes when the target is in force; or exceptionally FsException EAGAIN if a new voter could not be reached, or
-   *     this server does not lead. A server that was to change its role may then have none
+   * @return completes when the target is in force; or exceptionally FsException EAGAIN if a new
+   *     voter could not be reached, or this server does not lead. A server that was to change its
+   *     role may then have none
    */
   CompletableFuture<Void> reconfigure(RaftGroup target);
 
-  /** Keeps more of the log, for a learner that downloads a snapshot. A successful {@link #reconfigure} ends that too. */
+  /**
+   * Keeps more of the log, for a learner that downloads a snapshot. A successful {@link
+   * #reconfigure} ends that too.
+   */
   void retainLog(boolean isNeeded);
 }

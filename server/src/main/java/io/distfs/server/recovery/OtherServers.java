@@ -58,8 +58,12 @@ public final class OtherServers {
             });
         int responding = others - silent.size();
         Set<ServerId> present = new HashSet<>(Set.of(folder.self().id()));
-        map.servers().stream().filter(server -> !silent.contains(server)).forEach(server -> present.add(server.id()));
-        if (responding > 0 && roster.voters().stream().allMatch(voters -> isMajority(present, voters, roster.out()))) {
+        map.servers().stream()
+            .filter(server -> !silent.contains(server))
+            .forEach(server -> present.add(server.id()));
+        if (responding > 0
+            && roster.voters().stream()
+                .allMatch(voters -> isMajority(present, voters, roster.out()))) {
           throw quorum("%d of the %d other servers respond".formatted(responding, others));
         }
       }
@@ -68,9 +72,12 @@ public final class OtherServers {
   }
 
   /** An absent voter that is out may have lost its vote after the end of this server's log. */
-  private static boolean isMajority(Set<ServerId> present, Set<ServerId> voters, Set<ServerId> out) {
-    long remaining = voters.stream().filter(id -> present.contains(id) || !out.contains(id)).count();
-    return 2 * voters.stream().filter(present::contains).count() > Math.max(Math.min(VOTERS_MIN, voters.size()), remaining);
+  private static boolean isMajority(
+      Set<ServerId> present, Set<ServerId> voters, Set<ServerId> out) {
+    long remaining =
+        voters.stream().filter(id -> present.contains(id) || !out.contains(id)).count();
+    return 2 * voters.stream().filter(present::contains).count()
+        > Math.max(Math.min(VOTERS_MIN, voters.size()), remaining);
   }
 
   private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {

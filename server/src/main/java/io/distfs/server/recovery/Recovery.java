@@ -149,7 +149,8 @@ public final class Recovery {
               map.servers().stream()
                   .map(ServerInfo::id)
                   .filter(id -> state.serverStates().of(id).out())
-                  .collect(Collectors.toSet()), voters(map));
+                  .collect(Collectors.toSet()),
+              voters(map));
         });
   }
 
@@ -157,7 +158,9 @@ public final class Recovery {
   private List<Set<ServerId>> voters(ClusterMap map) {
     try (StoppedMember member = StoppedMember.open(layout.raft())) {
       List<Set<ServerId>> logged = member == null ? List.of() : member.voters(map.cluster());
-      return logged.isEmpty() ? List.of(map.servers().stream().map(ServerInfo::id).collect(Collectors.toSet())) : logged;
+      return logged.isEmpty()
+          ? List.of(map.servers().stream().map(ServerInfo::id).collect(Collectors.toSet()))
+          : logged;
     }
   }
 

@@ -28,6 +28,9 @@ final class RepairPlanner {
    */
   static final int FILL_MAX_URGENT = 95;
 
+  /** One new, empty server must not limit the speed of healing. */
+  private static final int HEAL_TARGETS_MIN = 4;
+
   private static final Comparator<Node> BY_FILL = Comparator.comparingDouble(Node::fillPercent);
 
   private final BlockRow row;
@@ -92,7 +95,12 @@ final class RepairPlanner {
             ? List.of()
             : listed.stream().filter(node -> !good.contains(node)).limit(1).toList();
     int fillMax = good.size() <= 1 || replaced.isEmpty() ? FILL_MAX_URGENT : FILL_MAX;
-    return target(good, fillMax).map(node -> action(priority, List.of(node), replaced));
+    List<Node> candidates = candidates(good, fillMax);
+    return onRing(
+            good.size() <= 1
+                ? candidates
+                : emptiest(candidates, Topology.SPREAD_START, HEAL_TARGETS_MIN))
+        .map(node -> action(priority, List.of(node), replaced));
   }
 
   private Optional<Action> drain(List<Node> staying) {
@@ -100,13 +108,26 @@ final class RepairPlanner {
         listed.stream()
             .filter(node -> !good.contains(node) && node.isWritable() && canOrder(node))
             .findFirst();
-    List<Node> draining = good.stream().filter(node -> !staying.contains(node)).limit(1).toList();
+    List<Node> draining = good.stream().filter(node -> !staying.contains(node)).toList();
     return damaged
         .map(node -> action(Priority.DRAIN, List.of(node), List.of()))
         .or(
             () ->
-                target(staying, FILL_MAX)
-                    .map(node -> action(Priority.DRAIN, List.of(node), draining)));
+                moveTarget(staying)
+                    .map(
+                        node ->
+                            action(
+                                Priority.DRAIN,
+                                List.of(node),
+                                List.of(replacedBy(node, draining)))));
+  }
+
+  /**
+   * The replica in the target's own domain goes first, or the block would be in one domain fewer
+   * until the next move.
+   */
+  private static Node replacedBy(Node target, List<Node> draining) {
+    return draining.stream().filter(target::failsWith).findFirst().orElse(draining.getFirst());
   }
 
   private Optional<Action> trim(List<Node> staying) {
@@ -135,7 +156,7 @@ final class RepairPlanner {
         .filter(_ -> !cluster.any(Node::isSilent))
         .flatMap(
             from ->
-                target(good, FILL_MAX)
+                moveTarget(good)
                     .filter(to -> !sharesDomain(to, good))
                     .map(to -> action(Priority.DOMAIN, List.of(to), List.of(from))));
   }
@@ -172,19 +193,40 @@ final class RepairPlanner {
     return !sharesDomain(to, good) || sharesDomain(from, good) || to.failsWith(from);
   }
 
+  private Optional<Node> moveTarget(List<Node> others) {
+    return onRing(emptiest(candidates(others, FILL_MAX), Topology.SPREAD_STOP, 1));
+  }
+
   /**
-   * The first server on the ring that can take a replica, outside the others' domains if possible.
+   * The servers within so many points of the lowest fill level: what goes to a fuller one, a
+   * rebalance copies again.
    */
-  private Optional<Node> target(List<Node> others, int fillMax) {
-    List<ServerId> able = cluster.servers(node -> canTake(node, fillMax));
-    if (able.isEmpty() || listed.stream().noneMatch(Node::isAvailable)) {
-      return Optional.empty();
+  private static List<Node> emptiest(List<Node> nodes, int points, int countMin) {
+    List<Node> sorted = nodes.stream().sorted(BY_FILL).toList();
+    long near =
+        sorted.stream()
+            .filter(node -> node.fillPercent() <= sorted.getFirst().fillPercent() + points)
+            .count();
+    return sorted.stream().limit(Math.max(near, countMin)).toList();
+  }
+
+  /** The servers that can take a replica, outside the others' domains if possible. */
+  private List<Node> candidates(List<Node> others, int fillMax) {
+    if (listed.stream().noneMatch(Node::isAvailable)) {
+      return List.of();
     }
-    List<ServerId> apart =
-        cluster.servers(node -> able.contains(node.id()) && !sharesDomain(node, others));
-    List<ServerId> choice = apart.isEmpty() ? able : apart;
-    return Optional.ofNullable(
-        cluster.node(cluster.ring().replicas(row.block(), 1, choice::contains).getFirst()));
+    List<Node> able = cluster.nodes().stream().filter(node -> canTake(node, fillMax)).toList();
+    List<Node> apart = able.stream().filter(node -> !sharesDomain(node, others)).toList();
+    return apart.isEmpty() ? able : apart;
+  }
+
+  /** The first of these servers on the ring. */
+  private Optional<Node> onRing(List<Node> candidates) {
+    List<ServerId> ids = candidates.stream().map(Node::id).toList();
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(
+            cluster.node(cluster.ring().replicas(row.block(), 1, ids::contains).getFirst()));
   }
 
   private boolean canTake(Node node, int fillMax) {

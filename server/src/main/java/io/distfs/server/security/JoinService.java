@@ -206,7 +206,9 @@ public final class JoinService {
     return new FsException(
         Errno.EMLINK,
         "there are %d servers, which is the maximum%s; '--replace N' replaces one"
-            .formatted(MemberChange.serversMax(level), level < FeatureLevel.LEARNERS ? " until 'distfs upgrade' has run" : ""));
+            .formatted(
+                MemberChange.serversMax(level),
+                level < FeatureLevel.LEARNERS ? " until 'distfs upgrade' has run" : ""));
   }
 
   private static MemberChange change(Newcomer newcomer) {

@@ -48,14 +48,21 @@ class GroupPlannerTest {
     Cluster(int seed, int servers) {
       random = new Random(seed);
       domains = 1 + seed % 8;
-      Stream.generate(this::newServer).limit(servers).forEach(server -> seated.put(server.id(), server));
+      Stream.generate(this::newServer)
+          .limit(servers)
+          .forEach(server -> seated.put(server.id(), server));
       group = new RaftGroup(alive, Set.of());
     }
 
     private ServerInfo newServer() {
       ServerId id = new ServerId(++newest);
       alive.add(id);
-      return new ServerInfo(id, new UUID(0, newest), new HostPort("host" + id, 7400), 100, "rack" + random.nextInt(domains));
+      return new ServerInfo(
+          id,
+          new UUID(0, newest),
+          new HostPort("host" + id, 7400),
+          100,
+          "rack" + random.nextInt(domains));
     }
 
     void join(@Nullable ServerId replaces) {
@@ -81,22 +88,36 @@ class GroupPlannerTest {
           alive.remove(server);
           join(server);
         }
-        default -> IntStream.range(0, Math.min(random.nextInt(1, 4), 32 - seated.size())).forEach(_ -> join(null));
+        default ->
+            IntStream.range(0, Math.min(random.nextInt(1, 4), 32 - seated.size()))
+                .forEach(_ -> join(null));
       }
     }
 
     void settle() {
       for (int steps = 0; steps < STEPS_MAX; steps++) {
-        ClusterMap map = new ClusterMap(new ClusterId(new UUID(1, 1)), 1, Timestamp.EPOCH, 3, List.copyOf(seated.values()));
+        ClusterMap map =
+            new ClusterMap(
+                new ClusterId(new UUID(1, 1)), 1, Timestamp.EPOCH, 3, List.copyOf(seated.values()));
         Members members = new Members(newest, waiting, false, 0);
         List<Members.Waiting> answering =
             Membership.candidates(map, members, group.servers()).stream()
-                .filter(each -> alive.contains(each.server().id()) && !states.of(each.server().id()).leaving())
+                .filter(
+                    each ->
+                        alive.contains(each.server().id())
+                            && !states.of(each.server().id()).leaving())
                 .toList();
         Set<ServerId> ready = new TreeSet<>(group.servers());
         ready.removeIf(id -> !alive.contains(id) || !seated.containsKey(id));
         GroupPlanner planner =
-            new GroupPlanner(map, members, states, group, level, new GroupPlanner.Contacts(alive, ready, answering, catchesUp ? group.servers() : Set.of()));
+            new GroupPlanner(
+                map,
+                members,
+                states,
+                group,
+                level,
+                new GroupPlanner.Contacts(
+                    alive, ready, answering, catchesUp ? group.servers() : Set.of()));
         Membership.Step step = planner.next(LEADER);
         if (step == null) {
           return;
@@ -109,13 +130,19 @@ class GroupPlannerTest {
     private void take(Membership.Step step, GroupPlanner planner) {
       switch (step) {
         case Membership.Step.Vote vote -> reconfigure(planner.withVoters(vote.voters()));
-        case Membership.Step.MoveVote move -> planner.stages(move).stream().limit(random.nextInt(1, 3)).forEach(this::reconfigure);
-        case Membership.Step.Learn learn -> reconfigure(new RaftGroup(group.voters(), learn.learners()));
+        case Membership.Step.MoveVote move ->
+            planner.stages(move).stream().limit(random.nextInt(1, 3)).forEach(this::reconfigure);
+        case Membership.Step.Learn learn ->
+            reconfigure(new RaftGroup(group.voters(), learn.learners()));
         case Membership.Step.Retire retire -> remove(retire.server());
         case Membership.Step.HandOver _ -> throw new AssertionError("the leader is not leaving");
         case Membership.Step.Seat(ServerId id) -> {
           assertThat(group.servers()).contains(id);
-          Members.Waiting newcomer = waiting.stream().filter(each -> each.server().id().equals(id)).findAny().orElseThrow();
+          Members.Waiting newcomer =
+              waiting.stream()
+                  .filter(each -> each.server().id().equals(id))
+                  .findAny()
+                  .orElseThrow();
           waiting.remove(newcomer);
           Optional.ofNullable(newcomer.replaces()).ifPresent(this::remove);
           seated.put(id, newcomer.server());
@@ -132,16 +159,23 @@ class GroupPlannerTest {
 
     /** An interrupted change leaves the servers that were to change their roles with none. */
     private void reconfigure(RaftGroup target) {
-      assertThat(target.voters()).contains(LEADER).hasSizeLessThanOrEqualTo(Math.max(7, group.voters().size()));
+      assertThat(target.voters())
+          .contains(LEADER)
+          .hasSizeLessThanOrEqualTo(Math.max(7, group.voters().size()));
       assertThat(target.hasQuorum(alive)).isTrue();
       Set<ServerId> unchanged = new TreeSet<>(target.learners());
       unchanged.retainAll(group.learners());
-      group = random.nextInt(4) > 0 ? target : new RaftGroup((random.nextBoolean() ? group : target).voters(), unchanged);
+      group =
+          random.nextInt(4) > 0
+              ? target
+              : new RaftGroup((random.nextBoolean() ? group : target).voters(), unchanged);
     }
 
     long votersBeside(ServerId server) {
       String domain = Objects.requireNonNull(seated.get(server)).failureDomain();
-      return seated.values().stream().filter(each -> group.voters().contains(each.id()) && each.failureDomain().equals(domain)).count();
+      return seated.values().stream()
+          .filter(each -> group.voters().contains(each.id()) && each.failureDomain().equals(domain))
+          .count();
     }
   }
 
@@ -156,10 +190,19 @@ class GroupPlannerTest {
 
         RaftGroup group = cluster.group;
         assertThat(cluster.waiting).as("seed %d", seed).isEmpty();
-        assertThat(group.servers()).as("seed %d", seed).containsAll(cluster.alive).isSubsetOf(cluster.seated.keySet());
-        assertThat(group.voters()).as("seed %d", seed).filteredOn(cluster.alive::contains).hasSize(Math.min(7, cluster.alive.size()));
+        assertThat(group.servers())
+            .as("seed %d", seed)
+            .containsAll(cluster.alive)
+            .isSubsetOf(cluster.seated.keySet());
+        assertThat(group.voters())
+            .as("seed %d", seed)
+            .filteredOn(cluster.alive::contains)
+            .hasSize(Math.min(7, cluster.alive.size()));
         long most = group.voters().stream().mapToLong(cluster::votersBeside).max().orElseThrow();
-        assertThat(group.learners()).as("seed %d", seed).isSubsetOf(cluster.alive).allMatch(id -> cluster.votersBeside(id) >= most - 1);
+        assertThat(group.learners())
+            .as("seed %d", seed)
+            .isSubsetOf(cluster.alive)
+            .allMatch(id -> cluster.votersBeside(id) >= most - 1);
       }
     }
   }

@@ -35,11 +35,11 @@ final class Group implements AutoCloseable {
   private final Map<ServerId, Member> members = new HashMap<>();
 
   Group(Path folder) {
- this(folder, SERVERS);
-}
+    this(folder, SERVERS);
+  }
 
- Group(Path folder, int servers) {
- map = TestMaps.of(servers);
+  Group(Path folder, int servers) {
+    map = TestMaps.of(servers);
     this.folder = folder;
     map.servers().forEach(server -> start(server.id()));
   }
@@ -85,10 +85,10 @@ final class Group implements AutoCloseable {
   }
 
   ClusterId cluster() {
-return map.cluster();
-}
+    return map.cluster();
+  }
 
-Member member(ServerId id) {
+  Member member(ServerId id) {
     return Objects.requireNonNull(members.get(id));
   }
 

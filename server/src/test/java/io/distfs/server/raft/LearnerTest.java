@@ -41,7 +41,8 @@ class LearnerTest {
     group.purgeLogs();
     group.stop(demoted);
     try (StoppedMember stopped = StoppedMember.open(folder.resolve("server-" + demoted.id()))) {
-      assertThat(Objects.requireNonNull(stopped).voters(group.cluster())).containsExactly(three.voters());
+      assertThat(Objects.requireNonNull(stopped).voters(group.cluster()))
+          .containsExactly(three.voters());
     }
     learner = group.start(demoted.id());
     assertThat(learner.engine().group()).isEqualTo(three);
@@ -60,7 +61,8 @@ class LearnerTest {
     group.add(group.members(), "promoted");
     group.awaitSame(group.leader(), group.members());
     Member leader = group.leader();
-    List<Member> behind = group.others(leader).stream().filter(member -> member != learner).toList();
+    List<Member> behind =
+        group.others(leader).stream().filter(member -> member != learner).toList();
     behind.forEach(member -> member.cut(true));
     long end = learner.engine().logEnd();
     CompletableFuture<Object> last = leader.propose("on the leader and the former learner only");
@@ -78,28 +80,35 @@ class LearnerTest {
     Member leader = group.leader();
     group.others(leader).stream().filter(member -> member != learner).forEach(group::stop);
 
-    assertThat(leader.propose("lost")).failsWithin(Group.ELECTION_MAX).withThrowableOfType(ExecutionException.class);
+    assertThat(leader.propose("lost"))
+        .failsWithin(Group.ELECTION_MAX)
+        .withThrowableOfType(ExecutionException.class);
     soon(() -> learner.engine().leader() == null);
     assertThat(learner.state().words()).doesNotContain("lost");
   }
 
   /**
-   * A promotion is three entries: the learner is removed, the joint configuration, the new one. The leader dies when the voters
-   * and the learner have received so many of them.
+   * A promotion is three entries: the learner is removed, the joint configuration, the new one. The
+   * leader dies when the voters and the learner have received so many of them.
    */
   @ParameterizedTest
-  @CsvSource({"0,1", "1,0", "1,1", "1,2",  "2,2", "2,3", "3,2", "3,3"})
+  @CsvSource({"0,1", "1,0", "1,1", "1,2", "2,2", "2,3", "3,2", "3,3"})
   @Tag("full")
   void nextLeaderCompletesAPromotion(int atVoters, int atLearner) throws Exception {
     Member leader = group.leader();
     long before = leader.engine().logEnd();
     Map<Member, Long> limits = new HashMap<>();
-    group.others(leader).forEach(member -> limits.put(member, before + (member == learner ? atLearner : atVoters)));
+    group
+        .others(leader)
+        .forEach(member -> limits.put(member, before + (member == learner ? atLearner : atVoters)));
     limits.forEach((member, limit) -> member.deafWhen(() -> member.engine().logEnd() >= limit));
     RaftGroup promoted = new RaftGroup(all, Set.of());
     CompletableFuture<Void> change = leader.engine().reconfigure(promoted);
-    soon(() -> change.isCompletedExceptionally() || limits.entrySet().stream().allMatch(each -> each.getKey().engine().logEnd() >= each.getValue()));
-    
+    soon(
+        () ->
+            change.isCompletedExceptionally()
+                || limits.entrySet().stream()
+                    .allMatch(each -> each.getKey().engine().logEnd() >= each.getValue()));
 
     kill(leader);
     reconfigure(promoted);

@@ -28,7 +28,7 @@ final class Member implements AutoCloseable {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final AtomicInteger filePieces = new AtomicInteger();
   private volatile boolean cut;
- private volatile BooleanSupplier deafWhen = () -> false;
+  private volatile BooleanSupplier deafWhen = () -> false;
 
   private Member(RaftSettings settings, ToyState state, HostPort address) {
     this.id = settings.self();
@@ -48,7 +48,8 @@ final class Member implements AutoCloseable {
                       == RaftMessage.GET_FILE.number()) {
                     filePieces.incrementAndGet();
                   }
-                  if (cut || deafWhen.getAsBoolean()) { request.payload().close();
+                  if (cut || deafWhen.getAsBoolean()) {
+                    request.payload().close();
                   } else {
                     engine.requests().handle(request, responder);
                   }

@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -61,6 +62,9 @@ final class SimulatedCluster implements RepairSnapshot {
   /** Orders for which this holds fail. */
   BiPredicate<ServerId, BlockId> failing = (_, _) -> false;
 
+  /** Sees each row before and after a change. */
+  BiConsumer<BlockRow, BlockRow> onChange = (_, _) -> {};
+
   boolean ordersHang;
   int level = Level.HIGHEST;
   long rowsRead;
@@ -83,6 +87,7 @@ final class SimulatedCluster implements RepairSnapshot {
   /** One fake server; sizes are in blocks. */
   static final class Server {
     String domain = "";
+    int weight = 100;
     long capacity;
     long stored;
     boolean running = true;
@@ -242,6 +247,7 @@ final class SimulatedCluster implements RepairSnapshot {
   }
 
   private void put(BlockRow row) {
+    onChange.accept(rowOf(row.block().value()), row);
     List<ServerId> before = rowOf(row.block().value()).info().servers();
     row.info().servers().stream()
         .filter(id -> !before.contains(id))
@@ -302,7 +308,9 @@ final class SimulatedCluster implements RepairSnapshot {
     List<ServerInfo> infos = new ArrayList<>();
     servers.forEach(
         (id, server) ->
-            infos.add(new ServerInfo(id, new UUID(0, id.value()), ADDRESS, 100, server.domain)));
+            infos.add(
+                new ServerInfo(
+                    id, new UUID(0, id.value()), ADDRESS, server.weight, server.domain)));
     return new ClusterMap(new ClusterId(new UUID(1, 1)), epoch, Timestamp.EPOCH, replicas, infos);
   }
 

@@ -66,7 +66,7 @@ public final class Health {
       state.map().servers().forEach(server -> health.server(server.id()));
       state.local().waiting().forEach(health::waiting);
       health.quorum();
-health.blocks();
+      health.blocks();
       health.space();
       health.versions();
       observed.servers().forEach(health::vitals);
@@ -100,15 +100,20 @@ health.blocks();
         HealthCode.NO_LEADER,
         (state.leader() == null ? "no leader" : "the leader does not respond")
             + (silent.isEmpty() ? "" : "; no response from " + silent)
-            + (observed.voters().isEmpty() || observed.voters().size() >= state.map().servers().size()
+            + (observed.voters().isEmpty()
+                    || observed.voters().size() >= state.map().servers().size()
                 ? ""
                 : "; the voters are servers " + ids(observed.voters().stream())));
   }
 
   private void quorum() {
-    List<ServerStatus> voters = state.local().servers().stream().filter(ServerStatus::voter).toList();
-    List<ServerId> down = voters.stream().filter(voter -> !voter.isUp()).map(ServerStatus::server).toList();
-    if (state.local().servers().size() > SMALL_CLUSTER_SERVERS && !down.isEmpty() && 2 * (down.size() + 1) >= voters.size()) {
+    List<ServerStatus> voters =
+        state.local().servers().stream().filter(ServerStatus::voter).toList();
+    List<ServerId> down =
+        voters.stream().filter(voter -> !voter.isUp()).map(ServerStatus::server).toList();
+    if (state.local().servers().size() > SMALL_CLUSTER_SERVERS
+        && !down.isEmpty()
+        && 2 * (down.size() + 1) >= voters.size()) {
       add(
           HealthCode.QUORUM_AT_RISK,
           "only %d of %d voters are up, so the next failure of one stops the cluster (down: server %s)"

@@ -1,7 +1,5 @@
 package io.distfs.shared.health;
 
-
-
 /** What can be wrong with a cluster. Alerts depend on the names, so none is ever renamed. */
 public enum HealthCode {
   NO_LEADER(

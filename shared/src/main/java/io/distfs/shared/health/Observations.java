@@ -16,7 +16,8 @@ import java.util.Set;
  */
 public record Observations(
     List<Polled> servers,
-    Set<ServerId> unreachable, Set<ServerId> voters,
+    Set<ServerId> unreachable,
+    Set<ServerId> voters,
     Duration repairIdle,
     long totalBytes,
     long freeBytes) {

@@ -48,7 +48,7 @@ class HealthTest {
   private Vitals vitals = new Vitals(12_000, 0, false, false);
   private List<AwaitedMount> awaited = List.of();
   private List<WaitingServer> waiting = List.of();
- private List<ServerStatus> statuses = nineServers(Set.of(6, 7, 8, 9));
+  private List<ServerStatus> statuses = nineServers(Set.of(6, 7, 8, 9));
   private Activity activity = new Activity("scrub", "reading", 1, 1, false);
 
   private static ServerReport report(ServerId server, boolean diskFull) {
@@ -57,7 +57,12 @@ class HealthTest {
 
   private static List<ServerStatus> nineServers(Set<Integer> silent) {
     return IntStream.rangeClosed(1, 9)
-        .mapToObj(id -> new ServerStatus(new ServerId(id), silent.contains(id) ? ServerStatus.State.SILENT : ServerStatus.State.UP, id <= 7))
+        .mapToObj(
+            id ->
+                new ServerStatus(
+                    new ServerId(id),
+                    silent.contains(id) ? ServerStatus.State.SILENT : ServerStatus.State.UP,
+                    id <= 7))
         .toList();
   }
 
@@ -83,7 +88,8 @@ class HealthTest {
         List.of(activity),
         new Observations(
             List.of(new Observations.Polled(TWO, vitals, 5_000, 10_000)),
-            Set.of(TWO), Set.of(TWO),
+            Set.of(TWO),
+            Set.of(TWO),
             repairIdle,
             1000,
             freeBytes));
@@ -99,7 +105,7 @@ class HealthTest {
       case REPAIR_STALLED -> activity = new Activity("repair", "no target", 0, -1, true);
       case SERVER_DOWN -> ageMillis++;
       case QUORUM_AT_RISK -> statuses = nineServers(Set.of(5, 6, 7));
-case SERVER_STARTING -> second = second.withOpening(true);
+      case SERVER_STARTING -> second = second.withOpening(true);
       case SPACE_LOW -> freeBytes--;
       case SPACE_FULL -> freeBytes = 19;
       case METADATA_DISK_FULL -> second = report(TWO, true);

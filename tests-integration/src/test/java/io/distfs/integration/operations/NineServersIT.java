@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three servers in three racks grow to nine, lose four voters, and shrink to three, while two mounts write. */
+/**
+ * Three servers in three racks grow to nine, lose four voters, and shrink to three, while two
+ * mounts write.
+ */
 @Tag("full")
 final class NineServersIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -61,8 +64,10 @@ final class NineServersIT {
     running.put(1, cluster.begin(install(1)));
     growTo(3);
     SteadyWriter current = new SteadyWriter(cluster.mount(any(), SERVERS), "current");
-    SteadyWriter old = new SteadyWriter(withReleasedBuild(() -> cluster.mount(any(), SERVERS + 1)), "old");
-    try (current; old) {
+    SteadyWriter old =
+        new SteadyWriter(withReleasedBuild(() -> cluster.mount(any(), SERVERS + 1)), "old");
+    try (current;
+        old) {
       Runnable progress = () -> List.of(current, old).forEach(SteadyWriter::awaitProgress);
       progress.run();
       growTo(SERVERS);
@@ -124,7 +129,12 @@ final class NineServersIT {
     leader.process().kill();
     soon(() -> assertThat(running).containsKey(leader()));
     cluster.distfs(any(), "heal", "--wait");
-    soon(() -> assertThat(voters()).hasSize(voters).filteredOn(running::containsKey).hasSize(Math.min(voters, running.size())));
+    soon(
+        () ->
+            assertThat(voters())
+                .hasSize(voters)
+                .filteredOn(running::containsKey)
+                .hasSize(Math.min(voters, running.size())));
     return leader;
   }
 
@@ -133,19 +143,29 @@ final class NineServersIT {
     cluster.distfs(any(), "servers", "drain", Integer.toString(id), "--wait");
     cluster.distfs(any(), "servers", "remove", Integer.toString(id));
     assertThat(server.process().awaitEnd()).isEqualTo(7);
-    soon(() -> assertThat(voters()).hasSize(Math.min(7, running.size())).isSubsetOf(running.keySet()));
+    soon(
+        () ->
+            assertThat(voters()).hasSize(Math.min(7, running.size())).isSubsetOf(running.keySet()));
   }
 
   private void awaitSevenVotersOverThreeRacks() {
     awaitAllUp();
     soon(
         () ->
-            assertThat(voters().stream().collect(Collectors.groupingBy(id -> RACKS.charAt(id - 1), Collectors.counting())).values())
+            assertThat(
+                    voters().stream()
+                        .collect(
+                            Collectors.groupingBy(
+                                id -> RACKS.charAt(id - 1), Collectors.counting()))
+                        .values())
                 .containsExactlyInAnyOrder(3L, 2L, 2L));
   }
 
   private void awaitAllUp() {
-    soon(() -> assertThat(ids(server -> server.path("state").asText().equals("up"))).hasSameElementsAs(running.keySet()));
+    soon(
+        () ->
+            assertThat(ids(server -> server.path("state").asText().equals("up")))
+                .hasSameElementsAs(running.keySet()));
   }
 
   private <T> T withReleasedBuild(Supplier<T> command) {
@@ -175,7 +195,9 @@ final class NineServersIT {
 
   private List<Integer> ids(Predicate<JsonNode> condition) {
     try {
-      return Stream.of(new ObjectMapper().readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
+      return Stream.of(
+              new ObjectMapper()
+                  .readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
           .filter(condition)
           .map(server -> server.path("id").asInt())
           .toList();
@@ -185,6 +207,10 @@ final class NineServersIT {
   }
 
   private static void soon(Runnable assertion) {
-    await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(3)).untilAsserted(assertion::run);
+    await()
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(3))
+        .untilAsserted(assertion::run);
   }
 }
