@@ -75,12 +75,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    if (gate != null) {
-      return;
-    }
     ChannelConfig config = context.channel().config();
     config.setRecvByteBufAllocator(
-        new InPlaceReceive(config.getRecvByteBufAllocator(), this::longRest));
+        gate != null
+            ? SocketOptions.tlsReceiveBuffers()
+            : new InPlaceReceive(config.getRecvByteBufAllocator(), this::longRest));
   }
 
   @Override

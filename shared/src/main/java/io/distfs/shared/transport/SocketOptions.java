@@ -5,8 +5,10 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Socket options both ends use. */
@@ -26,14 +28,17 @@ final class SocketOptions {
   /** Small messages by the dozen; of a long payload only what comes with its header is copied. */
   private static final int RECEIVE_BYTES_MAX = 32 << 10;
 
+  /** TLS cannot receive in place, so only larger reads save system calls. */
+  private static final int TLS_RECEIVE_BYTES_MAX = 256 << 10;
+
   private static final int UNWRITABLE_ABOVE_BYTES = 16 << 20;
   private static final int WRITABLE_BELOW_BYTES = 8 << 20;
 
   private static final int PAYLOAD_ALIGNMENT_BYTES = 4096;
 
   /**
-   * Arenas of 4 MiB chunks, which are kept. Netty's default allocator gives the chunks of buffers
-   * as large as a block piece back at once, and every new one is zeroed first.
+   * Arenas of 4 MiB chunks. Netty's default allocator gives the chunks of buffers as large as a
+   * block piece back at once, and every new one is zeroed first.
    */
   private static final PooledByteBufAllocator BUFFERS = buffers(0);
 
@@ -46,6 +51,10 @@ final class SocketOptions {
           ? buffers(PAYLOAD_ALIGNMENT_BYTES)
           : BUFFERS;
 
+  /** For the chunks of uploads and the spans of reads: up to 16 MiB each. */
+  private static final List<PayloadPool> KEPT =
+      List.of(new PayloadPool(PAYLOADS, 512 << 10, 32), new PayloadPool(PAYLOADS, 1 << 20, 16));
+
   private SocketOptions() {}
 
   /**
@@ -54,15 +63,23 @@ final class SocketOptions {
    * allocator that aligns gives more than was asked for.
    */
   static ByteBuf payload(int bytes) {
+    for (PayloadPool pool : KEPT) {
+      ByteBuf kept = pool.take(bytes);
+      if (kept != null) {
+        return kept;
+      }
+    }
     boolean aligned = bytes <= PAYLOADS.metric().chunkSize();
     return (aligned ? PAYLOADS : BUFFERS).directBuffer(bytes, bytes);
   }
 
   static long usedBytes() {
-    return Stream.of(BUFFERS, PAYLOADS)
-        .distinct()
-        .mapToLong(PooledByteBufAllocator::pinnedDirectMemory)
-        .sum();
+    long pinned =
+        Stream.of(BUFFERS, PAYLOADS)
+            .distinct()
+            .mapToLong(PooledByteBufAllocator::pinnedDirectMemory)
+            .sum();
+    return Math.max(0, pinned - KEPT.stream().mapToLong(PayloadPool::idleBytes).sum());
   }
 
   static long pooledBytes() {
@@ -83,6 +100,11 @@ final class SocketOptions {
         PooledByteBufAllocator.defaultNormalCacheSize(),
         false,
         alignmentBytes);
+  }
+
+  static RecvByteBufAllocator tlsReceiveBuffers() {
+    return new AdaptiveRecvByteBufAllocator(
+        RECEIVE_BYTES_MIN, RECEIVE_BYTES_FIRST, TLS_RECEIVE_BYTES_MAX);
   }
 
   static void apply(Channel channel, boolean epoll) {
