@@ -46,6 +46,11 @@ public final class LeasedKernel implements AutoCloseable {
    */
   private static final Duration WRITE_BACK_MAX = Duration.ofSeconds(1);
 
+  private static final Duration INVALIDATION_MAX = Duration.ofSeconds(60);
+
+  /** A file up to this size is cheap to read again, so that any read of it can update atime. */
+  private static final long REREAD_BYTES_MAX = 1 << 20;
+
   private final Vfs vfs;
   private final FuseSettings settings;
   private final Invalidation kernel;
@@ -54,6 +59,7 @@ public final class LeasedKernel implements AutoCloseable {
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
   private final ExecutorService threads = NotificationPool.create("fuse-recall");
   private final ConcurrentMap<InodeId, Recalls> recalls = new ConcurrentHashMap<>();
+  private final ConcurrentMap<InodeId, Integer> openHandles = new ConcurrentHashMap<>();
 
   /** The recalls in progress for one file, and whether they made the kernel write pages back. */
   private record Recalls(int count, boolean wroteBack) {}
@@ -86,10 +92,53 @@ public final class LeasedKernel implements AutoCloseable {
   }
 
   /**
+   * Counts a handle until {@link #released}. Called before the open checks its lease: a recall
+   * drops the lease first and looks at the handles then, so one of the two notices the other.
+   */
+  public void opened(InodeId inode) {
+    openHandles.merge(inode, 1, Integer::sum);
+  }
+
+  /** The kernel has released a handle, with all its mappings, or never received it. */
+  public void released(InodeId inode) {
+    openHandles.computeIfPresent(inode, (_, count) -> count == 1 ? null : count - 1);
+  }
+
+  /**
+   * Whether an open of unchanged content may keep the cached pages. They need a lease, and a read
+   * that updates atime has to reach the mount: for that a large file loses its first and last page.
+   */
+  public boolean keepPages(Vfs.OpenFile file, long size, long sinceNanos) {
+    InodeId inode = file.inode();
+    if (vfs.awaitsRead(file)) {
+      if (size <= REREAD_BYTES_MAX) {
+        return false;
+      }
+      try {
+        pages.drop(inode, 0, 1);
+        pages.drop(inode, size - 1, size);
+      } catch (FsException e) {
+        LOG.debug("the open invalidates all pages instead: {}", e.getMessage());
+        return false;
+      }
+    }
+    return vfs.mayKeepContent(inode, sinceNanos);
+  }
+
+  /**
    * As {@link io.distfs.client.vfs.InvalidationListener#recalled}. ETIMEDOUT if the kernel may
    * still have old pages.
    */
   long recalled(InodeId inode) {
+    if (!openHandles.containsKey(inode)) {
+      // The pages are unreachable until the next open, which compares the content version.
+      var _ =
+          Waiting.on(
+              dropSoon(inode, Invalidation.ATTRIBUTES_ONLY, 0),
+              INVALIDATION_MAX,
+              "invalidating attributes");
+      return told.waitNanos(inode);
+    }
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
     try {

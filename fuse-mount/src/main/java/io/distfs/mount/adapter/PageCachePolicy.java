@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * danger while somebody writes, see {@link WritesUnderWay}.
  */
 public final class PageCachePolicy {
-  /** Files remembered; one that is forgotten is read again. About 100 bytes each. */
-  private static final int FILES_MAX = 65_536;
+  private static final int ENTRY_BYTES = 128;
+
+  /** Files remembered, in a sixteenth of the heap; one that is forgotten is read again. */
+  private static final long FILES_MAX = Runtime.getRuntime().maxMemory() / 16 / ENTRY_BYTES;
 
   /** Longer than a write takes from the page cache to this process. */
   private static final long LATELY_NANOS = 1_000_000_000;

@@ -195,6 +195,7 @@ final class FileOperations {
   /** Gives the kernel a handle of an open file; what it does not take is released at once. */
   private void handOut(OpenFile file, int flags, OpenAnswer answer) {
     long handle = files.add(file);
+    leased.opened(file.inode());
     if (writesUncached(file)) {
       uncached.opened(file.inode());
     }
@@ -215,9 +216,7 @@ final class FileOperations {
       }
       boolean sameContent = pageCache.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
       Opened opened = new Opened(attributes, sameContent);
-      // Pages nobody would take back must go. A read that is to move the time of access has to be
-      // seen here.
-      if (opened.sameContent && vfs.mayKeepContent(file.inode(), begun) && !vfs.awaitsRead(file)) {
+      if (opened.sameContent && leased.keepPages(file, attributes.size(), begun)) {
         bits |= Replies.FOPEN_KEEP_CACHE;
       }
       taken = answer.send(handle, opened, bits);
@@ -231,6 +230,7 @@ final class FileOperations {
 
   private void release(long handle) {
     OpenFile file = files.remove(handle);
+    leased.released(file.inode());
     if (writesUncached(file)) {
       uncached.released(file.inode());
     }

@@ -119,22 +119,27 @@ final class FileOperations {
   /** Gives the kernel a handle of an open file; what it does not take is released at once. */
   private void handOut(OpenFile file, long fileInfo, OpenAnswer answer) {
     long handle = files.add(file);
+    leased.opened(file.inode());
     boolean taken = false;
     long begun = System.nanoTime();
     try {
       Attributes attributes = vfs.getAttributes(file.inode());
-      // A read that is to move the time of access has to be seen here.
       boolean sameContent = pageCache.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
-      boolean keep =
-          sameContent && vfs.mayKeepContent(file.inode(), begun) && !vfs.awaitsRead(file);
+      boolean keep = sameContent && leased.keepPages(file, attributes.size(), begun);
       FileInfoLayout.write(fileInfo, handle, pageCache.bypassed(), keep);
       taken = answer.send(attributes, sameContent);
     } finally {
       if (!taken) {
         pageCache.notOpened(handle, file.inode());
-        vfs.release(files.remove(handle));
+        releaseHandle(handle);
       }
     }
+  }
+
+  private void releaseHandle(long handle) {
+    OpenFile file = files.remove(handle);
+    leased.released(file.inode());
+    vfs.release(file);
   }
 
   private void read(long request, long inode, long size, long offset, long fileInfo) {
@@ -227,7 +232,7 @@ final class FileOperations {
         () -> {
           long handle = FileInfoLayout.handle(fileInfo);
           pageCache.used(handle);
-          vfs.release(files.remove(handle));
+          releaseHandle(handle);
           replies.ok(request);
         });
   }

@@ -29,9 +29,13 @@ class PageCachePolicyTest {
   }
 
   private static Attributes attributes(long version) {
+    return attributes(FILE, version);
+  }
+
+  private static Attributes attributes(InodeId inode, long version) {
     Timestamp then = Timestamp.EPOCH;
     return new Attributes(
-        FILE,
+        inode,
         0100644,
         1,
         0,
@@ -66,6 +70,16 @@ class PageCachePolicyTest {
     assertThat(policy.wasDroppedLately(2, FILE)).isFalse();
     policy.dropping(attributes(3));
     assertThat(policy.wasDroppedLately(2, FILE)).isTrue();
+  }
+
+  @Test
+  void secondPassOverManyFilesKeepsAllPages() {
+    int files = 70_000;
+    for (int i = 0; i < 2 * files; i++) {
+      assertThat(policy.keepAtOpen(i, attributes(new InodeId(2 + i % files), 1), false))
+          .isEqualTo(i >= files);
+      policy.used(i);
+    }
   }
 
   @Test

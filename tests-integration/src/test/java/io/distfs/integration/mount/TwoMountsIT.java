@@ -6,10 +6,14 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,6 +49,35 @@ final class TwoMountsIT {
     TwoMounts.Seen seen = mounts.newFolder();
     one = seen.byOne();
     other = seen.byOther();
+  }
+
+  @Test
+  void cachedPagesSurviveAttributeChangesButNotWrites() throws Exception {
+    byte[] content = new byte[4 << 20];
+    Path changed = Files.write(one.resolve("model"), content);
+    Path cached = other.resolve("model");
+    // Repeated, because memory pressure or an expired lease may evict the pages too.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> {
+              Shell.bash(
+                  "cat '%2$s' >/dev/null; chmod 600 '%1$s'; touch '%1$s'"
+                      .formatted(changed, cached));
+              try (FileChannel file = FileChannel.open(cached);
+                  Arena arena = Arena.ofConfined()) {
+                return file.map(FileChannel.MapMode.READ_ONLY, 1 << 20, 2 << 20, arena).isLoaded();
+              }
+            });
+
+    FileTime touched = Files.getLastModifiedTime(changed);
+    assertThat(Files.getLastModifiedTime(cached)).isEqualTo(touched);
+    assertThat(Files.readAllBytes(cached)).isEqualTo(content);
+    assertThat((FileTime) Files.getAttribute(cached, "lastAccessTime")).isNotEqualTo(touched);
+
+    content[2 << 20] = 1;
+    Files.setLastModifiedTime(Files.write(changed, content, StandardOpenOption.WRITE), touched);
+    assertThat(Files.readAllBytes(cached)).isEqualTo(content);
   }
 
   @Test
