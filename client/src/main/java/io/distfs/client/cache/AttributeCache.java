@@ -5,31 +5,35 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes as servers told them, believed for a while. Bounded; what was learned longest ago goes
- * first. An answer that a newer one overtook is known by its version and not taken. One that was
+ * Attributes as servers told them, believed for a while. Bounded as a {@link BoundedMap}. An answer that a newer one overtook is known by its version and not taken. One that was
  * asked for before the inode last changed in a way not known here is not believed. Thread-safe.
  */
 public final class AttributeCache {
-  /** Greatest number of inodes remembered. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int ENTRIES_MAX = 1 << 17;
 
   /** No lease covers the time of access, by which programs tell what is still used elsewhere. */
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
-  private static final int PLACES = 1 << 12;
+  private static final int ENTRY_BYTES = 336;
+private static final int PLACES = 1 << 12;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;
   private final Validity validity;
 
   @GuardedBy("lock")
-  private final LinkedHashMap<InodeId, Entry> entries = new LinkedHashMap<>();
+  private final BoundedMap<InodeId, Entry> entries = new BoundedMap<>(HeapShare.ATTRIBUTES.bytes(), (_, _) -> ENTRY_BYTES);
 
   /**
    * When an inode was last invalidated, by its hash: one not remembered can have an answer on its
@@ -49,19 +53,20 @@ public final class AttributeCache {
 
   /** Takes attributes from an answer to a question sent then; gives back the newest known. */
   public Attributes put(Attributes attributes, long askedNanos) {
+    return put(attributes, askedNanos, false);
+  }
+
+  /** Internal: as {@link #put(Attributes, long)}; prefetched attributes are evicted first. */
+  public Attributes put(Attributes attributes, long askedNanos, boolean isPrefetched) {
     InodeId inode = attributes.inode();
     lock.lock();
     try {
-      Entry known = entries.get(inode);
+      Entry known = entries.peek(inode);
       if (known != null && known.attributes.version() > attributes.version()) {
         return known.attributes;
       }
-      entries.remove(inode);
       boolean believed = askedNanos - invalidatedNanos[place(inode)] >= 0;
-      entries.put(inode, new Entry(attributes, askedNanos, believed));
-      if (entries.size() > ENTRIES_MAX) {
-        entries.pollFirstEntry();
-      }
+      entries.put(inode, new Entry(attributes, askedNanos, believed), isPrefetched);
       return attributes;
     } finally {
       lock.unlock();
@@ -106,10 +111,7 @@ public final class AttributeCache {
     lock.lock();
     try {
       invalidatedNanos[place(inode)] = clock.nanos();
-      Entry entry = entries.get(inode);
-      if (entry != null) {
-        entries.put(inode, new Entry(entry.attributes, entry.askedNanos, false));
-      }
+      entries.update(inode, entry -> new Entry(entry.attributes, entry.askedNanos, false));
     } finally {
       lock.unlock();
     }

@@ -30,29 +30,44 @@ import org.jspecify.annotations.Nullable;
  * name comes whose place in the order of changes is not known.
  */
 public final class CompleteDirectories {
-  /** Greatest number of directories. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int DIRECTORIES_MAX = 1 << 14;
 
   /** Greatest number of names of one directory. */
   public static final int NAMES_MAX = 1 << 16;
 
-  /** Greatest number of names of all directories together; some 130 bytes each. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int NAMES_TOTAL_MAX = 1 << 18;
 
-  private static final int AHEAD_MAX = 64;
+  /** Heap of an entry without the bytes of its name. */
+static final int ENTRY_BYTES = 136;
+
+private static final int DIRECTORY_BYTES = 320;
+private static final int AHEAD_MAX = 64;
   private static final long NO_COOKIE = 0;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Validity validity;
+private final long bytesMax;
 
   /** The one not asked about or changed for longest comes first, and goes first. */
   @GuardedBy("lock")
   private final LinkedHashMap<InodeId, Directory> directories =
       new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Names of all directories. */
+  /** Heap of the entries of all directories. */
   @GuardedBy("lock")
-  private int names;
+  private long entryBytes;
 
   /** A name, with its cookie while the directory can be listed. */
   public record Entry(FileName name, InodeId inode, long cookie) {}
@@ -86,7 +101,12 @@ public final class CompleteDirectories {
   }
 
   public CompleteDirectories(Validity validity) {
-    this.validity = validity;
+    this(validity, HeapShare.COMPLETE_DIRECTORIES.bytes());
+}
+
+CompleteDirectories(Validity validity, long bytesMax) {
+this.validity = validity;
+this.bytesMax = bytesMax;
   }
 
   /** This client made the directory, which is empty. */
@@ -125,8 +145,8 @@ public final class CompleteDirectories {
       Directory directory = begin(listing.directory(), listing.parent(), askedNanos);
       for (DirectoryEntry one : listing.entries()) {
         directory.names.put(one.name(), new Entry(one.name(), one.inode(), one.cookie()));
-      }
-      names += directory.names.size();
+entryBytes += bytesOf(one.name());
+}
       makeRoom();
     } finally {
       lock.unlock();
@@ -258,7 +278,9 @@ public final class CompleteDirectories {
       if (cookie == NO_COOKIE) {
         directory.parent = null;
       }
-      names += directory.names.put(name, new Entry(name, inode, cookie)) == null ? 1 : 0;
+      if (directory.names.put(name, new Entry(name, inode, cookie)) == null) {
+entryBytes += bytesOf(name);
+}
       if (directory.names.size() > NAMES_MAX) {
         drop(parent);
       }
@@ -274,7 +296,7 @@ public final class CompleteDirectories {
     try {
       Directory directory = directories.get(parent);
       if (directory != null && directory.names.remove(name) != null) {
-        names--;
+        entryBytes -= bytesOf(name);
       }
     } finally {
       lock.unlock();
@@ -324,7 +346,7 @@ public final class CompleteDirectories {
     lock.lock();
     try {
       directories.clear();
-      names = 0;
+      entryBytes = 0;
     } finally {
       lock.unlock();
     }
@@ -334,14 +356,20 @@ public final class CompleteDirectories {
   private void drop(InodeId inode) {
     Directory dropped = directories.remove(inode);
     if (dropped != null) {
-      names -= dropped.names.size();
+      for (FileName name : dropped.names.keySet()) {
+entryBytes -= bytesOf(name);
+}
     }
   }
 
   @GuardedBy("lock")
   private void makeRoom() {
-    while (names > NAMES_TOTAL_MAX || directories.size() > DIRECTORIES_MAX) {
+    while (entryBytes + (long) DIRECTORY_BYTES * directories.size() > bytesMax) {
       drop(directories.firstEntry().getKey());
     }
   }
+
+private static int bytesOf(FileName name) {
+return ENTRY_BYTES + name.length();
+}
 }

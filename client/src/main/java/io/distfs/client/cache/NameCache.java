@@ -1,12 +1,13 @@
 package io.distfs.client.cache;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -16,23 +17,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which inode a name in a directory leads to, or that it does not exist; believed for a while.
- * Bounded; what was learned longest ago goes first. Thread-safe.
+ * Bounded as a {@link BoundedMap}. Thread-safe.
  *
  * <p>Own changes enter at once. An answer to a question that was sent before an own change in the
  * same directory is not taken: it may be older. That is what {@link #stamp} is for.
  */
 public final class NameCache {
-  /** Greatest number of names remembered. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int ENTRIES_MAX = 1 << 17;
 
-  private static final int STAMPS = 1 << 12;
+  /** Heap of an entry without the bytes of its name. */
+private static final int ENTRY_BYTES = 168;
+
+private static final int STAMPS = 1 << 12;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Validity validity;
   private final AtomicIntegerArray stamps = new AtomicIntegerArray(STAMPS);
 
   @GuardedBy("lock")
-  private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
+  private final BoundedMap<Key, Entry> entries = new BoundedMap<>(HeapShare.ENTRIES.bytes(), (key, _) -> ENTRY_BYTES + key.name.length());
 
   private record Key(InodeId parent, FileName name) {
     @Override
@@ -50,9 +59,7 @@ public final class NameCache {
   @GuardedBy("lock")
   private int epoch;
 
-  /** Whether names had to go to make room for others. */
-  @GuardedBy("lock")
-  private boolean forgotten;
+  
 
   /** The epoch of what is not believed any more. */
   private static final int OVER = -1;
@@ -101,7 +108,7 @@ public final class NameCache {
     try {
       Entry entry = entries.get(new Key(parent, name));
       if (entry == null) {
-        return forgotten ? UNKNOWN : ABSENT;
+        return entries.hasEvicted() ? UNKNOWN : ABSENT;
       }
       return entry.inode == null ? ABSENT : new Known.Found(entry.inode);
     } finally {
@@ -167,6 +174,30 @@ public final class NameCache {
     }
   }
 
+  /** Internal: as {@link #learn} for a page; prefetched entries are evicted first. */
+  public void learnAll(InodeId parent, List<DirectoryEntry> page, int stamp, long askedNanos, boolean isPrefetched) {
+    lock.lock();
+    try {
+      if (stamps.get(index(parent)) == stamp) {
+        for (DirectoryEntry one : page) {
+          entries.put(new Key(parent, one.name()), new Entry(one.inode(), askedNanos, epoch), isPrefetched);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Internal: a caller has listed these entries, so they no longer count as prefetched. */
+  public void promote(InodeId parent, List<DirectoryEntry> page) {
+    lock.lock();
+    try {
+      page.forEach(one -> entries.promote(new Key(parent, one.name())));
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** An own change sent at that time made the name lead there, or with null removed it. */
   public void change(InodeId parent, FileName name, @Nullable InodeId inode, long askedNanos) {
     lock.lock();
@@ -183,9 +214,7 @@ public final class NameCache {
     lock.lock();
     try {
       stamps.incrementAndGet(index(parent));
-      Entry _ =
-          entries.computeIfPresent(
-              new Key(parent, name), (_, entry) -> new Entry(entry.inode, entry.askedNanos, OVER));
+      entries.update(new Key(parent, name), entry -> new Entry(entry.inode, entry.askedNanos, OVER));
     } finally {
       lock.unlock();
     }
@@ -206,12 +235,7 @@ public final class NameCache {
 
   @GuardedBy("lock")
   private void put(Key key, @Nullable InodeId inode, long askedNanos) {
-    entries.remove(key);
-    entries.put(key, new Entry(inode, askedNanos, epoch));
-    if (entries.size() > ENTRIES_MAX) {
-      entries.pollFirstEntry();
-      forgotten = true;
-    }
+    entries.put(key, new Entry(inode, askedNanos, epoch), false);
   }
 
   private static int index(InodeId parent) {

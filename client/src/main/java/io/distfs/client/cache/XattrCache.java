@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * not cost a round trip each.
  */
 public final class XattrCache {
-  /** Greatest number of inodes remembered. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int INODES_MAX = 1 << 14;
 
   /** Greatest number of values of one inode, and of bytes of one value. */
@@ -26,11 +31,19 @@ public final class XattrCache {
 
   private static final int VALUE_BYTES_MAX = 4096;
 
-  /** Of all names and values together: any user can write as many as there are inodes. */
+  /**
+   * The fixed limit of version 0.1.
+   *
+   * @deprecated the limit depends on the heap
+   */
+  @Deprecated
   public static final int BYTES_MAX = 16 << 20;
 
   /** About what the heap takes for a name and a value beside their bytes. */
   private static final int OVERHEAD_BYTES = 128;
+
+/** The same for an inode without any. */
+private static final int INODE_BYTES = 256;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;
@@ -41,7 +54,7 @@ public final class XattrCache {
 
   /** Of all entries. */
   @GuardedBy("lock")
-  private int bytes;
+  private long bytes;
 
   /** When something was forgotten last: answers to earlier questions may be from before it. */
   @GuardedBy("lock")
@@ -156,7 +169,7 @@ public final class XattrCache {
 
   @GuardedBy("lock")
   private void evict() {
-    while (entries.size() > INODES_MAX || bytes > BYTES_MAX) {
+    while (bytes + (long) INODE_BYTES * entries.size() > HeapShare.XATTRS.bytes()) {
       drop(entries.firstEntry().getKey());
     }
   }

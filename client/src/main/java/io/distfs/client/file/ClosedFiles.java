@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.cache.HeapShare;
 import io.distfs.client.content.CommittedContent;
 import io.distfs.shared.id.InodeId;
 import java.util.Iterator;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * ago goes first. Thread-safe.
  */
 final class ClosedFiles {
-  private static final int FILES_MAX = 1 << 14;
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+  /** Heap of a file without its map. */
+private static final int FILE_BYTES = 2048;
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -33,14 +34,14 @@ final class ClosedFiles {
     if (!file.isWorthKeeping()) {
       return;
     }
-    long taken = file.content().ask(CommittedContent::heapBytes);
+    long taken = FILE_BYTES + file.content().ask(CommittedContent::heapBytes);
     lock.lock();
     try {
       remove(file.inode());
       files.put(file.inode(), new Closed(file, taken));
       bytes += taken;
       Iterator<Closed> eldest = files.values().iterator();
-      while (files.size() > FILES_MAX || bytes > BYTES_MAX) {
+      while (bytes > HeapShare.CLOSED_FILES.bytes()) {
         bytes -= eldest.next().bytes();
         eldest.remove();
       }

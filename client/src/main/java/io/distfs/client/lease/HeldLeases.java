@@ -1,6 +1,7 @@
 package io.distfs.client.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.cache.HeapShare;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.id.InodeId;
@@ -9,7 +10,6 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  * a lease was last given up, and while there is one, is true.
  */
 public final class HeldLeases implements Validity {
-  /** Greatest number; some are forgotten for more, and the leader told so when it asks. */
-  private static final int LEASES_MAX = 1 << 18;
+  private static final int LEASE_BYTES = 88;
+
+  /** Filling the table takes this many epochs, and an eviction frees the room for one. */
+  private static final int EPOCHS = 8;
 
   private static final int PLACES = 1 << 14;
 
@@ -50,8 +52,28 @@ public final class HeldLeases implements Validity {
   private final Validity otherwise;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** With the time since which questions about each were answered with the truth. */
-  private final Map<InodeId, Long> leases = new ConcurrentHashMap<>();
+  private final Map<InodeId, ReadLease> leases = new ConcurrentHashMap<>();
+
+  /** Beyond it the least recently used are dropped; the leader learns that when it recalls them. */
+  private final long leasesMax;
+
+  @GuardedBy("lock")
+  private long grants;
+
+  /** A coarse clock, so that readers record a use without a lock and seldom write. */
+  private volatile int epoch;
+
+  private static final class ReadLease {
+    /** Responses to queries sent since then are valid. */
+    final long sinceNanos;
+
+    volatile int usedEpoch;
+
+    ReadLease(long sinceNanos, int usedEpoch) {
+      this.sinceNanos = sinceNanos;
+      this.usedEpoch = usedEpoch;
+    }
+  }
 
   /**
    * When leases were last given up, by the inodes' hash: questions from before it tell nothing.
@@ -86,7 +108,12 @@ public final class HeldLeases implements Validity {
    * @param otherwise what holds while there are no leases
    */
   public HeldLeases(ClientClock clock, Validity otherwise) {
-    this.clock = clock;
+    this(clock, otherwise, HeapShare.LEASES.bytes() / LEASE_BYTES);
+}
+
+HeldLeases(ClientClock clock, Validity otherwise, long leasesMax) {
+this.leasesMax = leasesMax;
+this.clock = clock;
     this.otherwise = otherwise;
     for (int i = 0; i < PLACES; i++) {
       givenUpNanos.set(i, clock.nanos());
@@ -100,9 +127,11 @@ public final class HeldLeases implements Validity {
   }
 
   private boolean isLeased(Term now, InodeId inode, long askedNanos) {
-    Long since = leases.get(inode);
-    return since != null
-        && askedNanos - since >= 0
+    ReadLease lease = leases.get(inode);
+if (lease != null && lease.usedEpoch != epoch) {
+lease.usedEpoch = epoch;
+}
+return lease != null && askedNanos - lease.sinceNanos >= 0
         && askedNanos - now.sinceNanos >= 0
         && clock.bootNanos() - now.untilBootNanos < 0;
   }
@@ -277,13 +306,14 @@ public final class HeldLeases implements Validity {
       Term now = term;
       for (Lease lease : given) {
         InodeId inode = lease.inode();
-        long since = leases.getOrDefault(inode, givenUpNanos.get(place(inode)));
+        ReadLease before = leases.get(inode);
+long since = before == null ? givenUpNanos.get(place(inode)) : before.sinceNanos;
         if (lease.kind() != Lease.Kind.NAME
             && now != null
             && generation.equals(now.generation)
             && askedNanos - now.sinceNanos >= 0
             && askedNanos - since >= 0) {
-          leases.put(inode, since);
+          grant(inode, since);
           bare.remove(inode);
         }
       }
@@ -301,7 +331,7 @@ public final class HeldLeases implements Validity {
       Term now = term;
       if (now != null) {
         makeRoom();
-        leases.put(inode, now.sinceNanos);
+        grant(inode, now.sinceNanos);
       }
     } finally {
       lock.unlock();
@@ -325,19 +355,31 @@ public final class HeldLeases implements Validity {
   }
 
   @GuardedBy("lock")
-  private void makeRoom() {
-    if (leases.size() <= LEASES_MAX) {
-      return;
-    }
-    Iterator<InodeId> each = leases.keySet().iterator();
-    for (int i = 0; i < LEASES_MAX / 8 && each.hasNext(); i++) {
-      InodeId inode = each.next();
-      each.remove();
-      givenUpNanos.set(place(inode), clock.nanos());
-    }
-  }
+  private void grant(InodeId inode, long sinceNanos) {
+if (leases.put(inode, new ReadLease(sinceNanos, epoch)) == null) {
+epoch = (int) (++grants * EPOCHS / leasesMax);
+}
+}
 
-  private static int place(InodeId inode) {
+@GuardedBy("lock")
+private void makeRoom() {
+if (leases.size() <= leasesMax) {
+return;
+}
+long kept = leasesMax - leasesMax / EPOCHS;
+for (int age = EPOCHS; age >= 0; age--) {
+for (Map.Entry<InodeId, ReadLease> lease : leases.entrySet()) {
+if (leases.size() <= kept) {
+return;
+}
+if (epoch - lease.getValue().usedEpoch >= age) {
+giveUp(lease.getKey());
+}
+}
+}
+}
+
+private static int place(InodeId inode) {
     return (int) ((inode.value() * 0x9E3779B97F4A7C15L) >>> 50) & (PLACES - 1);
   }
 }

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Test;
 class CompleteDirectoriesTest {
   private static final InodeId DIRECTORY = new InodeId(7);
   private static final FileName NAME = FileName.of("x");
-  private final FakeClock clock = new FakeClock();
+  private static final int NAMES_TOTAL_MAX = 1 << 18;
+private static final long BYTES_MAX = NAMES_TOTAL_MAX * (CompleteDirectories.ENTRY_BYTES + 6L);
+private final FakeClock clock = new FakeClock();
   private final CompleteDirectories directories =
-      new CompleteDirectories(Validity.ofNanos(clock, 1_000_000_000L));
+      new CompleteDirectories(Validity.ofNanos(clock, 1_000_000_000L), BYTES_MAX);
 
   @BeforeEach
   void make() {
@@ -72,7 +74,7 @@ class CompleteDirectoriesTest {
   @Test
   void namesOfAllDirectoriesTogetherAreBounded() {
     int each = CompleteDirectories.NAMES_MAX - 1;
-    int kept = CompleteDirectories.NAMES_TOTAL_MAX / each;
+    int kept = NAMES_TOTAL_MAX / each;
     for (int i = 1; i <= 2 * kept; i++) {
       fill(new InodeId(100 + i), each);
     }
@@ -86,7 +88,7 @@ class CompleteDirectoriesTest {
   @Test
   void namesOfForgottenDirectoriesDoNotCount() {
     int each = CompleteDirectories.NAMES_MAX - 1;
-    for (int i = 0; i < 2 * CompleteDirectories.NAMES_TOTAL_MAX / each; i++) {
+    for (int i = 0; i < 2 * NAMES_TOTAL_MAX / each; i++) {
       fill(new InodeId(100), each);
       directories.forget(new InodeId(100));
     }

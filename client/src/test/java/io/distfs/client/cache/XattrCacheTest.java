@@ -39,7 +39,7 @@ class XattrCacheTest {
   @Test
   void largeValuesOfManyInodesTakeLittleMemory() {
     int length = 4000;
-    int inodes = 2 * XattrCache.BYTES_MAX / length;
+    int inodes = 2 * (int) HeapShare.XATTRS.bytes() / length;
     for (int i = 1; i <= inodes; i++) {
       Optional<ByteString> value = Optional.of(ByteString.wrap(new byte[length]));
       cache.learn(new InodeId(i), NAME, value, clock.nanos());
@@ -49,7 +49,7 @@ class XattrCacheTest {
       known += cache.get(new InodeId(i), NAME) == null ? 0 : 1;
     }
     assertThat(known * length)
-        .isBetween(XattrCache.BYTES_MAX * 9L / 10, (long) XattrCache.BYTES_MAX);
+        .isBetween(HeapShare.XATTRS.bytes() * 9L / 10, HeapShare.XATTRS.bytes());
     assertThat(cache.get(new InodeId(inodes), NAME)).isNotNull();
   }
 
@@ -57,7 +57,7 @@ class XattrCacheTest {
   void forgottenValuesDoNotCount() {
     cache.learn(INODE, NAME, VALUE, clock.nanos());
     Optional<ByteString> large = Optional.of(ByteString.wrap(new byte[4000]));
-    for (int i = 0; i < 2 * XattrCache.BYTES_MAX / 4000; i++) {
+    for (int i = 0; i < 2 * (int) HeapShare.XATTRS.bytes() / 4000; i++) {
       cache.learn(new InodeId(100), NAME, large, clock.nanos());
       cache.forget(new InodeId(100));
     }

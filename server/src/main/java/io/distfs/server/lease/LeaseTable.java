@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe; no clock, no I/O.
  */
 public final class LeaseTable {
-  /** Greatest number of leases, 48 bytes each at most; beyond it the next in turn are recalled. */
-  static final int LEASES_MAX = 2_000_000;
+  /**
+   * Greatest number of leases; beyond it the next in turn are recalled. They take 48 bytes each at
+   * most, of 18% of the heap. The cap bounds the pause in which a session's end rebuilds the table.
+   */
+  static final int LEASES_MAX = (int) Math.min(16_000_000, Runtime.getRuntime().maxMemory() / 100 * 18 / 48);
 
   /** Of so many places of the table the leases are recalled at a time when there are too many. */
   private static final int SWEPT_PLACES = 8192;
