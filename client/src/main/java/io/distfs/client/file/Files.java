@@ -72,11 +72,11 @@ public final class Files {
   private final Redelivery redelivery;
 
   public Files(FileParts parts) {
-    this(parts, new Rescue(List.of(), "", parts.background()));
+    this(parts, new Rescue(List.of(), "", parts.background()), MapSource.NONE);
   }
 
   /** Internal: files whose undeliverable content goes to this rescue. */
-  public Files(FileParts parts, Rescue rescue) {
+  public Files(FileParts parts, Rescue rescue, MapSource prefetched) {
     this.rescue = rescue;
     this.parts = parts;
     this.pool = new ChunkPool(parts.settings().writeBufferBytes());
@@ -93,7 +93,7 @@ public final class Files {
             pool,
             new BatchCommitter(parts, space, room, rescue.blocks(), relocator),
             buffered,
-            rescue);
+            rescue, prefetched);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
@@ -121,7 +121,12 @@ public final class Files {
     return open;
   }
 
-  /** All files that are open here, or about to be. */
+  /** Internal: whether the whole map of an open or recently closed file is cached. */
+public boolean isMapped(InodeId inode) {
+return open.isMapped(inode);
+}
+
+/** All files that are open here, or about to be. */
   public List<InodeId> inUse() {
     return open.all().stream().map(OpenInode::inode).toList();
   }

@@ -51,7 +51,10 @@ final class OpenInode implements WriteBehind.Gathering {
   /** When what is known of the content was last asked for, or was certain. */
   private volatile long askedNanos;
 
-  private volatile boolean closedAhead;
+  /** Serves the first request for the map only: later ones want a newer map, or more of it. */
+private volatile MapSource prefetched;
+
+private volatile boolean closedAhead;
   private volatile boolean rescued;
 
   /**
@@ -67,7 +70,7 @@ final class OpenInode implements WriteBehind.Gathering {
       ChunkPool pool,
       BatchCommitter committer,
       BufferedFiles buffered,
-      Rescue rescue) {}
+      Rescue rescue, MapSource prefetched) {}
 
   /** Errors: those of an earlier use of the file that count, or new ones. */
   OpenInode(InodeId inode, Shared shared, WriteErrors errors) {
@@ -77,6 +80,7 @@ final class OpenInode implements WriteBehind.Gathering {
     this.buffered = shared.buffered();
     this.errors = errors;
     this.rescue = shared.rescue();
+this.prefetched = shared.prefetched();
     this.content = new FileContent(inode, pool, errors, this::rescue);
     this.askedNanos = parts.clock().nanos();
   }
@@ -113,14 +117,21 @@ final class OpenInode implements WriteBehind.Gathering {
    */
   FileMap askMap(long from, long bytes) {
     long asked = parts.clock().nanos();
-    Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
-    if (!(answer instanceof Answer.Map found)) {
-      throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
-    }
-    content.told(known -> known.learned(found.map(), from));
-    askedNanos = asked; // of one version all that is known is right, or all is old
-    return found.map();
-  }
+    FileMap whole = prefetched.takeMap(inode());
+prefetched = MapSource.NONE;
+FileMap map = whole != null ? whole : queryMap(from, bytes);
+content.told(known -> known.learned(map, whole != null ? 0 : from));
+askedNanos = asked; // of one version all that is known is right, or all is old
+return map;
+}
+
+private FileMap queryMap(long from, long bytes) {
+Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
+if (!(answer instanceof Answer.Map found)) {
+throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
+}
+return found.map();
+}
 
   /** Asks anew where the bytes from there on lie, if another client may have changed them. */
   void refresh(long from) {

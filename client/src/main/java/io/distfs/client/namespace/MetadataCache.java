@@ -165,8 +165,14 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
       entries.add(
           new DirectoryEntry(entry.name(), entry.cookie(), entry.inode(), known.type(), known));
     }
-    return new Answer.Listing(own, all.parent(), entries, true);
+    names.promote(directory, entries);
+return new Answer.Listing(own, all.parent(), entries, true);
   }
+
+/** Whether {@link #listing} is likely to succeed; does not look at the entries. */
+boolean isListed(InodeId directory) {
+return parent(directory) != null && known(directory) != null;
+}
 
   /** The attributes of an entry's target as last seen, valid or not; null if never seen. */
   public @Nullable Attributes lastKnown(InodeId directory, FileName name) {
@@ -207,12 +213,16 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
 
   /** Caches attributes and returns the newest version known. */
   Attributes fill(Attributes inode, long sentNanos) {
+return fill(inode, sentNanos, false);
+}
+
+private Attributes fill(Attributes inode, long sentNanos, boolean isPrefetched) {
     // Open files first: a reader that sees the new mtime or size must not get old bytes, which the
     // kernel would cache as current.
     for (Subscriber subscriber : subscribers) {
       subscriber.updating(inode);
     }
-    return attributes.put(inode, sentNanos);
+    return attributes.put(inode, sentNanos, isPrefetched);
   }
 
   /** Caches an entry; a negative one if the target is null. */
@@ -221,20 +231,34 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     names.learn(directory, name, target, stamp, sentNanos);
   }
 
-  void fillEntries(InodeId directory, List<DirectoryEntry> entries, int stamp, long sentNanos) {
-    for (DirectoryEntry entry : entries) {
-      fillEntry(directory, entry.name(), entry.inode(), stamp, sentNanos);
-      if (entry.attributes() != null) {
-        learned(entry.attributes(), sentNanos);
-      }
-    }
-  }
+  void fillEntries(InodeId directory, List<DirectoryEntry> entries, int stamp, long sentNanos, boolean isPrefetched) {
+names.learnAll(directory, entries, stamp, sentNanos, isPrefetched);
+for (DirectoryEntry entry : entries) {
+if (entry.attributes() != null) {
+Attributes _ = fill(entry.attributes(), sentNanos, isPrefetched);
+}
+}
+}
 
-  /** Caches a page; a leased first page that is also the last makes the directory complete. */
+void fillPrefetched(Attributes inode, long sentNanos) {
+Attributes _ = fill(inode, sentNanos, true);
+}
+
+/** Caches a whole directory, unless it has changed since the request. */
+void fillPrefetched(Answer.Listing whole, int stamp, long sentNanos) {
+InodeId directory = whole.directory().inode();
+if (isCurrent(directory, stamp, sentNanos)) {
+fillPrefetched(whole.directory(), sentNanos);
+fillEntries(directory, whole.entries(), stamp, sentNanos, true);
+complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
+}
+}
+
+/** Caches a page; a leased first page that is also the last makes the directory complete. */
   void fillListing(Answer.Listing page, boolean isLeasedFirstPage, int stamp, long sentNanos) {
     InodeId directory = page.directory().inode();
     learned(page.directory(), sentNanos);
-    fillEntries(directory, page.entries(), stamp, sentNanos);
+    fillEntries(directory, page.entries(), stamp, sentNanos, false);
     if (isLeasedFirstPage && page.end()) {
       complete.listed(page, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
     }

@@ -7,6 +7,7 @@ import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
@@ -23,15 +24,17 @@ public final class Resolver {
   private final MetadataCache cache;
   private final ClientClock clock;
   private final Validity validity;
-  private final PagePolicy pages = new PagePolicy();
+  private final Prefetcher prefetcher;
+private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
 
   public Resolver(
-      MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity) {
+      MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity, Prefetcher prefetcher) {
     this.metadata = metadata;
     this.cache = cache;
     this.clock = clock;
     this.validity = validity;
+this.prefetcher = prefetcher;
   }
 
   /** The cache that this reads through. */
@@ -42,12 +45,16 @@ public final class Resolver {
   /** The inode a name leads to. ENOENT, ENOTDIR. */
   public Attributes lookup(InodeId parent, FileName name) {
     Attributes cached = cached(parent, name);
-    if (cached == null) {
-      return ask(parent, List.of(name));
-    }
-    pages.known(parent, name);
-    return cached;
-  }
+    if (cached == null && prefetcher.awaitInFlight(parent)) {
+cached = cached(parent, name);
+}
+if (cached == null) {
+return ask(parent, List.of(name));
+}
+pages.known(parent, name);
+prefetcher.lookedUp(parent);
+return cached;
+}
 
   /** The inode at the end of a chain of names. */
   public Attributes lookupPath(InodeId base, List<FileName> path) {
@@ -72,7 +79,13 @@ public final class Resolver {
     return askAttributes(inode, clock.nanos());
   }
 
-  /** The directory above a directory. ENOTDIR, ESTALE. */
+  /** The target of a symlink. EINVAL, ESTALE. */
+public ByteString readLink(InodeId link) {
+ByteString target = prefetcher.target(link);
+return target != null ? target : metadata.queryBytes(new Query.ReadLink(link));
+}
+
+/** The directory above a directory. ENOTDIR, ESTALE. */
   public InodeId parentOf(InodeId directory) {
     return page(new Query.ReadDirectory(directory, 0, 1, false)).parent();
   }
@@ -82,9 +95,13 @@ public final class Resolver {
    * and a directory that is all known is not asked for.
    */
   public Answer.Listing list(InodeId directory, long cookie, int entries) {
-    Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
-    if (known != null) {
-      return known;
+    if (cookie == 0) {
+prefetcher.beforeListing(directory);
+}
+Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
+if (known != null) {
+prefetcher.listedFromCache(directory, known.entries());
+return known;
     }
     boolean isKept = cookie == 0 && validity.isByLease();
     int stamp = cache.stamp(directory);
@@ -92,6 +109,7 @@ public final class Resolver {
     Answer.Listing listing =
         page(new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true));
     cache.fillListing(listing, isKept, stamp, asked);
+prefetcher.received(directory, listing.entries(), cookie == 0);
     return listing;
   }
 
@@ -163,9 +181,14 @@ public final class Resolver {
   }
 
   private Attributes ask(InodeId base, List<FileName> path) {
-    long asked = clock.nanos();
-    int baseStamp = cache.stamp(base);
     int page = path.size() == 1 ? pages.entries(base, path.getFirst()) : 0;
+Attributes listed = page > 0 ? fromListing(base, path.getFirst()) : null;
+return listed != null ? listed : ask(base, path, page);
+}
+
+private Attributes ask(InodeId base, List<FileName> path, int page) {
+long asked = clock.nanos();
+int baseStamp = cache.stamp(base);
     if (!(metadata.query(new Query.Lookup(base, path, page)) instanceof Answer.Chain chain)) {
       throw new FsException(Errno.EPROTO, "unexpected response to lookup of " + path);
     }
@@ -180,8 +203,11 @@ public final class Resolver {
     boolean found = chain.stop() == Errno.OK;
     if (path.size() == 1) {
       pages.answered(base, found);
-      cache.fillEntries(base, chain.page(), baseStamp, asked);
-    }
+      }
+if (page > 0) {
+cache.fillEntries(base, chain.page(), baseStamp, asked, true);
+prefetcher.received(base, chain.page(), false);
+}
     if (found) {
       Attributes last = chain.steps().getLast();
       Attributes newest = cache.known(last.inode());
@@ -197,7 +223,21 @@ public final class Resolver {
     throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
   }
 
-  private static FsException absent(InodeId parent, FileName name) {
+  /** Null unless a prefetch of the directory's listing has settled the lookup. */
+private @Nullable Attributes fromListing(InodeId parent, FileName name) {
+prefetcher.beforeLookupPage(parent);
+if (cache.isFree(parent, name)) {
+pages.answered(parent, false);
+throw absent(parent, name);
+}
+Attributes found = cache.target(parent, name);
+if (found != null) {
+pages.answered(parent, true);
+}
+return found;
+}
+
+private static FsException absent(InodeId parent, FileName name) {
     return new FsException(Errno.ENOENT, "'" + name + "' in inode " + parent);
   }
 }

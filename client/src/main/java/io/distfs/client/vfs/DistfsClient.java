@@ -32,6 +32,7 @@ import io.distfs.client.namespace.DirtyOutcomes;
 import io.distfs.client.namespace.InvalidationQueue;
 import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
+import io.distfs.client.namespace.Prefetcher;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.client.trace.ClientProbe;
@@ -177,6 +178,7 @@ public final class DistfsClient {
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
     MetadataCache cache = new MetadataCache(clock, leases);
+Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
     Files files =
         new Files(
             new FileParts(
@@ -194,7 +196,8 @@ public final class DistfsClient {
                     InlineSegment.BYTES_MAX,
                     settings.writebackAge(),
                     deadline)),
-            new Rescue(settings.rescueDirectories(), settings.name(), background));
+            new Rescue(settings.rescueDirectories(), settings.name(), background), prefetcher);
+prefetcher.skip(files::isMapped);
     AccessTimes access =
         new AccessTimes(
             settings.accessTimes(),
@@ -209,7 +212,7 @@ public final class DistfsClient {
     Locks locks = new Locks(metadata, files, background, delegations);
     NamespaceParts namespace =
         NamespaceParts.assemble(
-            metadata, new Resolver(metadata, cache, clock, leases), files, behind, clock);
+            metadata, new Resolver(metadata, cache, clock, leases, prefetcher), files, behind, clock);
     cache.subscribe(late.frontEnd);
     InvalidationQueue invalidations = new InvalidationQueue(cache);
     DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);

@@ -29,7 +29,6 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.NettyRpcClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -200,7 +199,7 @@ final class DistfsVfs implements Vfs {
         known != null
             ? CompletableFuture.completedFuture(null)
             : access.read(() -> resolver.getAttributes(inode));
-    ByteString target = metadata.queryBytes(new Query.ReadLink(inode));
+    ByteString target = resolver.readLink(inode);
     if (known != null) {
       Timestamp _ = access.read(known, null);
     }

@@ -1,0 +1,15 @@
+package io.distfs.client.file;
+
+import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.id.InodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Internal: file maps that need no request of their own. Thread-safe. */
+@FunctionalInterface
+public interface MapSource {
+  /** Has none. */
+  MapSource NONE = _ -> null;
+
+  /** The whole map of a regular file, valid at some moment during the call, or null. May block. */
+  @Nullable FileMap takeMap(InodeId inode);
+}

@@ -1,0 +1,266 @@
+package io.distfs.client.namespace;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.cache.HeapShare;
+import io.distfs.client.cache.Validity;
+import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.file.MapSource;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.ListingIndex.Kind;
+import io.distfs.client.trace.CallTrace;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.DirectoryEntry;
+import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Query;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the listings and file maps that {@link PrefetchPolicy} chooses, in the background and only
+ * under leases. A caller waits for a request in flight that covers its inode, and sends its own if
+ * that brought nothing; no failure here reaches it. Thread-safe.
+ */
+public final class Prefetcher implements MapSource {
+  private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
+
+  private static final int REQUESTS_MAX = 8;
+
+  /** A caller waits no longer for a request, whose leader may be gone. */
+  private static final long WAIT_MILLIS_MAX = 2000;
+
+  /** An older leader may have been upgraded by then. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final MetadataClient metadata;
+  private final MetadataCache cache;
+  private final ClientClock clock;
+  private final Validity validity;
+  private final Executor background;
+  private final PrefetchedMaps maps;
+  private final Map<InodeId, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final ListingIndex index = new ListingIndex(HeapShare.LISTING_INDEX.bytes());
+
+  @GuardedBy("lock")
+  private final PrefetchPolicy mapPolicy;
+
+  @GuardedBy("lock")
+  private final PrefetchPolicy listingPolicy;
+
+  @GuardedBy("lock")
+  private int requests;
+
+  private volatile Predicate<InodeId> isMapped = _ -> false;
+  private volatile long unsupportedUntilNanos;
+
+  public Prefetcher(MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity, Executor background) {
+    this.metadata = metadata;
+    this.cache = cache;
+    this.clock = clock;
+    this.validity = validity;
+    this.background = background;
+    this.maps = new PrefetchedMaps(cache, validity);
+    this.mapPolicy = new PrefetchPolicy(Kind.MAP, index, inode -> isAvailable(Kind.MAP, inode));
+    this.listingPolicy = new PrefetchPolicy(Kind.LISTING, index, inode -> isAvailable(Kind.LISTING, inode));
+    this.unsupportedUntilNanos = clock.nanos();
+  }
+
+  /** From now on skips these files, whose maps are cached elsewhere. */
+  public void skip(Predicate<InodeId> mapped) {
+    isMapped = mapped;
+  }
+
+  @Override
+  public @Nullable FileMap takeMap(InodeId inode) {
+    FileMap map = map(inode, FileType.REGULAR);
+    maps.remove(inode); // the open file caches it from here on
+    return map;
+  }
+
+  /** The target of a symlink, or null. */
+  @Nullable ByteString target(InodeId link) {
+    FileMap map = map(link, FileType.SYMLINK);
+    return map != null && map.segments().getFirst() instanceof InlineSegment target ? target.data() : null;
+  }
+
+  private @Nullable FileMap map(InodeId inode, FileType type) {
+    demand(Kind.MAP, inode, false);
+    FileMap map = maps.get(inode);
+    return map != null && map.attributes().type() == type ? map : null;
+  }
+
+  /** A caller is about to list a directory, which may be cached afterwards. */
+  void beforeListing(InodeId directory) {
+    demand(Kind.LISTING, directory, false);
+  }
+
+  /**
+   * A lookup wants the neighbours of its entry. The first time, this fetches the listing instead:
+   * unlike a lookup's page, that also serves readdir and negative lookups.
+   */
+  void beforeLookupPage(InodeId directory) {
+    demand(Kind.LISTING, directory, true);
+  }
+
+  /** A lookup in the directory was served from the cache. */
+  void lookedUp(InodeId directory) {
+    lock.lock();
+    try {
+      start(Kind.LISTING, listingPolicy.hit(directory, clock.nanos()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A page of a directory has arrived from the leader. */
+  void received(InodeId directory, List<DirectoryEntry> page, boolean isFirst) {
+    lock.lock();
+    try {
+      if (isEnabled()) {
+        index.add(directory, page, isFirst);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A listing was served from the cache, which may outlast the maps of its files. */
+  void listedFromCache(InodeId directory, List<DirectoryEntry> entries) {
+    lock.lock();
+    try {
+      if (!index.hasPageOf(directory)) {
+        received(directory, entries, true);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits for the request in flight that covers the inode; false if there is none. */
+  boolean awaitInFlight(InodeId inode) {
+    CompletableFuture<Void> request = inFlight.get(inode);
+    if (request != null) {
+      CallTrace.expect(WaitReason.QUERY);
+      Waiting.until(request);
+    }
+    return request != null;
+  }
+
+  private void demand(Kind kind, InodeId inode, boolean fetchesUnlisted) {
+    if (!isEnabled()) {
+      return;
+    }
+    lock.lock();
+    try {
+      if (isAvailable(kind, inode)) {
+        start(kind, policy(kind).hit(inode, clock.nanos()));
+      } else {
+        List<InodeId> batch = policy(kind).miss(inode, clock.nanos());
+        boolean isAlone = batch.isEmpty() && fetchesUnlisted && !index.hasPageOf(inode);
+        start(kind, isAlone ? List.of(inode) : batch);
+      }
+    } finally {
+      lock.unlock();
+    }
+    boolean _ = awaitInFlight(inode);
+  }
+
+  private boolean isEnabled() {
+    return validity.isByLease() && clock.nanos() - unsupportedUntilNanos >= 0;
+  }
+
+  private boolean isAvailable(Kind kind, InodeId inode) {
+    return inFlight.containsKey(inode) || isCached(kind, inode);
+  }
+
+  private boolean isCached(Kind kind, InodeId inode) {
+    return kind == Kind.MAP ? maps.contains(inode) || isMapped.test(inode) : cache.isListed(inode);
+  }
+
+  @GuardedBy("lock")
+  private PrefetchPolicy policy(Kind kind) {
+    return kind == Kind.MAP ? mapPolicy : listingPolicy;
+  }
+
+  @GuardedBy("lock")
+  private void start(Kind kind, List<InodeId> batch) {
+    if (batch.isEmpty() || requests == REQUESTS_MAX || !isEnabled()) {
+      batch.forEach(policy(kind)::cancel);
+      return;
+    }
+    CompletableFuture<Void> request = new CompletableFuture<Void>().completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    background.execute(() -> fetch(kind, batch, request));
+    requests++;
+    batch.forEach(inode -> inFlight.put(inode, request));
+  }
+
+  private void fetch(Kind kind, List<InodeId> batch, CompletableFuture<Void> request) {
+    long sentNanos = clock.nanos();
+    try {
+      switch (kind) {
+        case MAP -> fetchMaps(batch, sentNanos);
+        case LISTING -> fetchListings(batch, sentNanos);
+      }
+    } catch (FsException e) {
+      if (e.errno() == Errno.EBADMSG) {
+        unsupportedUntilNanos = clock.nanos() + RETRY_NANOS;
+      }
+      LOG.debug("prefetch of {} inodes failed: {}", batch.size(), e.getMessage());
+    } finally {
+      finish(kind, batch, sentNanos);
+      request.complete(null);
+    }
+  }
+
+  private void fetchMaps(List<InodeId> files, long sentNanos) {
+    if (metadata.prefetch(new Query.GetFileMaps(files)) instanceof Answer.Maps all) {
+      all.maps().forEach(map -> maps.add(map, sentNanos));
+    }
+  }
+
+  private void fetchListings(List<InodeId> directories, long sentNanos) {
+    int[] stamps = directories.stream().mapToInt(cache::stamp).toArray();
+    if (metadata.prefetch(new Query.GetListings(directories)) instanceof Answer.Listings all) {
+      for (Answer.Listing listing : all.listings()) {
+        InodeId directory = listing.directory().inode();
+        cache.fillPrefetched(listing, stamps[directories.indexOf(directory)], sentNanos);
+        received(directory, listing.entries(), true);
+      }
+    }
+  }
+
+  private void finish(Kind kind, List<InodeId> batch, long sentNanos) {
+    lock.lock();
+    try {
+      requests--;
+      policy(kind).completed(clock.nanos() - sentNanos);
+      for (InodeId inode : batch) {
+        inFlight.remove(inode);
+        if (!isCached(kind, inode)) {
+          policy(kind).cancel(inode);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}
