@@ -3,6 +3,7 @@ package io.distfs.client.namespace;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.cache.AttributeCache;
 import io.distfs.client.cache.CompleteDirectories;
+import io.distfs.client.cache.HeapShare;
 import io.distfs.client.cache.NameCache;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.cache.XattrCache;
@@ -41,7 +42,8 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   private final AttributeCache attributes;
   private final NameCache names;
   private final CompleteDirectories complete;
-  private final XattrCache xattrs;
+  private final NameHashes hashes;
+private final XattrCache xattrs;
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
   /** A cache above this one: open files, or the kernel. */
@@ -68,7 +70,8 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     this.attributes = new AttributeCache(clock, validity);
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
-    this.xattrs = new XattrCache(clock, validity);
+    this.hashes = new NameHashes(validity, HeapShare.NAME_HASHES.bytes());
+this.xattrs = new XattrCache(clock, validity);
   }
 
   /** Subscribers are notified in order, so each must be added after those it refills from. */
@@ -141,10 +144,15 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
 
   CompleteDirectories.Absence absence(InodeId directory, FileName name) {
     // No listing shows .snapshots.
-    return name.equals(SnapshotInfo.DIRECTORY_NAME)
-        ? CompleteDirectories.Absence.UNKNOWN
-        : complete.absence(directory, name);
-  }
+    if (name.equals(SnapshotInfo.DIRECTORY_NAME)) {
+return CompleteDirectories.Absence.UNKNOWN;
+}
+return hashes.isAbsent(directory, name) ? CompleteDirectories.Absence.CERTAIN : complete.absence(directory, name);
+}
+
+NameHashes hashes() {
+return hashes;
+}
 
   /** The entries after a cookie; null unless the whole directory is cached, with attributes. */
   Answer.@Nullable Listing listing(InodeId directory, long behindCookie) {
@@ -286,6 +294,7 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
         case Effect.InodeChanged changed -> learned(changed.inode(), sentNanos);
         case Effect.Unlinked(Attributes inode) -> {
           complete.forget(inode.inode());
+hashes.invalidate(inode.inode());
           learned(inode, sentNanos);
         }
         case Effect.ParentChanged(Attributes directory) -> {
@@ -317,7 +326,8 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
   private void add(Footprint.Entry entry, Attributes target, Source source, long sentNanos) {
     boolean isInOrder = source == Source.PREDICTION;
     names.change(entry.directory(), entry.name(), target.inode(), sentNanos);
-    complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
+    hashes.added(entry.directory(), entry.name());
+complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
     if (target.type() == FileType.DIRECTORY) {
       complete.moved(target.inode(), entry.directory(), isInOrder);
     }
@@ -340,7 +350,8 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
   }
 
   private void invalidate(Footprint.Entry entry) {
-    names.forget(entry.directory(), entry.name());
+    hashes.added(entry.directory(), entry.name());
+names.forget(entry.directory(), entry.name());
     complete.forget(entry.directory());
     invalidate(entry.directory());
   }
@@ -369,6 +380,7 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
     for (Attributes predicted : change.after()) {
       attributes.forget(predicted.inode());
       complete.forget(predicted.inode());
+hashes.invalidate(predicted.inode());
       invalidateXattrs(predicted.inode());
     }
   }
@@ -382,5 +394,6 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
   public void invalidateEntries() {
     names.forgetAll();
     complete.forgetAll();
+hashes.invalidateAll();
   }
 }

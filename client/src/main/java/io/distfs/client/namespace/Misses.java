@@ -12,7 +12,7 @@ final class Misses {
   private static final int PLACES = 1 << 12;
   private static final int MANY = 4;
 
-  /** A directory too large for one page is listed in vain, once for so many questions. */
+  /** A directory that keeps losing its lease is listed in vain, once for so many lookups. */
   private static final int AGAIN = 256;
 
   private final AtomicIntegerArray counts = new AtomicIntegerArray(PLACES);

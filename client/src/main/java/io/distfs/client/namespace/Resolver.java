@@ -216,14 +216,25 @@ prefetcher.received(base, chain.page(), false);
     FileName missing = path.get(chain.steps().size());
     if (chain.stop() == Errno.ENOENT && chain.steps().isEmpty()) {
       cache.fillEntry(base, missing, null, baseStamp, asked);
-      if (validity.isByLease() && validity.holds(base, asked) && misses.areMany(base)) {
-        Answer.Listing _ = list(base, 0, Query.PAGE_MAX); // settles all further misses
-      }
+      if (validity.isByLease() && validity.holds(base, asked) ) {
+scanNames(base);
+}
     }
     throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
   }
 
-  /** Null unless a prefetch of the directory's listing has settled the lookup. */
+  /** Reads a directory with many negative lookups, a page at a time, to settle all further ones. */
+private void scanNames(InodeId directory) {
+NameHashes.Position next = cache.hashes().missed(directory, misses.areMany(directory), clock.nanos());
+if (next != null) {
+// The first page may be the whole directory; of the others only the names are needed.
+Answer.Listing page = next.cookie() == 0 ? list(directory, 0, Query.PAGE_MAX)
+: page(new Query.ReadDirectory(directory, next.cookie(), Query.PAGE_MAX, false));
+cache.hashes().fill(next, page);
+}
+}
+
+/** Null unless a prefetch of the directory's listing has settled the lookup. */
 private @Nullable Attributes fromListing(InodeId parent, FileName name) {
 prefetcher.beforeLookupPage(parent);
 if (cache.isFree(parent, name)) {
