@@ -10,8 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attributes as servers told them, believed for a while. Bounded as a {@link BoundedMap}. An answer that a newer one overtook is known by its version and not taken. One that was
- * asked for before the inode last changed in a way not known here is not believed. Thread-safe.
+ * Attributes as servers told them, believed for a while. Bounded as a {@link BoundedMap}. An answer
+ * that a newer one overtook is known by its version and not taken. One that was asked for before
+ * the inode last changed in a way not known here is not believed. Thread-safe.
  */
 public final class AttributeCache {
   /**
@@ -19,21 +20,21 @@ public final class AttributeCache {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int ENTRIES_MAX = 1 << 17;
+  @Deprecated public static final int ENTRIES_MAX = 1 << 17;
 
   /** No lease covers the time of access, by which programs tell what is still used elsewhere. */
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private static final int ENTRY_BYTES = 336;
-private static final int PLACES = 1 << 12;
+  private static final int PLACES = 1 << 12;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;
   private final Validity validity;
 
   @GuardedBy("lock")
-  private final BoundedMap<InodeId, Entry> entries = new BoundedMap<>(HeapShare.ATTRIBUTES.bytes(), (_, _) -> ENTRY_BYTES);
+  private final BoundedMap<InodeId, Entry> entries =
+      new BoundedMap<>(HeapShare.ATTRIBUTES.bytes(), (_, _) -> ENTRY_BYTES);
 
   /**
    * When an inode was last invalidated, by its hash: one not remembered can have an answer on its

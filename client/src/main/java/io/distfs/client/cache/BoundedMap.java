@@ -57,14 +57,19 @@ public final class BoundedMap<K, V> {
     bytes += weight;
     prefetchedBytes += isDemanded ? 0 : weight;
     while (bytes > bytesMax) {
-      remove((prefetchedBytes > bytesMax / RESERVE_DIVISOR ? prefetched : demanded).firstEntry().getKey());
+      remove(
+          (prefetchedBytes > bytesMax / RESERVE_DIVISOR ? prefetched : demanded)
+              .firstEntry()
+              .getKey());
       hasEvicted = true;
     }
   }
 
   /** Replaces a value, if there is one, by another of the same weight and age. */
   void update(K key, UnaryOperator<V> change) {
-    V _ = (demanded.containsKey(key) ? demanded : prefetched).computeIfPresent(key, (_, value) -> change.apply(value));
+    V _ =
+        (demanded.containsKey(key) ? demanded : prefetched)
+            .computeIfPresent(key, (_, value) -> change.apply(value));
   }
 
   /** Removes the entry, if there is one. */

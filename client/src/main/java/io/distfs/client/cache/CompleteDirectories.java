@@ -35,8 +35,7 @@ public final class CompleteDirectories {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int DIRECTORIES_MAX = 1 << 14;
+  @Deprecated public static final int DIRECTORIES_MAX = 1 << 14;
 
   /** Greatest number of names of one directory. */
   public static final int NAMES_MAX = 1 << 16;
@@ -46,19 +45,18 @@ public final class CompleteDirectories {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int NAMES_TOTAL_MAX = 1 << 18;
+  @Deprecated public static final int NAMES_TOTAL_MAX = 1 << 18;
 
   /** Heap of an entry without the bytes of its name. */
-static final int ENTRY_BYTES = 136;
+  static final int ENTRY_BYTES = 136;
 
-private static final int DIRECTORY_BYTES = 320;
-private static final int AHEAD_MAX = 64;
+  private static final int DIRECTORY_BYTES = 320;
+  private static final int AHEAD_MAX = 64;
   private static final long NO_COOKIE = 0;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Validity validity;
-private final long bytesMax;
+  private final long bytesMax;
 
   /** The one not asked about or changed for longest comes first, and goes first. */
   @GuardedBy("lock")
@@ -102,11 +100,11 @@ private final long bytesMax;
 
   public CompleteDirectories(Validity validity) {
     this(validity, HeapShare.COMPLETE_DIRECTORIES.bytes());
-}
+  }
 
-CompleteDirectories(Validity validity, long bytesMax) {
-this.validity = validity;
-this.bytesMax = bytesMax;
+  CompleteDirectories(Validity validity, long bytesMax) {
+    this.validity = validity;
+    this.bytesMax = bytesMax;
   }
 
   /** This client made the directory, which is empty. */
@@ -145,8 +143,8 @@ this.bytesMax = bytesMax;
       Directory directory = begin(listing.directory(), listing.parent(), askedNanos);
       for (DirectoryEntry one : listing.entries()) {
         directory.names.put(one.name(), new Entry(one.name(), one.inode(), one.cookie()));
-entryBytes += bytesOf(one.name());
-}
+        entryBytes += bytesOf(one.name());
+      }
       makeRoom();
     } finally {
       lock.unlock();
@@ -279,8 +277,8 @@ entryBytes += bytesOf(one.name());
         directory.parent = null;
       }
       if (directory.names.put(name, new Entry(name, inode, cookie)) == null) {
-entryBytes += bytesOf(name);
-}
+        entryBytes += bytesOf(name);
+      }
       if (directory.names.size() > NAMES_MAX) {
         drop(parent);
       }
@@ -357,8 +355,8 @@ entryBytes += bytesOf(name);
     Directory dropped = directories.remove(inode);
     if (dropped != null) {
       for (FileName name : dropped.names.keySet()) {
-entryBytes -= bytesOf(name);
-}
+        entryBytes -= bytesOf(name);
+      }
     }
   }
 
@@ -369,7 +367,7 @@ entryBytes -= bytesOf(name);
     }
   }
 
-private static int bytesOf(FileName name) {
-return ENTRY_BYTES + name.length();
-}
+  private static int bytesOf(FileName name) {
+    return ENTRY_BYTES + name.length();
+  }
 }

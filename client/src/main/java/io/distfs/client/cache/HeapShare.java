@@ -1,6 +1,5 @@
 package io.distfs.client.cache;
 
-
 /**
  * Internal: the part of the heap that each metadata cache may fill. Together they take under half,
  * and those with a row per inode hold about equally many.

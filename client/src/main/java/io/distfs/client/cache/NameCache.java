@@ -28,20 +28,20 @@ public final class NameCache {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int ENTRIES_MAX = 1 << 17;
+  @Deprecated public static final int ENTRIES_MAX = 1 << 17;
 
   /** Heap of an entry without the bytes of its name. */
-private static final int ENTRY_BYTES = 168;
+  private static final int ENTRY_BYTES = 168;
 
-private static final int STAMPS = 1 << 12;
+  private static final int STAMPS = 1 << 12;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Validity validity;
   private final AtomicIntegerArray stamps = new AtomicIntegerArray(STAMPS);
 
   @GuardedBy("lock")
-  private final BoundedMap<Key, Entry> entries = new BoundedMap<>(HeapShare.ENTRIES.bytes(), (key, _) -> ENTRY_BYTES + key.name.length());
+  private final BoundedMap<Key, Entry> entries =
+      new BoundedMap<>(HeapShare.ENTRIES.bytes(), (key, _) -> ENTRY_BYTES + key.name.length());
 
   private record Key(InodeId parent, FileName name) {
     @Override
@@ -58,8 +58,6 @@ private static final int STAMPS = 1 << 12;
   /** Grows when nothing known before may be believed any more. */
   @GuardedBy("lock")
   private int epoch;
-
-  
 
   /** The epoch of what is not believed any more. */
   private static final int OVER = -1;
@@ -175,12 +173,14 @@ private static final int STAMPS = 1 << 12;
   }
 
   /** Internal: as {@link #learn} for a page; prefetched entries are evicted first. */
-  public void learnAll(InodeId parent, List<DirectoryEntry> page, int stamp, long askedNanos, boolean isPrefetched) {
+  public void learnAll(
+      InodeId parent, List<DirectoryEntry> page, int stamp, long askedNanos, boolean isPrefetched) {
     lock.lock();
     try {
       if (stamps.get(index(parent)) == stamp) {
         for (DirectoryEntry one : page) {
-          entries.put(new Key(parent, one.name()), new Entry(one.inode(), askedNanos, epoch), isPrefetched);
+          entries.put(
+              new Key(parent, one.name()), new Entry(one.inode(), askedNanos, epoch), isPrefetched);
         }
       }
     } finally {
@@ -214,7 +214,8 @@ private static final int STAMPS = 1 << 12;
     lock.lock();
     try {
       stamps.incrementAndGet(index(parent));
-      entries.update(new Key(parent, name), entry -> new Entry(entry.inode, entry.askedNanos, OVER));
+      entries.update(
+          new Key(parent, name), entry -> new Entry(entry.inode, entry.askedNanos, OVER));
     } finally {
       lock.unlock();
     }

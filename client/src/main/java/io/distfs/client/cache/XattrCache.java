@@ -23,8 +23,7 @@ public final class XattrCache {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int INODES_MAX = 1 << 14;
+  @Deprecated public static final int INODES_MAX = 1 << 14;
 
   /** Greatest number of values of one inode, and of bytes of one value. */
   public static final int VALUES_MAX = 16;
@@ -36,14 +35,13 @@ public final class XattrCache {
    *
    * @deprecated the limit depends on the heap
    */
-  @Deprecated
-  public static final int BYTES_MAX = 16 << 20;
+  @Deprecated public static final int BYTES_MAX = 16 << 20;
 
   /** About what the heap takes for a name and a value beside their bytes. */
   private static final int OVERHEAD_BYTES = 128;
 
-/** The same for an inode without any. */
-private static final int INODE_BYTES = 256;
+  /** The same for an inode without any. */
+  private static final int INODE_BYTES = 256;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;

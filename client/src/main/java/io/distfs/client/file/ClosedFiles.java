@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClosedFiles {
   /** Heap of a file without its map. */
-private static final int FILE_BYTES = 2048;
+  private static final int FILE_BYTES = 2048;
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -51,17 +51,17 @@ private static final int FILE_BYTES = 2048;
   }
 
   /** The file, which stays here; or null. */
-@Nullable OpenInode peek(InodeId inode) {
-lock.lock();
-try {
-Closed found = files.get(inode);
-return found == null ? null : found.file();
-} finally {
-lock.unlock();
-}
-}
+  @Nullable OpenInode peek(InodeId inode) {
+    lock.lock();
+    try {
+      Closed found = files.get(inode);
+      return found == null ? null : found.file();
+    } finally {
+      lock.unlock();
+    }
+  }
 
-/** The file, if what is known of it still holds; it is not here any more. */
+  /** The file, if what is known of it still holds; it is not here any more. */
   @Nullable OpenInode take(InodeId inode) {
     Closed found;
     lock.lock();

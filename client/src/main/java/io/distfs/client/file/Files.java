@@ -93,7 +93,8 @@ public final class Files {
             pool,
             new BatchCommitter(parts, space, room, rescue.blocks(), relocator),
             buffered,
-            rescue, prefetched);
+            rescue,
+            prefetched);
     this.open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
     this.reader = new FileReader(parts);
     this.changes = new FileChanges(parts, space, room);
@@ -122,11 +123,11 @@ public final class Files {
   }
 
   /** Internal: whether the whole map of an open or recently closed file is cached. */
-public boolean isMapped(InodeId inode) {
-return open.isMapped(inode);
-}
+  public boolean isMapped(InodeId inode) {
+    return open.isMapped(inode);
+  }
 
-/** All files that are open here, or about to be. */
+  /** All files that are open here, or about to be. */
   public List<InodeId> inUse() {
     return open.all().stream().map(OpenInode::inode).toList();
   }

@@ -52,9 +52,9 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile long askedNanos;
 
   /** Serves the first request for the map only: later ones want a newer map, or more of it. */
-private volatile MapSource prefetched;
+  private volatile MapSource prefetched;
 
-private volatile boolean closedAhead;
+  private volatile boolean closedAhead;
   private volatile boolean rescued;
 
   /**
@@ -70,7 +70,8 @@ private volatile boolean closedAhead;
       ChunkPool pool,
       BatchCommitter committer,
       BufferedFiles buffered,
-      Rescue rescue, MapSource prefetched) {}
+      Rescue rescue,
+      MapSource prefetched) {}
 
   /** Errors: those of an earlier use of the file that count, or new ones. */
   OpenInode(InodeId inode, Shared shared, WriteErrors errors) {
@@ -80,7 +81,7 @@ private volatile boolean closedAhead;
     this.buffered = shared.buffered();
     this.errors = errors;
     this.rescue = shared.rescue();
-this.prefetched = shared.prefetched();
+    this.prefetched = shared.prefetched();
     this.content = new FileContent(inode, pool, errors, this::rescue);
     this.askedNanos = parts.clock().nanos();
   }
@@ -118,20 +119,20 @@ this.prefetched = shared.prefetched();
   FileMap askMap(long from, long bytes) {
     long asked = parts.clock().nanos();
     FileMap whole = prefetched.takeMap(inode());
-prefetched = MapSource.NONE;
-FileMap map = whole != null ? whole : queryMap(from, bytes);
-content.told(known -> known.learned(map, whole != null ? 0 : from));
-askedNanos = asked; // of one version all that is known is right, or all is old
-return map;
-}
+    prefetched = MapSource.NONE;
+    FileMap map = whole != null ? whole : queryMap(from, bytes);
+    content.told(known -> known.learned(map, whole != null ? 0 : from));
+    askedNanos = asked; // of one version all that is known is right, or all is old
+    return map;
+  }
 
-private FileMap queryMap(long from, long bytes) {
-Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
-if (!(answer instanceof Answer.Map found)) {
-throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
-}
-return found.map();
-}
+  private FileMap queryMap(long from, long bytes) {
+    Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
+    if (!(answer instanceof Answer.Map found)) {
+      throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
+    }
+    return found.map();
+  }
 
   /** Asks anew where the bytes from there on lie, if another client may have changed them. */
   void refresh(long from) {

@@ -118,13 +118,13 @@ final class OpenInodes implements HeldInodes {
   }
 
   /** Whether the whole map of an open or recently closed file is cached. */
-boolean isMapped(InodeId inode) {
-OpenInode open = find(inode);
-OpenInode file = open != null ? open : closed.peek(inode);
-return file != null && file.isMapped();
-}
+  boolean isMapped(InodeId inode) {
+    OpenInode open = find(inode);
+    OpenInode file = open != null ? open : closed.peek(inode);
+    return file != null && file.isMapped();
+  }
 
-/** All files in use. */
+  /** All files in use. */
   Collection<OpenInode> all() {
     return held.values().stream().map(Held::file).toList();
   }

@@ -109,11 +109,11 @@ public final class HeldLeases implements Validity {
    */
   public HeldLeases(ClientClock clock, Validity otherwise) {
     this(clock, otherwise, HeapShare.LEASES.bytes() / LEASE_BYTES);
-}
+  }
 
-HeldLeases(ClientClock clock, Validity otherwise, long leasesMax) {
-this.leasesMax = leasesMax;
-this.clock = clock;
+  HeldLeases(ClientClock clock, Validity otherwise, long leasesMax) {
+    this.leasesMax = leasesMax;
+    this.clock = clock;
     this.otherwise = otherwise;
     for (int i = 0; i < PLACES; i++) {
       givenUpNanos.set(i, clock.nanos());
@@ -128,10 +128,11 @@ this.clock = clock;
 
   private boolean isLeased(Term now, InodeId inode, long askedNanos) {
     ReadLease lease = leases.get(inode);
-if (lease != null && lease.usedEpoch != epoch) {
-lease.usedEpoch = epoch;
-}
-return lease != null && askedNanos - lease.sinceNanos >= 0
+    if (lease != null && lease.usedEpoch != epoch) {
+      lease.usedEpoch = epoch;
+    }
+    return lease != null
+        && askedNanos - lease.sinceNanos >= 0
         && askedNanos - now.sinceNanos >= 0
         && clock.bootNanos() - now.untilBootNanos < 0;
   }
@@ -307,7 +308,7 @@ return lease != null && askedNanos - lease.sinceNanos >= 0
       for (Lease lease : given) {
         InodeId inode = lease.inode();
         ReadLease before = leases.get(inode);
-long since = before == null ? givenUpNanos.get(place(inode)) : before.sinceNanos;
+        long since = before == null ? givenUpNanos.get(place(inode)) : before.sinceNanos;
         if (lease.kind() != Lease.Kind.NAME
             && now != null
             && generation.equals(now.generation)
@@ -356,30 +357,30 @@ long since = before == null ? givenUpNanos.get(place(inode)) : before.sinceNanos
 
   @GuardedBy("lock")
   private void grant(InodeId inode, long sinceNanos) {
-if (leases.put(inode, new ReadLease(sinceNanos, epoch)) == null) {
-epoch = (int) (++grants * EPOCHS / leasesMax);
-}
-}
+    if (leases.put(inode, new ReadLease(sinceNanos, epoch)) == null) {
+      epoch = (int) (++grants * EPOCHS / leasesMax);
+    }
+  }
 
-@GuardedBy("lock")
-private void makeRoom() {
-if (leases.size() <= leasesMax) {
-return;
-}
-long kept = leasesMax - leasesMax / EPOCHS;
-for (int age = EPOCHS; age >= 0; age--) {
-for (Map.Entry<InodeId, ReadLease> lease : leases.entrySet()) {
-if (leases.size() <= kept) {
-return;
-}
-if (epoch - lease.getValue().usedEpoch >= age) {
-giveUp(lease.getKey());
-}
-}
-}
-}
+  @GuardedBy("lock")
+  private void makeRoom() {
+    if (leases.size() <= leasesMax) {
+      return;
+    }
+    long kept = leasesMax - leasesMax / EPOCHS;
+    for (int age = EPOCHS; age >= 0; age--) {
+      for (Map.Entry<InodeId, ReadLease> lease : leases.entrySet()) {
+        if (leases.size() <= kept) {
+          return;
+        }
+        if (epoch - lease.getValue().usedEpoch >= age) {
+          giveUp(lease.getKey());
+        }
+      }
+    }
+  }
 
-private static int place(InodeId inode) {
+  private static int place(InodeId inode) {
     return (int) ((inode.value() * 0x9E3779B97F4A7C15L) >>> 50) & (PLACES - 1);
   }
 }

@@ -33,7 +33,8 @@ final class ListingIndex {
   private static final int STEPS_MAX = 8192;
 
   /** A file up to this size, written sequentially, has a map that the leader does not omit. */
-  private static final long FILE_BYTES_MAX = (long) Query.GetFileMaps.SEGMENTS_MAX * Extent.BLOCK_BYTES_MAX;
+  private static final long FILE_BYTES_MAX =
+      (long) Query.GetFileMaps.SEGMENTS_MAX * Extent.BLOCK_BYTES_MAX;
 
   private final long bytesMax;
   private final SequencedSet<Page> pages = new LinkedHashSet<>();
@@ -96,7 +97,8 @@ final class ListingIndex {
 
   /** Adds a page. Walks enter a directory at its first page, or at any while that is unknown. */
   void add(InodeId directory, List<DirectoryEntry> listed, boolean isFirst) {
-    Page page = new Page(directory, listed.stream().mapMulti(ListingIndex::addIfPrefetchable).toList());
+    Page page =
+        new Page(directory, listed.stream().mapMulti(ListingIndex::addIfPrefetchable).toList());
     Page before = byDirectory.get(directory);
     if (before != null && before.entries.equals(page.entries)) {
       page = before; // keeps its history of misses

@@ -43,7 +43,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   private final NameCache names;
   private final CompleteDirectories complete;
   private final NameHashes hashes;
-private final XattrCache xattrs;
+  private final XattrCache xattrs;
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
   /** A cache above this one: open files, or the kernel. */
@@ -71,7 +71,7 @@ private final XattrCache xattrs;
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
     this.hashes = new NameHashes(validity, HeapShare.NAME_HASHES.bytes());
-this.xattrs = new XattrCache(clock, validity);
+    this.xattrs = new XattrCache(clock, validity);
   }
 
   /** Subscribers are notified in order, so each must be added after those it refills from. */
@@ -145,14 +145,16 @@ this.xattrs = new XattrCache(clock, validity);
   CompleteDirectories.Absence absence(InodeId directory, FileName name) {
     // No listing shows .snapshots.
     if (name.equals(SnapshotInfo.DIRECTORY_NAME)) {
-return CompleteDirectories.Absence.UNKNOWN;
-}
-return hashes.isAbsent(directory, name) ? CompleteDirectories.Absence.CERTAIN : complete.absence(directory, name);
-}
+      return CompleteDirectories.Absence.UNKNOWN;
+    }
+    return hashes.isAbsent(directory, name)
+        ? CompleteDirectories.Absence.CERTAIN
+        : complete.absence(directory, name);
+  }
 
-NameHashes hashes() {
-return hashes;
-}
+  NameHashes hashes() {
+    return hashes;
+  }
 
   /** The entries after a cookie; null unless the whole directory is cached, with attributes. */
   Answer.@Nullable Listing listing(InodeId directory, long behindCookie) {
@@ -174,13 +176,13 @@ return hashes;
           new DirectoryEntry(entry.name(), entry.cookie(), entry.inode(), known.type(), known));
     }
     names.promote(directory, entries);
-return new Answer.Listing(own, all.parent(), entries, true);
+    return new Answer.Listing(own, all.parent(), entries, true);
   }
 
-/** Whether {@link #listing} is likely to succeed; does not look at the entries. */
-boolean isListed(InodeId directory) {
-return parent(directory) != null && known(directory) != null;
-}
+  /** Whether {@link #listing} is likely to succeed; does not look at the entries. */
+  boolean isListed(InodeId directory) {
+    return parent(directory) != null && known(directory) != null;
+  }
 
   /** The attributes of an entry's target as last seen, valid or not; null if never seen. */
   public @Nullable Attributes lastKnown(InodeId directory, FileName name) {
@@ -221,10 +223,10 @@ return parent(directory) != null && known(directory) != null;
 
   /** Caches attributes and returns the newest version known. */
   Attributes fill(Attributes inode, long sentNanos) {
-return fill(inode, sentNanos, false);
-}
+    return fill(inode, sentNanos, false);
+  }
 
-private Attributes fill(Attributes inode, long sentNanos, boolean isPrefetched) {
+  private Attributes fill(Attributes inode, long sentNanos, boolean isPrefetched) {
     // Open files first: a reader that sees the new mtime or size must not get old bytes, which the
     // kernel would cache as current.
     for (Subscriber subscriber : subscribers) {
@@ -239,30 +241,35 @@ private Attributes fill(Attributes inode, long sentNanos, boolean isPrefetched) 
     names.learn(directory, name, target, stamp, sentNanos);
   }
 
-  void fillEntries(InodeId directory, List<DirectoryEntry> entries, int stamp, long sentNanos, boolean isPrefetched) {
-names.learnAll(directory, entries, stamp, sentNanos, isPrefetched);
-for (DirectoryEntry entry : entries) {
-if (entry.attributes() != null) {
-Attributes _ = fill(entry.attributes(), sentNanos, isPrefetched);
-}
-}
-}
+  void fillEntries(
+      InodeId directory,
+      List<DirectoryEntry> entries,
+      int stamp,
+      long sentNanos,
+      boolean isPrefetched) {
+    names.learnAll(directory, entries, stamp, sentNanos, isPrefetched);
+    for (DirectoryEntry entry : entries) {
+      if (entry.attributes() != null) {
+        Attributes _ = fill(entry.attributes(), sentNanos, isPrefetched);
+      }
+    }
+  }
 
-void fillPrefetched(Attributes inode, long sentNanos) {
-Attributes _ = fill(inode, sentNanos, true);
-}
+  void fillPrefetched(Attributes inode, long sentNanos) {
+    Attributes _ = fill(inode, sentNanos, true);
+  }
 
-/** Caches a whole directory, unless it has changed since the request. */
-void fillPrefetched(Answer.Listing whole, int stamp, long sentNanos) {
-InodeId directory = whole.directory().inode();
-if (isCurrent(directory, stamp, sentNanos)) {
-fillPrefetched(whole.directory(), sentNanos);
-fillEntries(directory, whole.entries(), stamp, sentNanos, true);
-complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
-}
-}
+  /** Caches a whole directory, unless it has changed since the request. */
+  void fillPrefetched(Answer.Listing whole, int stamp, long sentNanos) {
+    InodeId directory = whole.directory().inode();
+    if (isCurrent(directory, stamp, sentNanos)) {
+      fillPrefetched(whole.directory(), sentNanos);
+      fillEntries(directory, whole.entries(), stamp, sentNanos, true);
+      complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
+    }
+  }
 
-/** Caches a page; a leased first page that is also the last makes the directory complete. */
+  /** Caches a page; a leased first page that is also the last makes the directory complete. */
   void fillListing(Answer.Listing page, boolean isLeasedFirstPage, int stamp, long sentNanos) {
     InodeId directory = page.directory().inode();
     learned(page.directory(), sentNanos);
@@ -294,7 +301,7 @@ complete.listed(whole, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
         case Effect.InodeChanged changed -> learned(changed.inode(), sentNanos);
         case Effect.Unlinked(Attributes inode) -> {
           complete.forget(inode.inode());
-hashes.invalidate(inode.inode());
+          hashes.invalidate(inode.inode());
           learned(inode, sentNanos);
         }
         case Effect.ParentChanged(Attributes directory) -> {
@@ -327,7 +334,7 @@ hashes.invalidate(inode.inode());
     boolean isInOrder = source == Source.PREDICTION;
     names.change(entry.directory(), entry.name(), target.inode(), sentNanos);
     hashes.added(entry.directory(), entry.name());
-complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
+    complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
     if (target.type() == FileType.DIRECTORY) {
       complete.moved(target.inode(), entry.directory(), isInOrder);
     }
@@ -351,7 +358,7 @@ complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
 
   private void invalidate(Footprint.Entry entry) {
     hashes.added(entry.directory(), entry.name());
-names.forget(entry.directory(), entry.name());
+    names.forget(entry.directory(), entry.name());
     complete.forget(entry.directory());
     invalidate(entry.directory());
   }
@@ -380,7 +387,7 @@ names.forget(entry.directory(), entry.name());
     for (Attributes predicted : change.after()) {
       attributes.forget(predicted.inode());
       complete.forget(predicted.inode());
-hashes.invalidate(predicted.inode());
+      hashes.invalidate(predicted.inode());
       invalidateXattrs(predicted.inode());
     }
   }
@@ -394,6 +401,6 @@ hashes.invalidate(predicted.inode());
   public void invalidateEntries() {
     names.forgetAll();
     complete.forgetAll();
-hashes.invalidateAll();
+    hashes.invalidateAll();
   }
 }

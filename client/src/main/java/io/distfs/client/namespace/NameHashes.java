@@ -11,9 +11,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves names absent from directories that are too large to cache whole. A scan collects the hashes
- * of all pages, and this client's new entries are added from its start on. It counts only while one
- * unbroken lease covers all of that. Bounded; evicts the least recently used. Thread-safe.
+ * Proves names absent from directories that are too large to cache whole. A scan collects the
+ * hashes of all pages, and this client's new entries are added from its start on. It counts only
+ * while one unbroken lease covers all of that. Bounded; evicts the least recently used.
+ * Thread-safe.
  */
 final class NameHashes {
   /** A few negative lookups must not read a whole large directory. */
@@ -85,7 +86,9 @@ final class NameHashes {
     lock.lock();
     try {
       Scan scan = leased(position.directory);
-      if (scan == null || scan.sinceNanos != position.sinceNanos || scan.cookie != position.cookie) {
+      if (scan == null
+          || scan.sinceNanos != position.sinceNanos
+          || scan.cookie != position.cookie) {
         return;
       }
       for (DirectoryEntry entry : page.entries()) {

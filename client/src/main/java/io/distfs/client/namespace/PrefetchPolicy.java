@@ -80,7 +80,9 @@ final class PrefetchPolicy {
     return selection.isWorthARequest() ? begin(selection) : List.of();
   }
 
-  /** A caller needs an inode that is not available. Returns a batch that starts with it, or none. */
+  /**
+   * A caller needs an inode that is not available. Returns a batch that starts with it, or none.
+   */
   List<InodeId> miss(InodeId inode, long nowNanos) {
     resetIfIdle(nowNanos);
     Page page = index.pageWith(inode);

@@ -17,7 +17,8 @@ final class PrefetchedMaps {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final BoundedMap<InodeId, Entry> entries = new BoundedMap<>(HeapShare.PREFETCHED_MAPS.bytes(), (_, entry) -> entry.map.heapBytes());
+  private final BoundedMap<InodeId, Entry> entries =
+      new BoundedMap<>(HeapShare.PREFETCHED_MAPS.bytes(), (_, entry) -> entry.map.heapBytes());
 
   private record Entry(FileMap map, long sentNanos) {}
 
@@ -70,7 +71,9 @@ final class PrefetchedMaps {
     lock.lock();
     try {
       Entry entry = entries.peek(inode);
-      return entry != null && validity.isByLease() && validity.holds(inode, entry.sentNanos) ? entry.map : null;
+      return entry != null && validity.isByLease() && validity.holds(inode, entry.sentNanos)
+          ? entry.map
+          : null;
     } finally {
       lock.unlock();
     }

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the listings and file maps that {@link PrefetchPolicy} chooses, in the background and only
- * under leases. A caller waits for a request in flight that covers its inode, and sends its own if
- * that brought nothing; no failure here reaches it. Thread-safe.
+ * Fetches the listings and file maps that {@link PrefetchPolicy} chooses, in the background and
+ * only under leases. A caller waits for a request in flight that covers its inode, and sends its
+ * own if that brought nothing; no failure here reaches it. Thread-safe.
  */
 public final class Prefetcher implements MapSource {
   private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
@@ -72,7 +72,12 @@ public final class Prefetcher implements MapSource {
   private volatile Predicate<InodeId> isMapped = _ -> false;
   private volatile long unsupportedUntilNanos;
 
-  public Prefetcher(MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity, Executor background) {
+  public Prefetcher(
+      MetadataClient metadata,
+      MetadataCache cache,
+      ClientClock clock,
+      Validity validity,
+      Executor background) {
     this.metadata = metadata;
     this.cache = cache;
     this.clock = clock;
@@ -80,7 +85,8 @@ public final class Prefetcher implements MapSource {
     this.background = background;
     this.maps = new PrefetchedMaps(cache, validity);
     this.mapPolicy = new PrefetchPolicy(Kind.MAP, index, inode -> isAvailable(Kind.MAP, inode));
-    this.listingPolicy = new PrefetchPolicy(Kind.LISTING, index, inode -> isAvailable(Kind.LISTING, inode));
+    this.listingPolicy =
+        new PrefetchPolicy(Kind.LISTING, index, inode -> isAvailable(Kind.LISTING, inode));
     this.unsupportedUntilNanos = clock.nanos();
   }
 
@@ -99,7 +105,9 @@ public final class Prefetcher implements MapSource {
   /** The target of a symlink, or null. */
   @Nullable ByteString target(InodeId link) {
     FileMap map = map(link, FileType.SYMLINK);
-    return map != null && map.segments().getFirst() instanceof InlineSegment target ? target.data() : null;
+    return map != null && map.segments().getFirst() instanceof InlineSegment target
+        ? target.data()
+        : null;
   }
 
   private @Nullable FileMap map(InodeId inode, FileType type) {
@@ -207,7 +215,9 @@ public final class Prefetcher implements MapSource {
       batch.forEach(policy(kind)::cancel);
       return;
     }
-    CompletableFuture<Void> request = new CompletableFuture<Void>().completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    CompletableFuture<Void> request =
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
     background.execute(() -> fetch(kind, batch, request));
     requests++;
     batch.forEach(inode -> inFlight.put(inode, request));

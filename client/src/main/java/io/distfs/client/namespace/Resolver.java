@@ -25,16 +25,20 @@ public final class Resolver {
   private final ClientClock clock;
   private final Validity validity;
   private final Prefetcher prefetcher;
-private final PagePolicy pages = new PagePolicy();
+  private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
 
   public Resolver(
-      MetadataClient metadata, MetadataCache cache, ClientClock clock, Validity validity, Prefetcher prefetcher) {
+      MetadataClient metadata,
+      MetadataCache cache,
+      ClientClock clock,
+      Validity validity,
+      Prefetcher prefetcher) {
     this.metadata = metadata;
     this.cache = cache;
     this.clock = clock;
     this.validity = validity;
-this.prefetcher = prefetcher;
+    this.prefetcher = prefetcher;
   }
 
   /** The cache that this reads through. */
@@ -46,15 +50,15 @@ this.prefetcher = prefetcher;
   public Attributes lookup(InodeId parent, FileName name) {
     Attributes cached = cached(parent, name);
     if (cached == null && prefetcher.awaitInFlight(parent)) {
-cached = cached(parent, name);
-}
-if (cached == null) {
-return ask(parent, List.of(name));
-}
-pages.known(parent, name);
-prefetcher.lookedUp(parent);
-return cached;
-}
+      cached = cached(parent, name);
+    }
+    if (cached == null) {
+      return ask(parent, List.of(name));
+    }
+    pages.known(parent, name);
+    prefetcher.lookedUp(parent);
+    return cached;
+  }
 
   /** The inode at the end of a chain of names. */
   public Attributes lookupPath(InodeId base, List<FileName> path) {
@@ -80,12 +84,12 @@ return cached;
   }
 
   /** The target of a symlink. EINVAL, ESTALE. */
-public ByteString readLink(InodeId link) {
-ByteString target = prefetcher.target(link);
-return target != null ? target : metadata.queryBytes(new Query.ReadLink(link));
-}
+  public ByteString readLink(InodeId link) {
+    ByteString target = prefetcher.target(link);
+    return target != null ? target : metadata.queryBytes(new Query.ReadLink(link));
+  }
 
-/** The directory above a directory. ENOTDIR, ESTALE. */
+  /** The directory above a directory. ENOTDIR, ESTALE. */
   public InodeId parentOf(InodeId directory) {
     return page(new Query.ReadDirectory(directory, 0, 1, false)).parent();
   }
@@ -96,12 +100,12 @@ return target != null ? target : metadata.queryBytes(new Query.ReadLink(link));
    */
   public Answer.Listing list(InodeId directory, long cookie, int entries) {
     if (cookie == 0) {
-prefetcher.beforeListing(directory);
-}
-Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
-if (known != null) {
-prefetcher.listedFromCache(directory, known.entries());
-return known;
+      prefetcher.beforeListing(directory);
+    }
+    Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
+    if (known != null) {
+      prefetcher.listedFromCache(directory, known.entries());
+      return known;
     }
     boolean isKept = cookie == 0 && validity.isByLease();
     int stamp = cache.stamp(directory);
@@ -109,7 +113,7 @@ return known;
     Answer.Listing listing =
         page(new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true));
     cache.fillListing(listing, isKept, stamp, asked);
-prefetcher.received(directory, listing.entries(), cookie == 0);
+    prefetcher.received(directory, listing.entries(), cookie == 0);
     return listing;
   }
 
@@ -182,13 +186,13 @@ prefetcher.received(directory, listing.entries(), cookie == 0);
 
   private Attributes ask(InodeId base, List<FileName> path) {
     int page = path.size() == 1 ? pages.entries(base, path.getFirst()) : 0;
-Attributes listed = page > 0 ? fromListing(base, path.getFirst()) : null;
-return listed != null ? listed : ask(base, path, page);
-}
+    Attributes listed = page > 0 ? fromListing(base, path.getFirst()) : null;
+    return listed != null ? listed : ask(base, path, page);
+  }
 
-private Attributes ask(InodeId base, List<FileName> path, int page) {
-long asked = clock.nanos();
-int baseStamp = cache.stamp(base);
+  private Attributes ask(InodeId base, List<FileName> path, int page) {
+    long asked = clock.nanos();
+    int baseStamp = cache.stamp(base);
     if (!(metadata.query(new Query.Lookup(base, path, page)) instanceof Answer.Chain chain)) {
       throw new FsException(Errno.EPROTO, "unexpected response to lookup of " + path);
     }
@@ -203,11 +207,11 @@ int baseStamp = cache.stamp(base);
     boolean found = chain.stop() == Errno.OK;
     if (path.size() == 1) {
       pages.answered(base, found);
-      }
-if (page > 0) {
-cache.fillEntries(base, chain.page(), baseStamp, asked, true);
-prefetcher.received(base, chain.page(), false);
-}
+    }
+    if (page > 0) {
+      cache.fillEntries(base, chain.page(), baseStamp, asked, true);
+      prefetcher.received(base, chain.page(), false);
+    }
     if (found) {
       Attributes last = chain.steps().getLast();
       Attributes newest = cache.known(last.inode());
@@ -216,39 +220,42 @@ prefetcher.received(base, chain.page(), false);
     FileName missing = path.get(chain.steps().size());
     if (chain.stop() == Errno.ENOENT && chain.steps().isEmpty()) {
       cache.fillEntry(base, missing, null, baseStamp, asked);
-      if (validity.isByLease() && validity.holds(base, asked) ) {
-scanNames(base);
-}
+      if (validity.isByLease() && validity.holds(base, asked)) {
+        scanNames(base);
+      }
     }
     throw new FsException(chain.stop(), "'" + missing + "' in inode " + at);
   }
 
   /** Reads a directory with many negative lookups, a page at a time, to settle all further ones. */
-private void scanNames(InodeId directory) {
-NameHashes.Position next = cache.hashes().missed(directory, misses.areMany(directory), clock.nanos());
-if (next != null) {
-// The first page may be the whole directory; of the others only the names are needed.
-Answer.Listing page = next.cookie() == 0 ? list(directory, 0, Query.PAGE_MAX)
-: page(new Query.ReadDirectory(directory, next.cookie(), Query.PAGE_MAX, false));
-cache.hashes().fill(next, page);
-}
-}
+  private void scanNames(InodeId directory) {
+    NameHashes.Position next =
+        cache.hashes().missed(directory, misses.areMany(directory), clock.nanos());
+    if (next != null) {
+      // The first page may be the whole directory; of the others only the names are needed.
+      Answer.Listing page =
+          next.cookie() == 0
+              ? list(directory, 0, Query.PAGE_MAX)
+              : page(new Query.ReadDirectory(directory, next.cookie(), Query.PAGE_MAX, false));
+      cache.hashes().fill(next, page);
+    }
+  }
 
-/** Null unless a prefetch of the directory's listing has settled the lookup. */
-private @Nullable Attributes fromListing(InodeId parent, FileName name) {
-prefetcher.beforeLookupPage(parent);
-if (cache.isFree(parent, name)) {
-pages.answered(parent, false);
-throw absent(parent, name);
-}
-Attributes found = cache.target(parent, name);
-if (found != null) {
-pages.answered(parent, true);
-}
-return found;
-}
+  /** Null unless a prefetch of the directory's listing has settled the lookup. */
+  private @Nullable Attributes fromListing(InodeId parent, FileName name) {
+    prefetcher.beforeLookupPage(parent);
+    if (cache.isFree(parent, name)) {
+      pages.answered(parent, false);
+      throw absent(parent, name);
+    }
+    Attributes found = cache.target(parent, name);
+    if (found != null) {
+      pages.answered(parent, true);
+    }
+    return found;
+  }
 
-private static FsException absent(InodeId parent, FileName name) {
+  private static FsException absent(InodeId parent, FileName name) {
     return new FsException(Errno.ENOENT, "'" + name + "' in inode " + parent);
   }
 }

@@ -178,7 +178,7 @@ public final class DistfsClient {
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
     MetadataCache cache = new MetadataCache(clock, leases);
-Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
+    Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
     Files files =
         new Files(
             new FileParts(
@@ -196,8 +196,9 @@ Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, backgroun
                     InlineSegment.BYTES_MAX,
                     settings.writebackAge(),
                     deadline)),
-            new Rescue(settings.rescueDirectories(), settings.name(), background), prefetcher);
-prefetcher.skip(files::isMapped);
+            new Rescue(settings.rescueDirectories(), settings.name(), background),
+            prefetcher);
+    prefetcher.skip(files::isMapped);
     AccessTimes access =
         new AccessTimes(
             settings.accessTimes(),
@@ -212,7 +213,11 @@ prefetcher.skip(files::isMapped);
     Locks locks = new Locks(metadata, files, background, delegations);
     NamespaceParts namespace =
         NamespaceParts.assemble(
-            metadata, new Resolver(metadata, cache, clock, leases, prefetcher), files, behind, clock);
+            metadata,
+            new Resolver(metadata, cache, clock, leases, prefetcher),
+            files,
+            behind,
+            clock);
     cache.subscribe(late.frontEnd);
     InvalidationQueue invalidations = new InvalidationQueue(cache);
     DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);

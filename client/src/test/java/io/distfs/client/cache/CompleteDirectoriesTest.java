@@ -16,8 +16,8 @@ class CompleteDirectoriesTest {
   private static final InodeId DIRECTORY = new InodeId(7);
   private static final FileName NAME = FileName.of("x");
   private static final int NAMES_TOTAL_MAX = 1 << 18;
-private static final long BYTES_MAX = NAMES_TOTAL_MAX * (CompleteDirectories.ENTRY_BYTES + 6L);
-private final FakeClock clock = new FakeClock();
+  private static final long BYTES_MAX = NAMES_TOTAL_MAX * (CompleteDirectories.ENTRY_BYTES + 6L);
+  private final FakeClock clock = new FakeClock();
   private final CompleteDirectories directories =
       new CompleteDirectories(Validity.ofNanos(clock, 1_000_000_000L), BYTES_MAX);
 

@@ -169,16 +169,20 @@ class HeldLeasesTest {
     assertThat(held.lapsed()).isTrue();
   }
 
-@Test
-void fullTableDropsTheLeastRecentlyUsed() {
-HeldLeases small = new HeldLeases(clock, (_, _) -> false, 800);
-small.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
-small.born(INODE);
-List<InodeId> walked = LongStream.range(100, 10_100).mapToObj(InodeId::new).toList();
-for (InodeId inode : walked) {
-small.answered(FIRST, List.of(new Lease(inode, Lease.Kind.READ)), List.of(inode), clock.nanos());
-assertThat(small.holds(INODE, clock.nanos())).isTrue();
-}
-assertThat(walked).filteredOn(inode -> small.holds(inode, clock.nanos())).hasSizeLessThan(800).containsAll(walked.subList(9_500, 10_000));
-}
+  @Test
+  void fullTableDropsTheLeastRecentlyUsed() {
+    HeldLeases small = new HeldLeases(clock, (_, _) -> false, 800);
+    small.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
+    small.born(INODE);
+    List<InodeId> walked = LongStream.range(100, 10_100).mapToObj(InodeId::new).toList();
+    for (InodeId inode : walked) {
+      small.answered(
+          FIRST, List.of(new Lease(inode, Lease.Kind.READ)), List.of(inode), clock.nanos());
+      assertThat(small.holds(INODE, clock.nanos())).isTrue();
+    }
+    assertThat(walked)
+        .filteredOn(inode -> small.holds(inode, clock.nanos()))
+        .hasSizeLessThan(800)
+        .containsAll(walked.subList(9_500, 10_000));
+  }
 }

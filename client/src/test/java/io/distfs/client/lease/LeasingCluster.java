@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
 
   /** Whether outcomes bring no lease of the root, as where it changes hands each time. */
   public volatile boolean passesOn;
+
+  /** If set, replaces the state for leased queries; their leases are not recorded. */
+  public volatile @Nullable Function<Query, Answer> leasedAnswers;
 
   /** How many were given back. */
   public final AtomicInteger givenBack = new AtomicInteger();
@@ -114,6 +118,15 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   public CompletableFuture<LeasedQuery.Reply> query(
       HostPort to, LeasedQuery message, Duration deadline) {
     sureOf = message.sureOf();
+    Function<Query, Answer> computed = leasedAnswers;
+    if (computed != null) {
+      Answer answer = computed.apply(message.query());
+      List<Lease> leases =
+          Told.by(message.query(), answer).stream()
+              .map(inode -> new Lease(inode, Lease.Kind.READ))
+              .toList();
+      return CompletableFuture.completedFuture(new LeasedQuery.Reply(generation(), leases, answer));
+    }
     return known(
         () ->
             query(to, message.query(), deadline)

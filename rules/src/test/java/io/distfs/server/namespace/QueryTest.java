@@ -7,11 +7,17 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What queries tell of a small tree: /a/b/{c, d, e → target} and /a/z. */
@@ -50,6 +56,54 @@ class QueryTest {
         .extracting(DirectoryEntry::inode)
         .containsExactly(e, c);
     assertThat(lookup(ROOT, 10, "a").page()).extracting(DirectoryEntry::inode).containsExactly(a);
+  }
+
+  @Test
+  void prefetchedMapsOmitOtherTypesAndFragmentedFiles() {
+    InodeId fragmented = fileOf("fragmented", Query.GetFileMaps.SEGMENTS_MAX + 1, 1);
+    InodeId small = fileOf("small", 2, 100);
+    Answer.Maps all =
+        (Answer.Maps)
+            ask(new Query.GetFileMaps(List.of(a, new InodeId(999_999), fragmented, small, e)));
+    assertThat(all.inodes()).containsExactly(small, e);
+    assertThat(ask(new Query.GetFileMap(small, 0, Long.MAX_VALUE)))
+        .isEqualTo(new Answer.Map(all.maps().getFirst()));
+    assertThat(all.maps().getLast().segments())
+        .containsExactly(new InlineSegment(0, ByteString.of("target")));
+  }
+
+  @Test
+  void prefetchedMapsEndBeforeOneMebibyte() {
+    List<InodeId> files =
+        IntStream.range(0, 20).mapToObj(i -> fileOf("f" + i, 1, 64 << 10)).toList();
+    assertThat(((Answer.Maps) ask(new Query.GetFileMaps(files))).inodes())
+        .isEqualTo(files.subList(0, 15));
+  }
+
+  @Test
+  void prefetchedListingsAreWholeAndFitTheLeasesOfOneResponse() {
+    InodeId large = scenario.mkdir(ROOT, "large");
+    for (int i = 0; i < Query.GetListings.ENTRIES_MAX; i++) {
+      scenario.create(large, "f" + i);
+    }
+    assertThat(
+            ((Answer.Listings) ask(new Query.GetListings(Collections.nCopies(64, large))))
+                .listings())
+        .hasSize(7);
+    scenario.create(large, "one more");
+    assertThat(ask(new Query.GetListings(List.of(c, new InodeId(999_999), large, b))))
+        .isEqualTo(ask(new Query.ReadDirectories(List.of(b))));
+  }
+
+  private InodeId fileOf(String name, int segmentCount, int bytesEach) {
+    InodeId file = scenario.create(ROOT, name);
+    List<Segment> segments =
+        IntStream.range(0, segmentCount)
+            .<Segment>mapToObj(
+                i -> new InlineSegment(2L * i * bytesEach, ByteString.wrap(new byte[bytesEach])))
+            .toList();
+    scenario.ok(new Mutation.WriteData(file, segments, List.of(), Timestamp.EPOCH));
+    return file;
   }
 
   @Test

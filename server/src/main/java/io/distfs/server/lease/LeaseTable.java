@@ -35,7 +35,8 @@ public final class LeaseTable {
    * Greatest number of leases; beyond it the next in turn are recalled. They take 48 bytes each at
    * most, of 18% of the heap. The cap bounds the pause in which a session's end rebuilds the table.
    */
-  static final int LEASES_MAX = (int) Math.min(16_000_000, Runtime.getRuntime().maxMemory() / 100 * 18 / 48);
+  static final int LEASES_MAX =
+      (int) Math.min(16_000_000, Runtime.getRuntime().maxMemory() / 100 * 18 / 48);
 
   /** Of so many places of the table the leases are recalled at a time when there are too many. */
   private static final int SWEPT_PLACES = 8192;
