@@ -25,9 +25,6 @@ final class UsageRequests {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final int POLLS_PER_MESSAGE = 25;
 
-  /** Mounts cache statfs for a second, and note released leases with their next keep-alive. */
-  private static final Duration SETTLED = Duration.ofMillis(1200);
-
   private final AdminSession session;
   private final ClusterOptions options;
 
@@ -66,14 +63,14 @@ final class UsageRequests {
     }
   }
 
-  /** Returns when the limits among these changes hold on all responsive mounts. */
+  /**
+   * Returns when the limits among these changes hold on all responsive mounts: the leader ends a
+   * flush only when they have released their earlier write leases.
+   */
   void awaitEnforced(Map<Setting, Long> changes) throws InterruptedException {
     if (Quota.isSetBy(changes)) {
       Answer.Usage _ = counted(InodeId.ROOT);
       int _ = flushMounts(); // the limit is set all the same
-    }
-    if (changes.containsKey(Setting.QUOTA) || changes.containsKey(Setting.QUOTA_FILES)) {
-      Thread.sleep(SETTLED);
     }
   }
 

@@ -43,6 +43,11 @@ public final class StoredUsage {
     return Math.max(1, records.counters().inodes - count.visited());
   }
 
+  /** Whether any directory, user or group has a limit. */
+  public boolean hasQuotas() {
+    return UsageCount.read(reader) != null && !quotasFrom(Keys.FIRST, 1).isEmpty();
+  }
+
   private boolean hasBacklog() {
     try (MetaReader.Cursor cursor = UsageRow.backlog(reader)) {
       return cursor.next();

@@ -1,6 +1,5 @@
 package io.distfs.server.lease;
 
-import io.distfs.server.namespace.QuotaRecalls;
 import io.distfs.server.namespace.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -71,6 +70,7 @@ public final class LeaseTable {
   private final DeletedSnapshots deletedSnapshots = new DeletedSnapshots();
   private final Blockers blockers = new Blockers();
   private final Outbox outbox;
+  private final Revocations revocations;
 
   /** Who is about to change an inode: nobody else gets a lease of it for a while. */
   private final Wishes wishes = new Wishes(WANTED_NANOS);
@@ -112,6 +112,7 @@ public final class LeaseTable {
     this.beganNanos = nowNanos;
     this.leasesMax = leasesMax;
     this.outbox = new Outbox(term);
+    this.revocations = new Revocations(sessions, writers, outbox);
     this.writerHeardNanos = nowNanos;
   }
 
@@ -162,6 +163,7 @@ public final class LeaseTable {
   /** Of what its commands up to this one touched, a session changes nothing any more. */
   public void clean(SessionId by, long upTo) {
     writers.clean(by, upTo);
+    revocations.clean(by, upTo);
     LeaseSession session = sessions.get(by);
     if (session != null) {
       session.clean = Math.max(session.clean, upTo);
@@ -304,7 +306,7 @@ public final class LeaseTable {
   /** A session is over, and believes nothing. */
   public void end(SessionId id) {
     unconfirmed.remove(id);
-    writers.clean(id, Long.MAX_VALUE);
+    clean(id, Long.MAX_VALUE);
     LeaseSession session = sessions.remove(id);
     if (session != null) {
       dropAll(session);
@@ -331,6 +333,7 @@ public final class LeaseTable {
       outbox.tick(session, nowNanos);
     }
     deletedSnapshots.sweep(holders, dropping(nowNanos));
+    revocations.recall(nowNanos);
     underWay.tick(nowNanos);
     believed.tick(nowNanos);
     wishes.tick(nowNanos);
@@ -524,8 +527,8 @@ public final class LeaseTable {
   }
 
   /** Downgrades write leases. Nothing waits for that, so it never ends a stale session. */
-  public void recallWriters(QuotaRecalls recalls, long nowNanos) {
-    for (InodeId inode : recalls.all() ? writers.inodes() : recalls.inodes()) {
+  public void recallWriters(List<InodeId> inodes, long nowNanos) {
+    for (InodeId inode : inodes) {
       SessionId writer = writers.other(SessionId.SYSTEM, inode);
       if (writer != null) {
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
@@ -533,9 +536,14 @@ public final class LeaseTable {
     }
   }
 
+  /** Recalls the write leases of all the state's rows; flush rounds wait until they are clean. */
+  public void revokeWriters(List<Written> rows, long nowNanos) {
+    revocations.begin(rows, nowNanos);
+  }
+
   /** Starts to flush all writers. One round at a time. */
   public FlushRound beginFlush() {
-    return new FlushRound(sessions, writers, outbox);
+    return new FlushRound(sessions, writers, outbox, revocations);
   }
 
   /** Sessions that are to be told what to give back. */

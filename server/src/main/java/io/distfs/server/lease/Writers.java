@@ -3,8 +3,6 @@ package io.distfs.server.lease;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +31,6 @@ final class Writers {
   /** Those that have not said yet that they change nothing any more. */
   Set<SessionId> sessions() {
     return Set.copyOf(bySession.keySet());
-  }
-
-  /** The inodes that any session may be changing. */
-  Collection<InodeId> inodes() {
-    return Collections.unmodifiableSet(last.keySet());
   }
 
   /** A command of a session touched inodes, and it may go on changing them. */

@@ -6,6 +6,7 @@ import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.QuotaRecalls;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoredUsage;
 import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -130,8 +131,12 @@ final class LeaseDesk {
       Collection<SessionId> before = facts.leaseTakers();
       LeaseTable table =
           new LeaseTable(term, facts.appliedIndex(), before, times, nanoClock.getAsLong());
-      for (Written one : facts.written()) {
+      List<Written> rows = facts.written();
+      for (Written one : rows) {
         table.written(one.session(), one.sequence(), one.inodes());
+      }
+      if (new StoredUsage(snapshot).hasQuotas()) { // the last leader's recalls may have been lost
+        table.revokeWriters(rows, nanoClock.getAsLong());
       }
       leases.become(table);
     }
@@ -174,7 +179,11 @@ final class LeaseDesk {
     if (recalls.all() || !recalls.inodes().isEmpty()) {
       leases.with(
           table -> {
-            table.recallWriters(recalls, nanoClock.getAsLong());
+            if (recalls.all()) {
+              table.revokeWriters(state.written(), nanoClock.getAsLong());
+            } else {
+              table.recallWriters(recalls.inodes(), nanoClock.getAsLong());
+            }
             return null;
           });
       lookSoon();

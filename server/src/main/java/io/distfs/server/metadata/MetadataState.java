@@ -254,6 +254,11 @@ public final class MetadataState implements ReplicatedState {
     return DelegationRow.of(store, inode);
   }
 
+  /** The rows of all write leases, as applied here. */
+  List<Written> written() {
+    return new StateFacts(store).written();
+  }
+
   /** See {@link StateFacts#takesLeases}; as applied here. */
   boolean takesLeases(SessionId session) {
     return new StateFacts(store).takesLeases(session);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.LeaseTimes;
+import io.distfs.server.namespace.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
@@ -87,6 +88,35 @@ class FlushBarrierTest {
     assertThat(request(0)).isCompletedWithValue(Set.of(WRITER));
     table.clear(SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), 0);
     assertThat(table.takeContended()).isEmpty();
+  }
+
+  @Test
+  void leasesThatPredateAQuotaAreAwaitedUntilTheyAreReportedClean() {
+    table.revokeWriters(List.of(new Written(WRITER, 1, List.of(InodeId.ROOT))), 0);
+    var done = request(0);
+    respond(receive(0), 0); // the writer was not heard before, so this is only the flush
+    table.tick(0);
+    AwaitRecall.Recall recall = receive(0);
+    assertThat(recall.inode()).isEqualTo(InodeId.ROOT);
+    respond(recall, 0);
+    assertThat(done).isNotDone();
+
+    table.written(WRITER, 2, List.of(InodeId.ROOT));
+    table.tick(0);
+    assertThat(table.recalls(WRITER, 0)).as("recalls of a later lease").isEmpty();
+    table.clean(WRITER, 1);
+    barrier.look(0);
+    assertThat(done).isCompletedWithValue(Set.of());
+  }
+
+  @Test
+  void revokedLeasesOfCleanAndEndedSessionsAreNotAwaited() {
+    table.heard(READER, Generation.NONE, 0);
+    table.clean(READER, 1);
+    List<InodeId> root = List.of(InodeId.ROOT);
+    table.revokeWriters(List.of(new Written(WRITER, 1, root), new Written(READER, 1, root)), 0);
+    table.end(WRITER);
+    assertThat(request(0)).isCompletedWithValue(Set.of());
   }
 
   @Test
