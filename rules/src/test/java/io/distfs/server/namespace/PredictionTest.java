@@ -8,23 +8,31 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.rules.Effect;
 import io.distfs.shared.rules.Prediction;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +47,7 @@ final class PredictionTest {
   private static final Set<String> COVERED = new TreeSet<>();
 
   private final InMemoryMetaStore store = new InMemoryMetaStore();
-  private final StateView state = new StateView(store);
+  private StateView state = new StateView(store);
 
   /** A prediction that always says "synchronous" would agree with everything. */
   @AfterAll
@@ -70,20 +78,84 @@ final class PredictionTest {
         namespace.apply(index, now, List.of(command));
         continue;
       }
-      Footprint footprint = Footprint.of(command.mutation());
-      Snapshot expected = snapshot(footprint);
-      expected.apply(effect);
-
-      Outcome outcome = namespace.apply(index, now, List.of(command)).getFirst();
-
-      String where = "seed " + seed + ", " + command;
-      Snapshot actual = snapshot(footprint);
-      assertThat(outcome.errno()).as(where).isEqualTo(Errno.OK);
-      assertThat(actual.inodes).as(where).isEqualTo(expected.inodes);
-      assertThat(actual.xattrs).as(where).isEqualTo(expected.xattrs);
-      assertThat(actual.entries).as(where).isEqualTo(expected.entries);
-      recordCoverage(command.mutation(), effect);
+      long entry = index;
+      assertPredicted(
+          seed,
+          command.mutation(),
+          effect,
+          () -> namespace.apply(entry, now, List.of(command)).getFirst());
     }
+  }
+
+  /**
+   * Each predicted change is sent as a flush, far above the quotas, between snapshots and trash
+   * moves.
+   */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("io.distfs.server.namespace.ModelComparisonTest#seeds")
+  void withEverySettingNoFlushIsRefusedOrDiffers(long seed) {
+    Scenario scenario = new Scenario();
+    state = new StateView(scenario.store());
+    SnapshotWorkload workload = new SnapshotWorkload(scenario, new SplittableRandom(seed));
+    enableEverySetting(scenario);
+    int flushes = 0;
+    for (int step = 0; step < COMMANDS / 3; step++) {
+      Mutation mutation = workload.next();
+      Timestamp now = new Timestamp(scenario.now().seconds() + 1, 0);
+      Effect effect = predict(mutation, now);
+      if (effect == null) {
+        var _ = scenario.together(List.of(mutation));
+        continue;
+      }
+      Mutation flush =
+          new Mutation.Together(
+              List.of(new Mutation.Together.Part(now, mutation)), true, List.of());
+      assertPredicted(
+          seed, mutation, effect, () -> ((Result.Parts) scenario.ok(flush)).outcomes().getFirst());
+      flushes++;
+    }
+    assertThat(flushes).isGreaterThan(50);
+    assertThat(
+            scenario
+                .send(scenario.make(InodeId.ROOT, "synchronous", FileType.REGULAR, 0644))
+                .errno())
+        .isEqualTo(Errno.EDQUOT);
+    assertThat(scenario.problems()).isEmpty();
+  }
+
+  private static void enableEverySetting(Scenario scenario) {
+    Map<Setting, Long> all = new EnumMap<>(Setting.class);
+    Stream.of(Setting.values()).forEach(setting -> all.put(setting, 1L));
+    Map<Setting, Long> limits = Map.of(Setting.QUOTA, 1L, Setting.QUOTA_FILES, 1L);
+    for (Mutation step :
+        List.of(
+            new Mutation.RaiseLevel(Level.HIGHEST),
+            new Mutation.IndexLinks(),
+            new Mutation.ChangeSettings(SettingsOwner.of(InodeId.ROOT), all),
+            new Mutation.ChangeSettings(new SettingsOwner(SettingsOwner.Kind.USER, 0), limits),
+            new Mutation.ChangeSettings(new SettingsOwner(SettingsOwner.Kind.GROUP, 0), limits),
+            new Mutation.CountUsage())) {
+      assertThat(scenario.together(List.of(step)).getFirst().errno())
+          .as("%s", step)
+          .isEqualTo(Errno.OK);
+    }
+  }
+
+  private void assertPredicted(
+      long seed, Mutation mutation, Effect effect, Supplier<Outcome> apply) {
+    Footprint footprint = Footprint.of(mutation);
+    Snapshot expected = snapshot(footprint);
+    expected.apply(effect);
+
+    Outcome outcome = apply.get();
+
+    String where = "seed " + seed + ", " + mutation;
+    Snapshot actual = snapshot(footprint);
+    assertThat(outcome.errno()).as(where).isEqualTo(Errno.OK);
+    assertThat(actual.inodes).as(where).isEqualTo(expected.inodes);
+    assertThat(actual.xattrs).as(where).isEqualTo(expected.xattrs);
+    assertThat(actual.entries).as(where).isEqualTo(expected.entries);
+    recordCoverage(mutation, effect);
   }
 
   /** Programs set ACLs without XATTR_CREATE or XATTR_REPLACE, and only that form is predicted. */

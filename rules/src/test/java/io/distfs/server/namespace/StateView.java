@@ -97,8 +97,9 @@ final class StateView implements CacheView, Prediction.Leases {
     return true;
   }
 
+  /** As the leader's leases say: removing a directory with snapshots is synchronous. */
   @Override
   public boolean mayUnlink(InodeId inode) {
-    return true;
+    return !SnapshotTable.hasAny(state, inode);
   }
 }
