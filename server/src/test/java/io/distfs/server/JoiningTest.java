@@ -12,6 +12,8 @@ import io.distfs.server.setup.Entry;
 import io.distfs.server.setup.Joining;
 import io.distfs.server.setup.ServerBeside;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
@@ -133,6 +135,27 @@ class JoiningTest {
     assertThatThrownBy(
             () -> joining(5, FreePort.next(), new ServerId(9)).by(Entry.by(token), former::add))
         .hasMessageContaining("there is no server 9");
+  }
+
+  @Test
+  void firstServerOfTheTokenIsReplacedAtItsOwnAddress() {
+    Entry entry = Entry.by(token(Token.Role.SERVER));
+    for (int number = 2; number <= 3; number++) {
+      HostPort address = FreePort.next();
+      joining(number, address, null).by(entry, former::add);
+      start(number, address);
+    }
+    await(state -> state.map().servers().size() == 3);
+    Token token = token(Token.Role.SERVER);
+    assertThat(token.servers().getFirst().address()).isEqualTo(first);
+    running.removeFirst().close();
+
+    Joining newDisk = joining(4, first, new ServerId(1));
+    Awaitility.await()
+        .atMost(SOON)
+        .ignoreExceptionsMatching(
+            e -> e instanceof FsException known && known.errno() == Errno.EHOSTDOWN)
+        .until(() -> newDisk.by(Entry.by(token), former::add), new ServerId(4)::equals);
   }
 
   @Test

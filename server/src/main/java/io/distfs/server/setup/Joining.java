@@ -20,13 +20,16 @@ import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.Reception;
+import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.ServerTls;
 import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,12 +226,23 @@ public record Joining(
     return Objects.requireNonNull(welcome.place(), "no place for a server");
   }
 
-  /** The leader looks whether it reaches the server that will be here. */
+  /**
+   * The leader looks whether it reaches the server that will be here. Requests fail so that clients
+   * try another server: after a disk replacement, the token and this machine's mounts name this
+   * very address.
+   */
   private TransportServer answering(NodeKey key, UUID identity) {
     Introduction introduction =
         new Introduction(Introduction.Log.NONE, identity, Level.HIGHEST, "", false);
+    RequestHandler joining =
+        (request, responder) -> {
+          request.payload().close();
+          responder.fail(Errno.EHOSTDOWN, address + " is still joining");
+        };
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
+    Stream.of(MessageKind.values()).forEach(kind -> handlers.put(kind, joining));
     return TransportServer.bind(
         TransportServer.Settings.of(listen, OtherUsers.REFUSED, new ServerTls(key, _ -> null)),
-        new Reception(Identity.tool(), _ -> introduction, Map.of()));
+        new Reception(Identity.tool(), _ -> introduction, handlers));
   }
 }
