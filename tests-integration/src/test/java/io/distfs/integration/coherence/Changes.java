@@ -49,6 +49,14 @@ final class Changes {
       truncate(file);
       write(file);
     }
+    for (String branch : Things.BRANCHES) {
+      Names.mkdir(folder + branch, 0700);
+      replace(branch + Things.MARKER);
+      for (String leaf : Things.LEAVES) {
+        long _ = make(folder + branch + leaf);
+        write(branch + leaf);
+      }
+    }
     writeLarge();
     replaceLink();
   }
@@ -57,7 +65,7 @@ final class Changes {
     String name = Things.any(Things.NAMES, random);
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
-    switch (random.nextInt(11)) {
+    switch (random.nextInt(13)) {
       case 0 -> create(name);
       case 1 -> link(name);
       case 2 -> replace(name);
@@ -71,8 +79,14 @@ final class Changes {
         truncate(file);
       }
       case 9 -> writeLarge();
+      case 10 -> Things.BRANCHES.forEach(branch -> replace(branch + Things.MARKER));
+      case 11 -> writeLeaves(Things.any(Things.BRANCHES, random));
       default -> replaceLink();
     }
+  }
+
+  private void writeLeaves(String branch) {
+    Things.LEAVES.forEach(leaf -> write(branch + leaf));
   }
 
   private void create(String name) {

@@ -39,7 +39,7 @@ final class Looks implements AutoCloseable {
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
     int fd = held.getOrDefault(file, -1);
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(11)) {
       case 0 -> notes.look("stat", name, () -> Things.inode(Attributes.lstat(folder + name).ino()));
       case 1 ->
           notes.look(
@@ -65,6 +65,7 @@ final class Looks implements AutoCloseable {
               "open and read",
               Things.text(Things.LARGE),
               () -> opened(folder + Things.LARGE, Looks::largeText));
+      case 9 -> Things.BRANCHES.forEach(this::walk);
       default -> notes.look("readlink", Things.LINK, () -> Names.readlink(folder + Things.LINK));
     }
   }
@@ -79,14 +80,7 @@ final class Looks implements AutoCloseable {
 
   private void list() {
     long begun = System.nanoTime();
-    Map<String, Long> found =
-        opened(
-            folder,
-            fd ->
-                Listing.rest(fd).stream()
-                    .collect(
-                        Collectors.toMap(
-                            Listing.Entry::name, Listing.Entry::ino, (_, madeAnew) -> madeAnew)));
+    Map<String, Long> found = entries(folder);
     long ended = System.nanoTime();
     for (String name : Things.NAMES) {
       Long ino = found.get(name);
@@ -96,6 +90,32 @@ final class Looks implements AutoCloseable {
       String seen = found.containsKey(name) ? Event.PRESENT : Event.ABSENT;
       notes.saw("list", name, seen, begun, ended);
     }
+  }
+
+  private void walk(String branch) {
+    notes.look(
+        "list in a walk",
+        branch + Things.MARKER,
+        () -> {
+          Long ino = entries(folder + branch).get(Things.MARKER);
+          return ino == null ? Event.ABSENT : Things.inode(ino);
+        });
+    for (String leaf : Things.LEAVES) {
+      notes.look(
+          "read in a walk",
+          Things.text(branch + leaf),
+          () -> opened(folder + branch + leaf, Looks::text));
+    }
+  }
+
+  private static Map<String, Long> entries(String directory) {
+    return opened(
+        directory,
+        fd ->
+            Listing.rest(fd).stream()
+                .collect(
+                    Collectors.toMap(
+                        Listing.Entry::name, Listing.Entry::ino, (_, madeAnew) -> madeAnew)));
   }
 
   private static String text(int fd) {

@@ -19,6 +19,15 @@ final class Things {
 
   static final int LARGE_TEXT_OFFSET = 128 << 10;
 
+  /** Directories with files that are read in one walk and never held open, so mounts prefetch. */
+  static final List<String> BRANCHES = List.of("t0/", "t1/", "t2/");
+
+  /** The files in each of them. */
+  static final List<String> LEAVES = List.of("p", "q", "r");
+
+  /** An entry in each of them that is replaced. */
+  static final String MARKER = "marker";
+
   /** A symbolic link that is replaced. */
   static final String LINK = "l";
 

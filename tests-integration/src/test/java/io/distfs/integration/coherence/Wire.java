@@ -1,6 +1,7 @@
 package io.distfs.integration.coherence;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.shared.message.LeasedQuery;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -24,6 +25,11 @@ final class Wire {
     private Hold(Class<?> message, boolean ofAnswers) {
       this.message = message;
       this.ofAnswers = ofAnswers;
+    }
+
+    private boolean matches(Object argument) {
+      return message.isInstance(argument)
+          || (argument instanceof LeasedQuery leased && message.isInstance(leased.query()));
     }
 
     void awaitOne() {
@@ -80,7 +86,7 @@ final class Wire {
     for (Hold hold : holds) {
       if (hold.ofAnswers == isAnswer
           && !hold.released.isDone()
-          && Arrays.stream(arguments).anyMatch(hold.message::isInstance)) {
+          && Arrays.stream(arguments).anyMatch(hold::matches)) {
         hold.caught.complete(null);
         return hold.released;
       }
