@@ -2,6 +2,7 @@ package io.distfs.server.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.block.format.Bitmap;
+import io.distfs.server.block.format.Crc;
 import io.distfs.server.block.format.FileState;
 import io.distfs.server.block.format.FileStateCodec;
 import io.distfs.server.block.format.Geometry;
@@ -18,6 +19,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *        reserve           commit: checksums, header     force
- *  free ---------> written ----------------------------> ------> block (index, bitmap)
+ *  free ---------> written ----------------------------> ------> block (index)
  *   ^                |  abandon: no header was written              | delete: slot cleared
  *   |<---------------+                                              v
  *   +<------------------------------------------------ force ---- cleared, until unpinned
@@ -48,6 +50,8 @@ import org.slf4j.LoggerFactory;
  * with data nobody has overwritten; the caller deletes it once more. (Recovery still lets the
  * greater sequence win where slots overlap: a device that lied about a force is then seen and
  * counted.)
+ *
+ * <p>Nothing is stored through the mapping, and nothing is read from it before it is loaded: a thread in a page fault cannot reach a safepoint, so one hung disk would stop the whole JVM.
  */
 final class BlockFile {
   private static final Logger LOG = LoggerFactory.getLogger(BlockFile.class);
@@ -63,7 +67,7 @@ final class BlockFile {
   private final Geometry geometry;
   private final BlockFileMedium medium;
   private final SlotCodec codec;
-  private final Bitmap bitmap;
+  
   private final GroupCommit group;
   private final Pins pins = new Pins();
   private final AtomicReference<@Nullable String> sealedWhy = new AtomicReference<>();
@@ -81,8 +85,7 @@ final class BlockFile {
   @GuardedBy("lock")
   private int deletedUnits;
 
-  /** Whether the bitmap misses a change: it must not be called right then. */
-  private volatile boolean bitmapBehind;
+  
 
   /** What the allocator could give; read without the lock to pass by full files. */
   private volatile int longestRun;
@@ -95,7 +98,7 @@ final class BlockFile {
     this.geometry = geometry;
     this.medium = medium;
     codec = new SlotCodec(context.store(), number);
-    bitmap = new Bitmap(medium.memory(), geometry);
+    
     allocator = new UnitAllocator(geometry.unitCount());
     longestRun = geometry.unitCount();
     group = new GroupCommit(medium, context.forces(), context.counters(), this::seal);
@@ -131,9 +134,7 @@ final class BlockFile {
     return context.directory().path(number);
   }
 
-  MemorySegment memory() {
-    return medium.memory();
-  }
+  BlockFileMedium medium() { return medium; }
 
   /**
    * A range of data, as {@link BlockFileMedium#range}.
@@ -247,7 +248,7 @@ final class BlockFile {
     free(0, geometry.unitCount(), 0);
   }
 
-  /** Closes a file that was removed, after {@link #reserveAll}. */
+  /** Closes a file that nobody uses, without writing to it. */
   void end() {
     group.end();
   }
@@ -310,18 +311,11 @@ final class BlockFile {
    */
   void commit(SlotHeader header, int[] checksums, ForceRequest request) {
     requireWritable();
-    long sums = geometry.checksumOffset(header.unit());
-    long slot = geometry.slotOffset(header.unit());
-    try {
-      MemorySegment.copy(checksums, 0, medium.memory(), LittleEndian.INT, sums, checksums.length);
-      codec.encode(medium.memory(), slot, header);
-    } catch (InternalError e) {
-      storeChecksums(header.unit(), checksums);
-      byte[] bytes = new byte[SlotCodec.SLOT_BYTES];
-      codec.encode(MemorySegment.ofArray(bytes), 0, header);
-      writeAfterFault(slot, bytes);
-    }
-    group.add(request, true);
+    storeChecksums(header.unit(), checksums);
+byte[] slot = new byte[SlotCodec.SLOT_BYTES];
+codec.encode(MemorySegment.ofArray(slot), 0, header);
+writeTable(geometry.slotOffset(header.unit()), slot);
+group.add(request, true);
   }
 
   /** Writes the checksums of a reserved run ahead of {@link #commit}. */
@@ -329,14 +323,11 @@ final class BlockFile {
     byte[] bytes = new byte[checksums.length * Geometry.CHECKSUM_BYTES];
     MemorySegment.copy(
         checksums, 0, MemorySegment.ofArray(bytes), LittleEndian.INT, 0, checksums.length);
-    writeAfterFault(geometry.checksumOffset(unit), bytes);
+    writeTable(geometry.checksumOffset(unit), bytes);
   }
 
-  /**
-   * Puts what could not be stored through the mapping. A fault does not say why, a write does: want
-   * of room passes, and is no reason to seal the file.
-   */
-  private void writeAfterFault(long offset, byte[] bytes) {
+  /** ENOSPC passes, and is no reason to seal the file. */
+  private void writeTable(long offset, byte[] bytes) {
     try {
       medium.write(offset, ByteBuffer.wrap(bytes));
     } catch (IOException e) {
@@ -344,19 +335,9 @@ final class BlockFile {
     }
   }
 
-  /** Notes in the bitmap, a hint only, that a run is in use; called by the force's thread. */
-  void markUsed(int unit, int units) {
-    mark(unit, units, true);
-  }
-
-  private void mark(int unit, int units, boolean used) {
-    try {
-      bitmap.mark(unit, units, used);
-    } catch (InternalError e) {
-      bitmapBehind = true;
-      LOG.warn("{}: bitmap not updated; the next start rebuilds it", medium.name(), e);
-    }
-  }
+  private void loadTable(long offset, int bytes) {
+try { medium.load(offset, bytes); } catch (IOException e) { throw deviceFailed(offset, e); }
+}
 
   /**
    * Clears a block's slot and gives its space back once that is durable and nobody reads it.
@@ -367,11 +348,7 @@ final class BlockFile {
     if (isSealed()) {
       return; // it is back after a restart, whole, to be deleted again
     }
-    try {
-      SlotCodec.clear(medium.memory(), geometry.slotOffset(unit));
-    } catch (InternalError e) {
-      writeAfterFault(geometry.slotOffset(unit), new byte[SlotCodec.SLOT_BYTES]);
-    }
+    writeTable(geometry.slotOffset(unit), new byte[SlotCodec.SLOT_BYTES]);
     long _ = cleared.incrementAndGet();
     pins.whenFree(unit, () -> release(unit, geometry.units(length)));
   }
@@ -383,13 +360,15 @@ final class BlockFile {
 
   /** The header in a unit's slot, or null. */
   @Nullable SlotHeader header(int unit) {
-    return codec.decode(medium.memory(), geometry.slotOffset(unit));
+    loadTable(geometry.slotOffset(unit), SlotCodec.SLOT_BYTES);
+return codec.decode(medium.memory(), geometry.slotOffset(unit));
   }
 
   /** The stored checksums of a block. */
   int[] checksums(int unit, int length) {
     int[] checksums = new int[Geometry.checksumCount(length)];
     long at = geometry.checksumOffset(unit);
+loadTable(at, checksums.length * Geometry.CHECKSUM_BYTES);
     MemorySegment.copy(medium.memory(), LittleEndian.INT, at, checksums, 0, checksums.length);
     return checksums;
   }
@@ -454,15 +433,23 @@ final class BlockFile {
 
   /** Leaves the file in order: the bitmap durable first, then the word that it is right. */
   void close(long nextSequence) throws IOException {
-    if (!isSealed() && !bitmapBehind) {
-      medium.force();
-      medium.load(geometry.bitmapOffset(), geometry.bitmapWords() * Long.BYTES); // or a SIGBUS
-      FileState state = new FileState(true, bitmap.checksum(), nextSequence);
-      FileStateCodec.encode(medium.memory(), state);
-      medium.force();
-    }
-    medium.close();
-  }
+    if (!isSealed()) {
+byte[] bitmap = Bitmap.encode(takenUnits(), geometry);
+medium.write(geometry.bitmapOffset(), ByteBuffer.wrap(bitmap));
+medium.force();
+writeState(new FileState(true, Crc.of(MemorySegment.ofArray(bitmap), 0, bitmap.length), nextSequence));
+medium.force();
+}
+medium.close();
+}
+
+private BitSet takenUnits() { lock.lock(); try { return allocator.taken(); } finally { lock.unlock(); } }
+
+void writeState(FileState state) throws IOException {
+MemorySegment head = MemorySegment.ofArray(new byte[Geometry.HEAD_BYTES]);
+FileStateCodec.encode(head, state);
+medium.write(FileStateCodec.PAGE_OFFSET, head.asSlice(FileStateCodec.PAGE_OFFSET, Geometry.PAGE_BYTES).asByteBuffer());
+}
 
   /** A deleted block's space, on its way back. */
   private final class Release implements ForceRequest {
@@ -476,7 +463,7 @@ final class BlockFile {
 
     @Override
     public void forced() {
-      mark(unit, units, false);
+      
       free(unit, units, units);
     }
 

@@ -14,7 +14,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 final class BlockFileOpening {
   private static final Logger LOG = LoggerFactory.getLogger(BlockFileOpening.class);
 
-  private final StoreContext context;
+  private static final int ZEROS_BYTES = 64 << 10;
+
+private final StoreContext context;
 
   /** Held while blocks are indexed: two files may have copies of the same. */
   private final ReentrantLock indexing = new ReentrantLock();
@@ -45,13 +47,13 @@ final class BlockFileOpening {
     try {
       Superblock superblock =
           new Superblock(context.store(), number, geometry, System.currentTimeMillis());
-      zeroTables(medium.memory(), geometry);
-      SuperblockCodec.encode(medium.memory(), superblock);
-      FileStateCodec.encode(medium.memory(), FileState.IN_USE);
+      BlockFile file = new BlockFile(context, number, geometry, medium);
+zeroTables(medium, geometry);
+writeSuperblock(medium, superblock);
+file.writeState(FileState.IN_USE);
       medium.force();
       context.directory().publish(number);
-      return new BlockFile(context, number, geometry, medium);
-    } catch (IOException | InternalError e) {
+      return file; } catch (IOException e) {
       throw givenUp(number, medium, new FsException(Errno.EIO, medium.name() + ": not made", e));
     } catch (FsException e) {
       throw givenUp(number, medium, e);
@@ -62,10 +64,18 @@ final class BlockFileOpening {
    * Writes the tables' zeros, which preallocation only promised: else each first touch of a page of
    * theirs would split an extent in the filesystem's journal, in the force of some block.
    */
-  private static void zeroTables(MemorySegment memory, Geometry geometry) {
-    long start = geometry.bitmapOffset();
-    memory.asSlice(start, geometry.dataOffset() - start).fill((byte) 0);
-  }
+  private static void zeroTables(BlockFileMedium medium, Geometry geometry) throws IOException {
+byte[] zeros = new byte[ZEROS_BYTES];
+for (long at = geometry.bitmapOffset(); at < geometry.dataOffset(); at += zeros.length) {
+medium.write(at, ByteBuffer.wrap(zeros, 0, (int) Math.min(zeros.length, geometry.dataOffset() - at)));
+}
+}
+
+private static void writeSuperblock(BlockFileMedium medium, Superblock superblock) throws IOException {
+byte[] copies = new byte[(int) FileStateCodec.PAGE_OFFSET];
+SuperblockCodec.encode(MemorySegment.ofArray(copies), superblock);
+medium.write(0, ByteBuffer.wrap(copies));
+}
 
   private FsException givenUp(int number, BlockFileMedium medium, FsException cause) {
     medium.close();
@@ -188,7 +198,7 @@ final class BlockFileOpening {
       BlockFile file, Superblock superblock, FileState state, SlotScan.Found found) {
     try {
       repair(file, superblock, state, found);
-    } catch (InternalError e) { // what could be read can be read on
+    } catch (IOException | FsException | InternalError e) { // what could be read can be read on
       LOG.error("{}: read-only, its tables cannot be written", file.name(), e);
       file.sealedUntilRestart("its tables cannot be written");
     }
@@ -196,29 +206,21 @@ final class BlockFileOpening {
 
   /** Brings the file in line with what was found, and says that it is in use, durably. */
   private void repair(
-      BlockFile file, Superblock superblock, FileState state, SlotScan.Found found) {
-    MemorySegment memory = file.memory();
-    boolean superblockDamaged = SuperblockCodec.needsRepair(memory);
+      BlockFile file, Superblock superblock, FileState state, SlotScan.Found found) throws IOException { BlockFileMedium medium = file.medium();
+    boolean superblockDamaged = SuperblockCodec.needsRepair(medium.memory());
     if (superblockDamaged) {
       LOG.warn("{}: one copy of the superblock was damaged; rewritten", file.name());
-      SuperblockCodec.encode(memory, superblock);
+      writeSuperblock(medium, superblock);
     }
-    if (found.bitmapWordsWrong() > 0) {
-      Bitmap bitmap = new Bitmap(memory, file.geometry());
-      long[] words = Arrays.copyOf(found.bitmap().toLongArray(), file.geometry().bitmapWords());
-      for (int word = 0; word < words.length; word++) {
-        bitmap.setWord(word, words[word]);
-      }
-    }
-    // Cleared, or it would rise again when the newer block is deleted.
-    found.overlaid().stream()
-        .mapToLong(block -> file.geometry().slotOffset(block.unit()))
-        .forEach(slot -> SlotCodec.clear(memory, slot));
+    
+    if (found.bitmapWordsWrong() > 0) { medium.write(file.geometry().bitmapOffset(), ByteBuffer.wrap(Bitmap.encode(found.bitmap(), file.geometry()))); }
+// Cleared, or it would rise again when the newer block is deleted.
+    for (SlotHeader block : found.overlaid()) { medium.write(file.geometry().slotOffset(block.unit()), ByteBuffer.allocate(SlotCodec.SLOT_BYTES)); }
     if (state.clean()
         || superblockDamaged
-        || found.bitmapWordsWrong() > 0
-        || !found.overlaid().isEmpty()) {
-      FileStateCodec.encode(memory, FileState.IN_USE);
+        
+        || found.bitmapWordsWrong() > 0 || !found.overlaid().isEmpty()) {
+      file.writeState(FileState.IN_USE);
       if (file.sync().isCompletedExceptionally()) { // sealed; what was found stays readable
         LOG.error("{}: fsync failed during recovery", file.name());
       }

@@ -211,7 +211,7 @@ public final class BlockWriter implements AutoCloseable {
 
     @Override
     public void forced() {
-      run.file().markUsed(run.unit(), run.units());
+      
       store.writeForced(run, draft);
       done.complete(new CommittedBlock(block(), draft.length(), checksum));
     }

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -61,9 +62,9 @@ class GoldenBlockFileTest {
     SuperblockCodec.encode(memory, new Superblock(STORE, 0, geometry, CREATED_MILLIS));
     Bitmap bitmap = new Bitmap(memory, geometry);
     put(memory, geometry, 1, 0xabc1, 0, "hello, disk".getBytes(StandardCharsets.US_ASCII));
-    bitmap.mark(0, 1, true);
+    
     put(memory, geometry, 3, 0xabc2, 2, alphabet(5_000));
-    bitmap.mark(2, 2, true);
+    memory.asSlice(geometry.bitmapOffset()).copyFrom(MemorySegment.ofArray(Bitmap.encode(BitSet.valueOf(new byte[] {0b1101}), geometry)));
     FileStateCodec.encode(memory, new FileState(true, bitmap.checksum(), 4));
     assertThat(file).isEqualTo(golden());
   }

@@ -89,10 +89,7 @@ public final class SlotCodec {
     return bits == 0;
   }
 
-  /** Makes a slot empty. */
-  public static void clear(MemorySegment memory, long offset) {
-    memory.asSlice(offset, SLOT_BYTES).fill((byte) 0);
-  }
+  
 
   private int crc(MemorySegment slot) {
     CRC32C crc = new CRC32C();

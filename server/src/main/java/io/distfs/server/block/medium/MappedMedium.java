@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A block file mapped whole, shared between threads; bulk data goes in by pwrite(2). Thread-safe.
+ * A block file mapped whole, shared between threads; it is written by pwrite(2). Thread-safe.
  *
  * <p>force() is fdatasync(2): on Linux mapping and file share their pages, so it writes what was
  * stored through either and reports its write errors exactly once, as msync(2) would. It also makes
@@ -96,7 +96,8 @@ final class MappedMedium implements BlockFileMedium {
 
   @Override
   public void load(long offset, int bytes) throws IOException {
-    MappedPages.load(memory.asSlice(offset, bytes));
+    long inPage = offset % RawFile.pageBytes();
+MappedPages.load(memory.asSlice(offset - inPage, inPage + bytes));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.distfs.server.block.space;
 
+import java.util.BitSet;
+
 /**
  * Which runs of units of one block file are free. Pure; guarded by its file's lock.
  *
@@ -115,7 +117,15 @@ public final class UnitAllocator {
     }
   }
 
-  /** Units free in all runs together. */
+  /** A bit for each unit that is taken. */
+public BitSet taken() {
+BitSet taken = new BitSet(unitCount);
+taken.set(0, writtenEnd);
+for (long run = byStart.ceiling(0); run != LongSet.NONE; run = byStart.ceiling(run + 1)) { taken.clear(upper(run), end(run)); }
+return taken;
+}
+
+/** Units free in all runs together. */
   public int freeCount() {
     return freeCount;
   }
