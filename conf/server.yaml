@@ -13,7 +13,10 @@
 # Whether local users besides root and the server's user may connect (allowed or refused); they get root access to all files.
 #other-users: refused
 
-# Maximum space for blocks; auto is the size of the underlying filesystem minus a reserve for metadata.
+# Directories for blocks, one per disk, such as /mnt/d1, /mnt/d2; with none, blocks go to the data directory. Reloaded on SIGHUP.
+#disks: none
+
+# Maximum space for blocks on each disk; auto is the size of the underlying filesystem minus a reserve for metadata.
 #capacity: auto
 
 # Size of each preallocated block file; auto is 1GiB, more above 8TiB, less on a small disk.

@@ -15,7 +15,7 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status health servers copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
+    _distfs_words "status health servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
       snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
@@ -25,6 +25,10 @@ _distfs() {
     _distfs_words "--wait --timeout --dry-run --cancel --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == remove ]]; then
     _distfs_words "--lost --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == disks ]]; then
+    _distfs_words "drain forget --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == disks && ${COMP_WORDS[2]} == drain ]]; then
+    _distfs_words "--wait --timeout --cancel --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == trash ]]; then
     _distfs_words "empty --older-than --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance || ${COMP_WORDS[1]} == compact ]]; then

@@ -87,6 +87,20 @@ groups:
         annotations:
           summary: "A server had an I/O or checksum error in the last hour"
           description: "Run 'distfs health'; check the server's log, dmesg and smartctl; replace the disk if errors recur."
+      - alert: DistfsDiskMissing
+        expr: max by (job) (distfs_health_check{code="DISK_MISSING"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server cannot find or open one of its disks"
+          description: "Run 'distfs disks'; mount it, or if it is lost run 'distfs heal --wait' and 'distfs disks forget'."
+      - alert: DistfsDiskFailing
+        expr: max by (job) (distfs_health_check{code="DISK_FAILING"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A disk hangs or has repeated I/O errors"
+          description: "Run 'distfs disks'; check dmesg and smartctl, and replace it."
       - alert: DistfsDiskSlow
         expr: max by (job) (distfs_health_check{code="DISK_SLOW"}) == 1
         for: 5m
@@ -135,7 +149,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "One failure domain holds at least half of the voters"
-          description: "Run 'distfs health'; spread the servers over at least three failure domains."
+          description: "Run 'distfs health'; spread the servers so that every failure domain has fewer than half of the voters."
       - alert: DistfsMaintenanceFailed
         expr: max by (job) (distfs_health_check{code="MAINTENANCE_FAILED"}) == 1
         for: 10m

@@ -1,7 +1,7 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockUsage;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.replication.BlockService;
@@ -32,13 +32,13 @@ final class BlockServices {
   private static final long SCARCE_BYTES_MAX = 2L << 30;
 
   private final ServerCore core;
-  private final BlockStore blocks;
+  private final DiskArray blocks;
   private final BlockTable table;
   private final BlockService transfers;
   private final Reclaimer reclaimer;
   private final ReplicaReader replicas;
 
-  BlockServices(ServerCore core, BlockStore blocks) {
+  BlockServices(ServerCore core, DiskArray blocks) {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
@@ -52,8 +52,7 @@ final class BlockServices {
                 core.rpc(),
                 blocks,
                 table,
-                pools.blockWriters(),
-                pools.blockReaders(),
+                pools.blockRequests(),
                 System::nanoTime));
     reclaimer =
         new Reclaimer(
@@ -93,7 +92,7 @@ final class BlockServices {
     handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
     handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
 
-    handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockReaders()));
+    handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockRequests()));
     return handlers;
   }
 

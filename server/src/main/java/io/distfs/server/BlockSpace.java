@@ -1,7 +1,6 @@
 package io.distfs.server;
 
 import io.distfs.server.block.BlockStoreSettings;
-import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -20,6 +19,9 @@ final class BlockSpace {
   private static final long RESERVE_BYTES_MAX = 1L << 30;
   private static final int RESERVE_SHARE = 4;
 
+  /** A disk without metadata keeps this fraction of the reserve, for the filesystem's own needs. */
+  private static final int DEDICATED_RESERVE_SHARE = 16;
+
   /** So many block files at least, so that the last one that fits leaves little unused. */
   private static final int FILES_MIN = 16;
 
@@ -35,19 +37,20 @@ final class BlockSpace {
 
   private BlockSpace() {}
 
-  /** A folder on the disk of the block files, which may be one of their own. */
-  static Path disk(FolderLayout layout) {
-    return Files.isDirectory(layout.blocks()) ? layout.blocks() : layout.root();
-  }
-
   /** The block store's sizes on the filesystem that holds the folder, which must exist. */
-  static BlockStoreSettings of(Path folder, ServerSettings settings) {
-    return of(deviceBytes(folder), settings);
+  static BlockStoreSettings of(Path folder, boolean holdsMetadata, ServerSettings settings) {
+    long device = deviceBytes(folder);
+    return holdsMetadata
+        ? of(device, settings)
+        : of(device, reserveBytes(device) / DEDICATED_RESERVE_SHARE, settings);
   }
 
   /** The block store's sizes on a filesystem of a size. */
   static BlockStoreSettings of(long device, ServerSettings settings) {
-    long reserve = reserveBytes(device);
+    return of(device, reserveBytes(device), settings);
+  }
+
+  private static BlockStoreSettings of(long device, long reserve, ServerSettings settings) {
     long capacity = settings.capacityBytes() > 0 ? settings.capacityBytes() : device - reserve;
     long room = Math.min(capacity, device - reserve);
     long wanted = settings.blockFileBytes() > 0 ? settings.blockFileBytes() : fileBytesFor(room);

@@ -1,6 +1,8 @@
 package io.distfs.server;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The settings that SIGHUP reloads while a server runs. Immutable.
@@ -9,9 +11,16 @@ import java.time.Duration;
  *     marks it out
  * @param domain this server's failure domain; empty for none
  * @param scrubPeriod in which every stored byte is verified once; zero for on command only
+ * @param disks directories for blocks; empty for the data directory alone
  */
-public record LiveSettings(Duration healAfter, String domain, Duration scrubPeriod) {
+public record LiveSettings(
+    Duration healAfter, String domain, Duration scrubPeriod, List<Path> disks) {
   /** Without a configuration. */
   public static final LiveSettings DEFAULT =
       new LiveSettings(Duration.ofMinutes(10), "", Duration.ofDays(7));
+
+  /** Without further disks. */
+  public LiveSettings(Duration healAfter, String domain, Duration scrubPeriod) {
+    this(healAfter, domain, scrubPeriod, List.of());
+  }
 }

@@ -1,11 +1,9 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStatistics;
-import io.distfs.server.block.BlockStore;
-import io.distfs.server.block.BlockUsage;
 import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.monitor.ClusterMetrics;
@@ -25,29 +23,25 @@ import io.distfs.shared.wire.HealthCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Wires the health checks, and the metrics of Raft, the disk and the cluster. */
+/** Wires the health checks, and the metrics of Raft and the cluster. */
 final class MonitoringServices {
   private static final Duration PERIOD = Duration.ofSeconds(2);
-  private static final String DISK = "data";
 
   private final ServerCore core;
-  private final BlockStore blocks;
+  private final DiskArray blocks;
   private final OwnVitals vitals;
   private final HealthMonitor health;
   private final Dashboard dashboard;
   private final Supplier<LeaderFigures> figures;
 
-  /** Sampled, because a scrape must not wait for a disk. */
-  private volatile Optional<BlockUsage> usage = Optional.empty();
-
   MonitoringServices(
       ServerCore core,
-      BlockStore blocks,
+      DiskArray blocks,
       ClusterService cluster,
       MetadataServices metadata,
       BooleanSupplier isScrubOverdue) {
@@ -56,7 +50,11 @@ final class MonitoringServices {
     figures = () -> metadata.figures(core.state());
     vitals =
         new OwnVitals(
-            List.of(core.raft().logWrites(), blocks.fsyncs()), this::diskErrors, isScrubOverdue);
+            () ->
+                Stream.concat(Stream.of(core.raft().logWrites()), blocks.disks().fsyncs().stream())
+                    .toList(),
+            blocks.disks()::errors,
+            isScrubOverdue);
     health =
         new HealthMonitor(
             new HealthMonitor.Parts(
@@ -72,21 +70,19 @@ final class MonitoringServices {
     core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
-    exportDisk(core.metrics());
+    core.maintenance().addActivities(health::diskActivities);
   }
 
   private Vitals ownVitals() {
-    return core.parts().vitals(vitals.get());
+    return core.parts().vitals(vitals.get().withDisks(blocks.disks().status()));
   }
 
   private void serveVitals(Request request, Responder responder) {
     request.payload().close();
-    responder.reply(HealthCodec.encodeVitals(ownVitals()), Payload.empty());
-  }
-
-  private long diskErrors() {
-    BlockStatistics events = blocks.statistics();
-    return events.checksumMismatches() + Math.max(events.ioErrors(), events.filesSealed());
+    responder.reply(
+        HealthCodec.encodeVitals(
+            request.header().hasRemaining() ? ownVitals() : ownVitals().withDisks(List.of())),
+        Payload.empty());
   }
 
   private void exportRaft(Metrics metrics, JRaftEngine raft) {
@@ -113,30 +109,11 @@ final class MonitoringServices {
             });
   }
 
-  private void exportDisk(Metrics metrics) {
-    blocks.export(metrics, DISK);
-    metrics.gauges(
-        "disk_used_bytes",
-        "Space that blocks take.",
-        List.of("disk"),
-        out -> usage.ifPresent(now -> out.add((double) now.usedBytes(), DISK)));
-    metrics.gauges(
-        "disk_capacity_bytes",
-        "Space for blocks.",
-        List.of("disk"),
-        out -> usage.ifPresent(now -> out.add((double) now.totalBytes(), DISK)));
-  }
-
-  void schedule(Closing closing, Chores chores) {
-    // On separate threads: the disk that hangs one must not keep the other from saying so.
+  void schedule(Closing closing) {
     Chores monitor = closing.add("monitor", new Chores("distfs-monitor"));
     monitor.every(PERIOD, "sampling the disk's health", () -> vitals.sample(System.nanoTime()));
     monitor.every(PERIOD, "checking the cluster's health", health::run);
     monitor.every(History.PERIOD, "sampling the charts", () -> dashboard.sample(figures));
-    chores.every(
-        PERIOD,
-        "sampling the disk's usage",
-        () -> usage = blocks.isOpen() ? Optional.of(blocks.usage()) : Optional.empty());
   }
 
   Map<MessageKind, RequestHandler> adminHandlers() {

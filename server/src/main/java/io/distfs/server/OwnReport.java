@@ -1,8 +1,8 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.cluster.DiskWatch;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.store.RocksDbMetaStore;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** What a server has to say of itself now. Thread-safe. */
 record OwnReport(
     ServerId self,
-    BlockStore blocks,
+    DiskArray blocks,
     RocksDbMetaStore store,
     MetadataState state,
     Reclaimer reclaimer,

@@ -1,6 +1,6 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.membership.ServerMonitor;
@@ -36,7 +36,7 @@ final class RepairServices {
   private static final Duration AUDIT_PERIOD = Duration.ofSeconds(1);
 
   private final ServerCore core;
-  private final BlockStore store;
+  private final DiskArray store;
   private final BlockService transfers;
   private final Chores repairThread = new Chores("distfs-repair");
   private final Repair repair;
@@ -49,7 +49,7 @@ final class RepairServices {
   private final Inventory inventory;
   private final StoreAudit audit;
 
-  RepairServices(ServerCore core, BlockStore store, BlockServices blocks, SystemCommands log) {
+  RepairServices(ServerCore core, DiskArray store, BlockServices blocks, SystemCommands log) {
     this.core = core;
     this.store = store;
     ServerId self = core.id();
@@ -94,7 +94,7 @@ final class RepairServices {
     badReplicas = new ReplicaReports(self, messages::reportBad);
     store.onDamage(badReplicas::report);
     strays = new ReplicaReports(self, messages::reportStrays);
-    inventory = new Inventory(self, state::snapshot, store::contains, messages, System::nanoTime);
+    inventory = new Inventory(self, state::snapshot, store, messages, System::nanoTime);
     audit =
         new StoreAudit(
             new StoreAudit.Parts(

@@ -1,7 +1,5 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStore;
-import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
@@ -9,6 +7,7 @@ import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.Reporter;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.FirstContact;
 import io.distfs.server.membership.LogNotes;
@@ -105,7 +104,7 @@ public final class ServerAssembly implements AutoCloseable {
   private record Wired(
       ServerInfo self,
       JRaftEngine raft,
-      BlockStore blocks,
+      DiskArray blocks,
       ReportBoard board,
       Reporter reporter,
       MetadataState state) {}
@@ -201,8 +200,7 @@ public final class ServerAssembly implements AutoCloseable {
             state,
             keys);
     state.locateBy(peers::address);
-    BlockStoreSettings space = BlockSpace.of(BlockSpace.disk(folder.layout()), settings);
-    BlockStore blocks = closing.add("block store", openBlocks(folder, space));
+    DiskArray blocks = openBlocks(folder, state);
 
     // Pools, network, consensus.
     ServerPools pools = ServerPools.start(closing, metrics);
@@ -273,6 +271,7 @@ public final class ServerAssembly implements AutoCloseable {
                 standing,
                 parts.logNotes(LogNotes.PERIOD)));
     BlockServices blockServices = new BlockServices(core, blocks);
+    DiskServices disks = new DiskServices(core, blocks);
     RepairServices repairs = new RepairServices(core, blocks, blockServices, commands);
 
     UpkeepServices upkeep = new UpkeepServices(core, blocks, metadata, blockServices);
@@ -330,11 +329,12 @@ public final class ServerAssembly implements AutoCloseable {
     blockServices.schedule(closing, chores);
     upkeep.schedule(closing, chores);
     repairs.schedule(closing);
+    disks.schedule(closing);
     new TrashServices(core, commands).schedule(closing);
 
     MonitoringServices monitoring =
         new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);
-    monitoring.schedule(closing, chores);
+    monitoring.schedule(closing);
 
     // From here on requests come in.
     Map<MessageKind, RequestHandler> adminHandlers =
@@ -343,6 +343,7 @@ public final class ServerAssembly implements AutoCloseable {
     RequestHandler evict = metadata.inspect()::evict;
     adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
     adminHandlers.putAll(monitoring.adminHandlers());
+    adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
     serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));
@@ -351,6 +352,7 @@ public final class ServerAssembly implements AutoCloseable {
     handlers.putAll(blockServices.handlers());
     handlers.putAll(upkeep.handlers());
     handlers.putAll(repairs.handlers(members.relay()));
+    handlers.put(MessageKind.DISK_ADMIN, disks::serveRelayed);
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
@@ -394,11 +396,8 @@ public final class ServerAssembly implements AutoCloseable {
   }
 
   /** The tables of many block files take minutes after a crash: the others do not wait for that. */
-  private BlockStore openBlocks(DataFolder folder, BlockStoreSettings space) {
-    FolderLayout layout = folder.layout();
-    BlockStore blocks =
-        BlockStore.openInBackground(
-            layout.blocks(), layout.blockRecord(), space, folder.self().uuid());
+  private DiskArray openBlocks(DataFolder folder, MetadataState state) {
+    DiskArray blocks = DiskServices.open(settings, folder, state, metrics, closing);
     var _ =
         blocks
             .opened()

@@ -1,7 +1,6 @@
 package io.distfs.server;
 
 import io.distfs.server.metadata.VerifyService;
-import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
 import io.distfs.shared.metrics.Metrics;
 import java.util.concurrent.ExecutorService;
@@ -10,20 +9,18 @@ import java.util.concurrent.ExecutorService;
 record ServerPools(
     ExecutorService readers,
     ExecutorService keepAlives,
-    ExecutorService blockReaders,
-    ExecutorService blockWriters,
+    ExecutorService blockRequests,
     ExecutorService copiers,
     ExecutorService verifier,
     ExecutorService maintenance,
     ExecutorService builders) {
   private static final int READERS = 4;
   private static final int READS_QUEUED_MAX = 1024;
-  private static final int BLOCK_READERS = 4;
-  private static final int BLOCK_READS_QUEUED_MAX = 1024;
-  private static final int BLOCK_WRITERS = 4;
 
-  /** Each incoming block holds at most one place; abandons take the rest. */
-  private static final int BLOCK_WRITES_QUEUED_MAX = BlockService.INCOMING_MAX + 512;
+  /** For abandons and salvage; each disk has its own threads for reads and writes. */
+  private static final int BLOCK_REQUESTS = 4;
+
+  private static final int BLOCK_REQUESTS_QUEUED_MAX = 1024;
 
   /** Twice what a leader has in flight for one server: orders of its predecessor may remain. */
   private static final int COPIES_QUEUED_MAX = 128;
@@ -38,8 +35,8 @@ record ServerPools(
     return new ServerPools(
         Pools.of(closing, metrics, "distfs-read", READERS, READS_QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-keep-alive", 1, READS_QUEUED_MAX),
-        Pools.of(closing, metrics, "distfs-block-read", BLOCK_READERS, BLOCK_READS_QUEUED_MAX),
-        Pools.of(closing, metrics, "distfs-block-write", BLOCK_WRITERS, BLOCK_WRITES_QUEUED_MAX),
+        Pools.of(
+            closing, metrics, "distfs-block-request", BLOCK_REQUESTS, BLOCK_REQUESTS_QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-verify", 1, VerifyService.QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),

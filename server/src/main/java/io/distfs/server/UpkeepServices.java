@@ -1,10 +1,10 @@
 package io.distfs.server;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.compaction.BlockBuilder;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Compactor;
 import io.distfs.server.dedup.Deduplicator;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
@@ -58,7 +58,7 @@ final class UpkeepServices {
   private static final Duration BUSY = Duration.ofMillis(500);
 
   private final ServerCore core;
-  private final BlockStore blocks;
+  private final DiskArray blocks;
   private final Compactor compactor;
   private final BlockBuilder builder;
   private final Scrubber scrubber;
@@ -68,7 +68,7 @@ final class UpkeepServices {
   private volatile boolean stopped;
 
   UpkeepServices(
-      ServerCore core, BlockStore blocks, MetadataServices metadata, BlockServices services) {
+      ServerCore core, DiskArray blocks, MetadataServices metadata, BlockServices services) {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();

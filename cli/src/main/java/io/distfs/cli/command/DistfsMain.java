@@ -29,6 +29,7 @@ public final class DistfsMain {
           StatusCommand.class,
           HealthCommand.class,
           ServersCommand.class,
+          DisksCommand.class,
           CopiesCommand.class,
           HealCommand.class,
           RebalanceCommand.class,

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -57,11 +58,20 @@ final class MaintenanceOptions {
   /** Runs a job on the cluster of these servers, and returns the exit status. */
   int run(ClusterOptions options, List<HostPort> servers, Operation operation, long target) {
     JobRequest request = new JobRequest(operation, ThreadLocalRandom.current().nextLong(), target);
+    return run(options, servers, operation, client -> client.poll(request));
+  }
+
+  /** Runs a job that the first call of {@code poll} starts, and returns the exit status. */
+  int run(
+      ClusterOptions options,
+      List<HostPort> servers,
+      Operation operation,
+      Function<MaintenanceClient, JobProgress> poll) {
     try (AdminClient admin = new AdminClient(servers)) {
       MaintenanceClient client = new MaintenanceClient(admin);
       JobWatch watch =
           new JobWatch(
-              () -> client.poll(request),
+              () -> poll.apply(client),
               client::hasAdminSocket,
               System::nanoTime,
               () -> LockSupport.parkNanos(POLL_PAUSE.toNanos()),

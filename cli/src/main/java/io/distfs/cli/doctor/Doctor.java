@@ -64,6 +64,7 @@ public final class Doctor {
       if (resources.data() != null) {
         host.forServers();
         files.dataDirectory(resources.data());
+        files.disks(resources.disks());
       }
     }
     keys().forEach(files::key);

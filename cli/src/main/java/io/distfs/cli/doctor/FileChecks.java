@@ -9,7 +9,9 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Checks of key files and data directories. */
 record FileChecks(Findings findings) {
@@ -53,6 +55,44 @@ record FileChecks(Findings findings) {
         });
   }
 
+  void disks(List<Path> disks) {
+    Map<Object, Path> devices = new HashMap<>();
+    for (Path disk : disks) {
+      findings.check("disk " + disk, () -> disk(disk, devices));
+    }
+  }
+
+  private void disk(Path disk, Map<Object, Path> devices) throws IOException {
+    if (Files.notExists(disk.resolve("disk.json"))) {
+      findings.warning(
+          Code.DATA_DIRECTORY,
+          "disk "
+              + disk
+              + " has no disk.json: it is not mounted, or the server has not used it yet",
+          "see 'distfs disks' and docs/operations/disks.md");
+      return;
+    }
+    FileStore filesystem = Files.getFileStore(disk);
+    filesystem(disk, filesystem.type());
+    if (filesystem.isReadOnly()) {
+      findings.critical(
+          Code.DATA_FILESYSTEM,
+          "disk " + disk + " is read-only",
+          "check 'dmesg', and make the disk writable again");
+    }
+    Path other = devices.putIfAbsent(Files.getAttribute(disk, "unix:dev"), disk);
+    if (other != null) {
+      findings.warning(
+          Code.DATA_FILESYSTEM,
+          "disks "
+              + other
+              + " and "
+              + disk
+              + " share a filesystem, whose free space may count twice",
+          "check that both are mounted; drain and forget one of them");
+    }
+  }
+
   private void state(Path data) throws IOException {
     if (Files.exists(data.resolve("ended"))) {
       findings.critical(
@@ -89,7 +129,7 @@ record FileChecks(Findings findings) {
       findings.warning(
           Code.DATA_FILESYSTEM,
           data + " is on " + type + ", which " + weakness,
-          "move the data directory to a local ext4 or XFS");
+          "move it to a local ext4 or XFS");
     }
   }
 

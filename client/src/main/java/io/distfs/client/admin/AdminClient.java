@@ -15,6 +15,7 @@ import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.DiskSurvey;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
@@ -336,6 +337,14 @@ public final class AdminClient implements AutoCloseable {
       // absence of reports in it says that the leader is silent.
       return null;
     }
+  }
+
+  DiskSurvey disks() {
+    List<ServerInfo> all = clusterState().map().servers();
+    prepareFor(all.stream().map(ServerInfo::address).toList());
+    return DiskSurvey.take(
+        all,
+        (server, request) -> rpc.question(server, MessageKind.VITALS, request, ELSEWHERE_LIMIT));
   }
 
   ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {

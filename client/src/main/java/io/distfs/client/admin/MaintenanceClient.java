@@ -6,6 +6,8 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.inspect.DiskSurvey;
+import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
@@ -31,9 +33,22 @@ public final class MaintenanceClient {
 
   /** Starts or polls a job, over the admin socket of a server on this machine. */
   public JobProgress poll(JobRequest request) {
+    return job(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(request));
+  }
+
+  /** Sends a command for a disk the same way. */
+  public JobProgress changeDisk(DiskRequest request) {
+    return job(MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request));
+  }
+
+  /** The disks of all servers. */
+  public DiskSurvey disks() {
+    return client.disks();
+  }
+
+  private JobProgress job(MessageKind kind, ByteBuffer request) {
     try {
-      return MaintenanceCodec.decodeProgress(
-          client.askSocket(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(request)));
+      return MaintenanceCodec.decodeProgress(client.askSocket(kind, request));
     } catch (FsException e) {
       throw e.errno() == Errno.EOPNOTSUPP
           ? new FsException(

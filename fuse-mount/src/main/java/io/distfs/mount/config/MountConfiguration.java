@@ -4,6 +4,8 @@ import io.distfs.client.machine.Machine;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfigSchema;
 import io.distfs.shared.config.ConfiguredProgram;
+import io.distfs.shared.config.ConfiguredProgram.Resources;
+import java.util.List;
 
 /** Describes mount.yaml to {@code distfs doctor} and the manual. Stateless. */
 public final class MountConfiguration implements ConfiguredProgram {
@@ -25,6 +27,7 @@ public final class MountConfiguration implements ConfiguredProgram {
         config.get(MountKeys.SERVERS),
         null,
         config.get(MountKeys.KEY).orElseGet(Machine::usualKey),
-        config.get(MountKeys.LOG_FILE).orElse(null));
+        config.get(MountKeys.LOG_FILE).orElse(null),
+        List.of());
   }
 }

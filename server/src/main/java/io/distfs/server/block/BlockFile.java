@@ -51,7 +51,8 @@ import org.slf4j.LoggerFactory;
  * greater sequence win where slots overlap: a device that lied about a force is then seen and
  * counted.)
  *
- * <p>Nothing is stored through the mapping, and nothing is read from it before it is loaded: a thread in a page fault cannot reach a safepoint, so one hung disk would stop the whole JVM.
+ * <p>Nothing is stored through the mapping, and nothing is read from it before it is loaded: a
+ * thread in a page fault cannot reach a safepoint, so one hung disk would stop the whole JVM.
  */
 final class BlockFile {
   private static final Logger LOG = LoggerFactory.getLogger(BlockFile.class);
@@ -67,7 +68,7 @@ final class BlockFile {
   private final Geometry geometry;
   private final BlockFileMedium medium;
   private final SlotCodec codec;
-  
+
   private final GroupCommit group;
   private final Pins pins = new Pins();
   private final AtomicReference<@Nullable String> sealedWhy = new AtomicReference<>();
@@ -85,8 +86,6 @@ final class BlockFile {
   @GuardedBy("lock")
   private int deletedUnits;
 
-  
-
   /** What the allocator could give; read without the lock to pass by full files. */
   private volatile int longestRun;
 
@@ -98,7 +97,7 @@ final class BlockFile {
     this.geometry = geometry;
     this.medium = medium;
     codec = new SlotCodec(context.store(), number);
-    
+
     allocator = new UnitAllocator(geometry.unitCount());
     longestRun = geometry.unitCount();
     group = new GroupCommit(medium, context.forces(), context.counters(), this::seal);
@@ -134,7 +133,9 @@ final class BlockFile {
     return context.directory().path(number);
   }
 
-  BlockFileMedium medium() { return medium; }
+  BlockFileMedium medium() {
+    return medium;
+  }
 
   /**
    * A range of data, as {@link BlockFileMedium#range}.
@@ -312,10 +313,10 @@ final class BlockFile {
   void commit(SlotHeader header, int[] checksums, ForceRequest request) {
     requireWritable();
     storeChecksums(header.unit(), checksums);
-byte[] slot = new byte[SlotCodec.SLOT_BYTES];
-codec.encode(MemorySegment.ofArray(slot), 0, header);
-writeTable(geometry.slotOffset(header.unit()), slot);
-group.add(request, true);
+    byte[] slot = new byte[SlotCodec.SLOT_BYTES];
+    codec.encode(MemorySegment.ofArray(slot), 0, header);
+    writeTable(geometry.slotOffset(header.unit()), slot);
+    group.add(request, true);
   }
 
   /** Writes the checksums of a reserved run ahead of {@link #commit}. */
@@ -336,8 +337,12 @@ group.add(request, true);
   }
 
   private void loadTable(long offset, int bytes) {
-try { medium.load(offset, bytes); } catch (IOException e) { throw deviceFailed(offset, e); }
-}
+    try {
+      medium.load(offset, bytes);
+    } catch (IOException e) {
+      throw deviceFailed(offset, e);
+    }
+  }
 
   /**
    * Clears a block's slot and gives its space back once that is durable and nobody reads it.
@@ -361,14 +366,14 @@ try { medium.load(offset, bytes); } catch (IOException e) { throw deviceFailed(o
   /** The header in a unit's slot, or null. */
   @Nullable SlotHeader header(int unit) {
     loadTable(geometry.slotOffset(unit), SlotCodec.SLOT_BYTES);
-return codec.decode(medium.memory(), geometry.slotOffset(unit));
+    return codec.decode(medium.memory(), geometry.slotOffset(unit));
   }
 
   /** The stored checksums of a block. */
   int[] checksums(int unit, int length) {
     int[] checksums = new int[Geometry.checksumCount(length)];
     long at = geometry.checksumOffset(unit);
-loadTable(at, checksums.length * Geometry.CHECKSUM_BYTES);
+    loadTable(at, checksums.length * Geometry.CHECKSUM_BYTES);
     MemorySegment.copy(medium.memory(), LittleEndian.INT, at, checksums, 0, checksums.length);
     return checksums;
   }
@@ -434,22 +439,33 @@ loadTable(at, checksums.length * Geometry.CHECKSUM_BYTES);
   /** Leaves the file in order: the bitmap durable first, then the word that it is right. */
   void close(long nextSequence) throws IOException {
     if (!isSealed()) {
-byte[] bitmap = Bitmap.encode(takenUnits(), geometry);
-medium.write(geometry.bitmapOffset(), ByteBuffer.wrap(bitmap));
-medium.force();
-writeState(new FileState(true, Crc.of(MemorySegment.ofArray(bitmap), 0, bitmap.length), nextSequence));
-medium.force();
-}
-medium.close();
-}
+      byte[] bitmap = Bitmap.encode(takenUnits(), geometry);
+      medium.write(geometry.bitmapOffset(), ByteBuffer.wrap(bitmap));
+      medium.force();
+      writeState(
+          new FileState(
+              true, Crc.of(MemorySegment.ofArray(bitmap), 0, bitmap.length), nextSequence));
+      medium.force();
+    }
+    medium.close();
+  }
 
-private BitSet takenUnits() { lock.lock(); try { return allocator.taken(); } finally { lock.unlock(); } }
+  private BitSet takenUnits() {
+    lock.lock();
+    try {
+      return allocator.taken();
+    } finally {
+      lock.unlock();
+    }
+  }
 
-void writeState(FileState state) throws IOException {
-MemorySegment head = MemorySegment.ofArray(new byte[Geometry.HEAD_BYTES]);
-FileStateCodec.encode(head, state);
-medium.write(FileStateCodec.PAGE_OFFSET, head.asSlice(FileStateCodec.PAGE_OFFSET, Geometry.PAGE_BYTES).asByteBuffer());
-}
+  void writeState(FileState state) throws IOException {
+    MemorySegment head = MemorySegment.ofArray(new byte[Geometry.HEAD_BYTES]);
+    FileStateCodec.encode(head, state);
+    medium.write(
+        FileStateCodec.PAGE_OFFSET,
+        head.asSlice(FileStateCodec.PAGE_OFFSET, Geometry.PAGE_BYTES).asByteBuffer());
+  }
 
   /** A deleted block's space, on its way back. */
   private final class Release implements ForceRequest {
@@ -463,7 +479,7 @@ medium.write(FileStateCodec.PAGE_OFFSET, head.asSlice(FileStateCodec.PAGE_OFFSET
 
     @Override
     public void forced() {
-      
+
       free(unit, units, units);
     }
 

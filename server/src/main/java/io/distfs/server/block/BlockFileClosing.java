@@ -71,7 +71,7 @@ final class BlockFileClosing {
       }
     } catch (FsException | IOException e) {
       LOG.error("{}: not closed cleanly", file.name(), e);
-file.end(); // or its disk could not be unmounted
+      file.end(); // or its disk could not be unmounted
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       LOG.warn("{}: interrupted; left as after a crash", file.name());

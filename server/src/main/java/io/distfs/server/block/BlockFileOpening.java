@@ -28,7 +28,7 @@ final class BlockFileOpening {
 
   private static final int ZEROS_BYTES = 64 << 10;
 
-private final StoreContext context;
+  private final StoreContext context;
 
   /** Held while blocks are indexed: two files may have copies of the same. */
   private final ReentrantLock indexing = new ReentrantLock();
@@ -48,12 +48,13 @@ private final StoreContext context;
       Superblock superblock =
           new Superblock(context.store(), number, geometry, System.currentTimeMillis());
       BlockFile file = new BlockFile(context, number, geometry, medium);
-zeroTables(medium, geometry);
-writeSuperblock(medium, superblock);
-file.writeState(FileState.IN_USE);
+      zeroTables(medium, geometry);
+      writeSuperblock(medium, superblock);
+      file.writeState(FileState.IN_USE);
       medium.force();
       context.directory().publish(number);
-      return file; } catch (IOException e) {
+      return file;
+    } catch (IOException e) {
       throw givenUp(number, medium, new FsException(Errno.EIO, medium.name() + ": not made", e));
     } catch (FsException e) {
       throw givenUp(number, medium, e);
@@ -65,17 +66,19 @@ file.writeState(FileState.IN_USE);
    * theirs would split an extent in the filesystem's journal, in the force of some block.
    */
   private static void zeroTables(BlockFileMedium medium, Geometry geometry) throws IOException {
-byte[] zeros = new byte[ZEROS_BYTES];
-for (long at = geometry.bitmapOffset(); at < geometry.dataOffset(); at += zeros.length) {
-medium.write(at, ByteBuffer.wrap(zeros, 0, (int) Math.min(zeros.length, geometry.dataOffset() - at)));
-}
-}
+    byte[] zeros = new byte[ZEROS_BYTES];
+    for (long at = geometry.bitmapOffset(); at < geometry.dataOffset(); at += zeros.length) {
+      medium.write(
+          at, ByteBuffer.wrap(zeros, 0, (int) Math.min(zeros.length, geometry.dataOffset() - at)));
+    }
+  }
 
-private static void writeSuperblock(BlockFileMedium medium, Superblock superblock) throws IOException {
-byte[] copies = new byte[(int) FileStateCodec.PAGE_OFFSET];
-SuperblockCodec.encode(MemorySegment.ofArray(copies), superblock);
-medium.write(0, ByteBuffer.wrap(copies));
-}
+  private static void writeSuperblock(BlockFileMedium medium, Superblock superblock)
+      throws IOException {
+    byte[] copies = new byte[(int) FileStateCodec.PAGE_OFFSET];
+    SuperblockCodec.encode(MemorySegment.ofArray(copies), superblock);
+    medium.write(0, ByteBuffer.wrap(copies));
+  }
 
   private FsException givenUp(int number, BlockFileMedium medium, FsException cause) {
     medium.close();
@@ -205,21 +208,29 @@ medium.write(0, ByteBuffer.wrap(copies));
   }
 
   /** Brings the file in line with what was found, and says that it is in use, durably. */
-  private void repair(
-      BlockFile file, Superblock superblock, FileState state, SlotScan.Found found) throws IOException { BlockFileMedium medium = file.medium();
+  private void repair(BlockFile file, Superblock superblock, FileState state, SlotScan.Found found)
+      throws IOException {
+    BlockFileMedium medium = file.medium();
     boolean superblockDamaged = SuperblockCodec.needsRepair(medium.memory());
     if (superblockDamaged) {
       LOG.warn("{}: one copy of the superblock was damaged; rewritten", file.name());
       writeSuperblock(medium, superblock);
     }
-    
-    if (found.bitmapWordsWrong() > 0) { medium.write(file.geometry().bitmapOffset(), ByteBuffer.wrap(Bitmap.encode(found.bitmap(), file.geometry()))); }
-// Cleared, or it would rise again when the newer block is deleted.
-    for (SlotHeader block : found.overlaid()) { medium.write(file.geometry().slotOffset(block.unit()), ByteBuffer.allocate(SlotCodec.SLOT_BYTES)); }
+
+    if (found.bitmapWordsWrong() > 0) {
+      medium.write(
+          file.geometry().bitmapOffset(),
+          ByteBuffer.wrap(Bitmap.encode(found.bitmap(), file.geometry())));
+    }
+    // Cleared, or it would rise again when the newer block is deleted.
+    for (SlotHeader block : found.overlaid()) {
+      medium.write(
+          file.geometry().slotOffset(block.unit()), ByteBuffer.allocate(SlotCodec.SLOT_BYTES));
+    }
     if (state.clean()
         || superblockDamaged
-        
-        || found.bitmapWordsWrong() > 0 || !found.overlaid().isEmpty()) {
+        || found.bitmapWordsWrong() > 0
+        || !found.overlaid().isEmpty()) {
       file.writeState(FileState.IN_USE);
       if (file.sync().isCompletedExceptionally()) { // sealed; what was found stays readable
         LOG.error("{}: fsync failed during recovery", file.name());

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,7 +201,7 @@ final class BlockFiles {
 
   private boolean makeFile() {
     int number = nextNumber;
-    if (number > BlockLocation.FILE_MAX || filesPossible() == 0) {
+    if (number > BlockLocation.FILE_MAX || filesPossible(context.directory().usableBytes()) == 0) {
       return false;
     }
     BlockFile file = opening.create(number, settings.blockFileBytes(), settings.unitBytes());
@@ -216,18 +217,22 @@ final class BlockFiles {
    * blocks stays.
    */
   void giveBackEmpty(long keptBytes) {
+    if (isReserveTouched()) {
+      removeEmpty(
+          file ->
+              isReserveTouched() && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes);
+    }
+  }
+
+  void removeEmpty(Predicate<BlockFile> isSpare) {
     CompletableFuture<Boolean> mine = new CompletableFuture<>();
-    if (!isReserveTouched() || !growing.compareAndSet(null, mine)) {
+    if (!growing.compareAndSet(null, mine)) {
       return;
     }
     try {
       for (BlockFile file : files.descendingMap().values()) {
         boolean empty = file.vacantUnits() == file.geometry().unitCount();
-        if (empty
-            && isReserveTouched()
-            && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes
-            && syncs(file)
-            && file.reserveAll()) {
+        if (empty && isSpare.test(file) && syncs(file) && file.reserveAll()) {
           remove(file);
         }
       }
@@ -284,13 +289,13 @@ final class BlockFiles {
     LOG.info("{}: empty block file removed to free disk space", file.name());
   }
 
-  private long filesPossible() {
+  private long filesPossible(long usableBytes) {
     long made = 0;
     for (BlockFile file : files.values()) {
       made += file.geometry().fileBytes();
     }
     long allowed = settings.capacityBytes() - made;
-    long usable = context.directory().usableBytes() - settings.reserveBytes();
+    long usable = usableBytes - settings.reserveBytes();
     return Math.max(0, Math.min(allowed, usable) / settings.blockFileBytes());
   }
 
@@ -307,7 +312,8 @@ final class BlockFiles {
     }
     long used = total - free;
     long more =
-        filesPossible() * Geometry.of(settings.blockFileBytes(), settings.unitBytes()).dataBytes();
+        filesPossible(context.directory().lastUsableBytes())
+            * Geometry.of(settings.blockFileBytes(), settings.unitBytes()).dataBytes();
     return new BlockUsage(total + more, used, free + more, context.index().size());
   }
 

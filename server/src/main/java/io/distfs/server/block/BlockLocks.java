@@ -10,11 +10,11 @@ import java.util.function.BooleanSupplier;
  * Serializes rewrites and deletions of one block, so that a rewrite cannot bring back what was
  * reported deleted. Other blocks never wait. Thread-safe; one entry for each thread at work.
  */
-final class BlockLocks {
+public final class BlockLocks {
   private final ConcurrentMap<BlockId, CompletableFuture<Boolean>> held = new ConcurrentHashMap<>();
 
   /** Runs an action alone on a block and returns its result. ETIMEDOUT behind one that hangs. */
-  boolean exclusively(BlockId block, BooleanSupplier action) {
+  public boolean exclusively(BlockId block, BooleanSupplier action) {
     CompletableFuture<Boolean> mine = new CompletableFuture<>();
     for (var other = held.putIfAbsent(block, mine);
         other != null;

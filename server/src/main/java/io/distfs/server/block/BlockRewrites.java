@@ -57,7 +57,7 @@ final class BlockRewrites {
             length,
             run.unit(),
             checksum);
-    Commit commit = new Commit( new CompletableFuture<>());
+    Commit commit = new Commit(new CompletableFuture<>());
     try {
       file.store(file.geometry().dataOffset(run.unit()), data);
       file.storeChecksums(run.unit(), checksums);
@@ -83,11 +83,10 @@ final class BlockRewrites {
     }
   }
 
-  private record Commit( CompletableFuture<Boolean> done)
-      implements ForceRequest {
+  private record Commit(CompletableFuture<Boolean> done) implements ForceRequest {
     @Override
     public void forced() {
-      
+
       done.complete(true);
     }
 

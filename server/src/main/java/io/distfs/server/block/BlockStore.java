@@ -37,16 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks of one server on its own disk: immutable, checksummed, durable once committed.
- * Thread-safe. Calls may block on page faults and on making a block file: use platform threads,
- * never an event loop.
+ * The blocks on one disk: immutable, checksummed, durable once committed. Thread-safe. Calls may
+ * block on page faults and on making a block file: use platform threads, never an event loop.
  *
  * <p>Durability: a block is there after a crash if its commit completed; one whose commit did not
  * may be there, and is then either whole or refused by verification. A delete is durable by the
  * next force of its file: after a crash a deleted block may be there again, whole. Formats: {@code
  * docs/internals/disk.md}.
  */
-public final class BlockStore implements AutoCloseable {
+public final class BlockStore implements BlockStorage, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BlockStore.class);
 
   /** Greatest length of a block. */
@@ -119,13 +118,12 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /**
-   * As {@link #open(Path, Path, BlockStoreSettings, UUID)}, but returns when the directory is taken
-   * and has its files. Their tables are read meanwhile, which takes minutes after a crash: until
-   * {@link #opened} all calls answer EAGAIN.
+   * As {@link #open(Path, Path, BlockStoreSettings, UUID)}, but takes over an open directory and
+   * returns at once. The tables are read meanwhile, which takes minutes after a crash: until {@link
+   * #opened} all calls answer EAGAIN.
    */
   public static BlockStore openInBackground(
-      Path directory, Path record, BlockStoreSettings settings, UUID store) {
-    MappedDirectory taken = MappedDirectory.take(directory, record);
+      BlockFileDirectory taken, BlockStoreSettings settings, UUID store) {
     ForcePool pool = new ForcePool();
     return openInBackground(taken, settings, store, pool, pool::close);
   }
@@ -298,6 +296,7 @@ public final class BlockStore implements AutoCloseable {
   /**
    * As {@link #verifyOnDisk}, but returns the damage without reporting it; null if there is none.
    */
+  @Override
   public @Nullable FsException damageOnDisk(BlockInfo row) {
     requireOpen();
     try {
@@ -328,8 +327,28 @@ public final class BlockStore implements AutoCloseable {
    * @throws FsException EBADMSG when the data does not match the row; EAGAIN while the block is
    *     being written; ENOSPC, EIO
    */
+  @Override
   public void replace(BlockInfo row, ByteBuffer data) {
     rewrite(row.block(), () -> rewrites.write(row.block(), row.checksum(), data, NO_HINT));
+  }
+
+  /** As {@link #replace(BlockInfo, ByteBuffer)}, for a replica from another place. */
+  public void replace(BlockDescription original, ByteBuffer data) {
+    rewrite(
+        original.block(),
+        () -> rewrites.write(original.block(), original.checksum(), data, original.hint()));
+  }
+
+  /** A verified replica on the heap. */
+  public record Loaded(BlockDescription description, ByteBuffer data) {}
+
+  /** Reads a whole block; errors as {@link #read}. */
+  public Loaded load(BlockId block) {
+    BlockDescription description = reportingDamage(block, () -> describe(block));
+    try (PinnedBlock pinned = read(block, 0, description.length())) {
+      return new Loaded(
+          description, ByteBuffer.allocate(description.length()).put(pinned.buffer()).flip());
+    }
   }
 
   /** Moves an intact replica to another place in this store. */
@@ -337,12 +356,8 @@ public final class BlockStore implements AutoCloseable {
     rewrite(
         block,
         () -> {
-          BlockDescription old = reportingDamage(block, () -> describe(block));
-          ByteBuffer data = ByteBuffer.allocate(old.length());
-          try (PinnedBlock pinned = read(block, 0, old.length())) {
-            data.put(pinned.buffer()).flip();
-          }
-          rewrites.write(block, old.checksum(), data, old.hint());
+          Loaded old = load(block);
+          rewrites.write(block, old.description().checksum(), old.data(), old.description().hint());
         });
   }
 
@@ -379,6 +394,7 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /** The first blocks from a position on, in disk order. Scans the whole index. */
+  @Override
   public List<StoredBlock> blocksFrom(long position, int countMax) {
     requireOpen();
     return StoredBlock.from(context.index(), position, countMax);
@@ -390,6 +406,7 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /** Tells the listener of a replica that is damaged or missing. */
+  @Override
   public void reportDamage(BlockId block) {
     damageListener.accept(block);
   }
@@ -436,6 +453,7 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /** Whether the block is here, forced. */
+  @Override
   public boolean contains(BlockId block) {
     requireFiles();
     return context.index().get(block.value()) != BlockLocation.NONE;
@@ -447,6 +465,7 @@ public final class BlockStore implements AutoCloseable {
    *
    * @return whether it was here
    */
+  @Override
   public boolean delete(BlockId block) {
     requireOpen();
     return locks.exclusively(block, () -> deleteOrAbandon(block));
@@ -479,6 +498,7 @@ public final class BlockStore implements AutoCloseable {
   }
 
   /** Makes all deletes so far durable. */
+  @Override
   public void sync() {
     requireOpen();
     files.sync();
@@ -495,23 +515,47 @@ public final class BlockStore implements AutoCloseable {
     files.giveBackEmpty(keptBytes);
   }
 
+  /** Removes all block files that hold no block. */
+  public void removeEmptyFiles() {
+    requireOpen();
+    files.removeEmpty(_ -> true);
+  }
+
+  /** Whether the block is here, or being written. */
+  public boolean knows(BlockId block) {
+    return writing.contains(block) || contains(block);
+  }
+
+  /** Whether no block is here, or being written. */
+  public boolean isEmpty() {
+    requireFiles();
+    return writing.isEmpty() && context.index().size() == 0;
+  }
+
+  /** Whether a reader or writer holds a part of a block file. */
+  public boolean isPinned() {
+    return files.all().stream().anyMatch(file -> !file.pins().isEmpty());
+  }
+
   /** Visits every block that is here all the while; others may be visited or not. */
+  @Override
   public void forEach(Consumer<BlockId> visitor) {
     requireFiles();
     context.index().forEach(block -> visitor.accept(new BlockId(block)));
   }
 
   /** Space and number of blocks. */
+  @Override
   public BlockUsage usage() {
     requireOpen();
     return files.usage();
   }
 
   /** Exports the store's I/O under that disk label. */
-  public void export(Metrics metrics, String disk) {
+  public void export(Metrics metrics, String disk, String poolSuffix) {
     context.counters().export(metrics, disk);
     if (context.forces() instanceof ForcePool pool) {
-      pool.export(metrics);
+      pool.export(metrics, poolSuffix);
     }
   }
 

@@ -211,7 +211,7 @@ public final class BlockWriter implements AutoCloseable {
 
     @Override
     public void forced() {
-      
+
       store.writeForced(run, draft);
       done.complete(new CommittedBlock(block(), draft.length(), checksum));
     }

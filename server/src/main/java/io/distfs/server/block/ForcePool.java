@@ -32,8 +32,8 @@ final class ForcePool implements Executor, AutoCloseable {
     int _ = pool.prestartAllCoreThreads();
   }
 
-  void export(Metrics metrics) {
-    pool.export(metrics, "block-fsync");
+  void export(Metrics metrics, String suffix) {
+    pool.export(metrics, "block-fsync" + suffix);
   }
 
   private Thread thread(Runnable work) {

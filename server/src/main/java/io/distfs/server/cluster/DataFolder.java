@@ -181,6 +181,7 @@ public final class DataFolder implements AutoCloseable {
     if (hasEntries(layout.meta(), "*")
         || hasEntries(layout.raft(), "*")
         || (!hasEntries(layout.blocks(), "*.blk")
+            && !Files.exists(layout.disks())
             && FileRecord.read(layout.blockRecord()).isEmpty())) { // maybe their disk is away
       return;
     }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
  * meta/          the replicated state (RocksDB)
  * blocks/        the block files, maybe on a disk of their own
  * blocks.txt     which block files there must be
+ * disks.json     the disks, once there are others than blocks/
  * admin          the socket that takes what changes the cluster
  * key.p12        by which other machines know this server; not there if only its own reaches it
  * neighbours.json the servers of other machines, until the state tells of them
@@ -100,6 +101,11 @@ public record FolderLayout(Path root) {
   /** {@code blocks.txt}. */
   public Path blockRecord() {
     return root.resolve("blocks.txt");
+  }
+
+  /** {@code disks.json}. */
+  public Path disks() {
+    return root.resolve("disks.json");
   }
 
   /** {@code scrub.json}. */

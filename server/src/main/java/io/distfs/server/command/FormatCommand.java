@@ -87,6 +87,7 @@ final class FormatCommand implements Callable<Integer> {
           "server " + id + " of the cluster is at " + address + ", 'listen' says " + listen);
     }
     int level = cluster == null ? Level.HIGHEST : Formatter.readLevel(cluster);
+    ServerKeys.disks(settings).prepare(null);
     Formatter.format(data, map, level, new ServerId(id));
     if (spec != null) {
       spec.commandLine()

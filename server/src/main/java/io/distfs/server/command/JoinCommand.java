@@ -80,6 +80,9 @@ final class JoinCommand implements Callable<Integer> {
             replaces,
             lost);
     boolean joins = join(joining, System.nanoTime() + limit.toNanos());
+    if (joins) {
+      made.disks().setAsideFormer().forEach(former -> sayWhereFormerIs("a disk", former));
+    }
     if (replaces != null) {
       Arrival.requireReplaced(settings, replaces);
     }
@@ -114,13 +117,18 @@ final class JoinCommand implements Callable<Integer> {
     if (!machine.isNotToStart()) {
       Unit.stop(); // it may have the port
     }
-    ServerId _ = Retry.whileDown(until, () -> joining.by(entry, this::sayWhereFormerIs));
+    ServerId _ =
+        Retry.whileDown(
+            until,
+            () -> joining.by(entry, former -> sayWhereFormerIs("the data directory", former)));
     return true;
   }
 
-  private void sayWhereFormerIs(Path former) {
+  private void sayWhereFormerIs(String what, Path former) {
     say(
-        "The previous contents of the data directory are now in "
+        "The previous contents of "
+            + what
+            + " are now in "
             + former
             + ". Delete it once 'distfs status' says that every block has its copies.");
   }

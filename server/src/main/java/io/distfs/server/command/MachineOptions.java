@@ -1,8 +1,10 @@
 package io.distfs.server.command;
 
 import io.distfs.server.ServerSettings;
+import io.distfs.server.disk.DiskSetup;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.setup.SettingsFile;
+import io.distfs.server.setup.Unit;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
@@ -21,13 +23,14 @@ import picocli.CommandLine.Option;
  */
 final class MachineOptions {
   private static final String DATA_USUAL = "/var/lib/distfs/server";
+  private static final Path CONFIG_USUAL = Path.of("/etc/distfs/server.yaml");
   private static final String EVERYWHERE = "0.0.0.0";
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description = "Configuration file (default: ${DEFAULT-VALUE}).")
-  private Path config = Path.of("/etc/distfs/server.yaml");
+  private Path config = CONFIG_USUAL;
 
   @Option(
       names = "--address",
@@ -41,7 +44,7 @@ final class MachineOptions {
   private boolean noStart;
 
   /** What came of them. */
-  record Machine(Path config, boolean isChanged, ServerSettings settings) {
+  record Machine(Path config, boolean isChanged, ServerSettings settings, DiskSetup disks) {
     /** What to do where no service runs the server. */
     String toRun() {
       return "The server at %s is set up. Run it: distfs-server --config %s"
@@ -52,10 +55,18 @@ final class MachineOptions {
   /** Completes the configuration, so that other machines reach this one. */
   Machine prepare() {
     boolean changed = SettingsFile.complete(config, missing());
+    Config complete = ServerKeys.load(config);
+    DiskSetup disks = ServerKeys.disks(complete);
+    if (!disks.configured().isEmpty()) {
+      boolean isForService = !noStart || config.toAbsolutePath().equals(CONFIG_USUAL);
+      disks.prepare(isForService ? Unit.account() : null);
+      changed |= isForService && Unit.writeDropIn(DiskSetup.DROP_IN, disks.dropIn());
+    }
     return new Machine(
         config.toAbsolutePath(),
         changed,
-        ServerKeys.announced(ServerKeys.settings(ServerKeys.load(config))));
+        ServerKeys.announced(ServerKeys.settings(complete)),
+        disks);
   }
 
   /** Whether the service is left alone. */

@@ -84,6 +84,7 @@ final class ServerCommand implements Callable<Integer> {
                 ServerKeys.HEAL_AFTER,
                 ServerKeys.SCRUB_PERIOD,
                 ServerKeys.DOMAIN,
+                ServerKeys.DISKS,
                 HttpKeys.TOKEN_FILE,
                 HttpKeys.CERTIFICATE,
                 HttpKeys.KEY),

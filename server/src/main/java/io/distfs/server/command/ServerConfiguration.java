@@ -6,6 +6,7 @@ import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfigSchema;
 import io.distfs.shared.config.ConfiguredProgram;
+import io.distfs.shared.config.ConfiguredProgram.Resources;
 import java.util.List;
 
 /** Describes server.yaml to {@code distfs doctor} and the manual. Stateless. */
@@ -29,6 +30,7 @@ public final class ServerConfiguration implements ConfiguredProgram {
         List.of(settings.here()),
         settings.data(),
         new FolderLayout(settings.data()).key(),
-        config.get(ServerKeys.LOG_FILE).orElse(null));
+        config.get(ServerKeys.LOG_FILE).orElse(null),
+        config.get(ServerKeys.DISKS));
   }
 }

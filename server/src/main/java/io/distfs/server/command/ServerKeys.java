@@ -2,6 +2,7 @@ package io.distfs.server.command;
 
 import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerSettings;
+import io.distfs.server.disk.DiskSetup;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
@@ -13,12 +14,14 @@ import io.distfs.shared.config.ConfigType;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.http.HttpKeys;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.logging.Verbosity;
 import io.distfs.shared.transport.OtherUsers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +62,19 @@ final class ServerKeys {
           "Whether local users besides root and the server's user may connect (allowed or"
               + " refused); they get root access to all files.");
 
+  static final ConfigKey<List<Path>> DISKS =
+      ConfigKey.of(
+          "disks",
+          ConfigType.orWord("none", List.of(), ConfigType.directories(DiskStatus.DISKS_MAX)),
+          "none",
+          "Directories for blocks, one per disk, such as /mnt/d1, /mnt/d2; with none, blocks go to the data directory. Reloaded on SIGHUP.");
+
   static final ConfigKey<Long> CAPACITY =
       ConfigKey.of(
           "capacity",
           ConfigType.orWord(AUTO, 0L, ConfigType.bytes(64 * MIB, 1024 * TIB)),
           AUTO,
-          "Maximum space for blocks; auto is the size of the underlying filesystem minus a"
+          "Maximum space for blocks on each disk; auto is the size of the underlying filesystem minus a"
               + " reserve for metadata.");
 
   static final ConfigKey<Long> BLOCK_FILE_SIZE =
@@ -151,6 +161,7 @@ final class ServerKeys {
           LISTEN,
           ADDRESS,
           OTHER_USERS,
+          DISKS,
           CAPACITY,
           BLOCK_FILE_SIZE,
           METADATA_CACHE,
@@ -177,10 +188,29 @@ final class ServerKeys {
    */
   static Config load(@Nullable Path file) {
     try {
-      return SCHEMA.load(file, Map.of());
+      Config config = SCHEMA.load(file, Map.of());
+      requireDisksOutsideData(config);
+      return config;
     } catch (FsException e) {
       throw new FsException(Errno.EINVAL, e.detail(), e);
     }
+  }
+
+  private static void requireDisksOutsideData(Config config) {
+    Path data = config.get(DATA).toAbsolutePath().normalize();
+    for (Path disk : config.get(DISKS)) {
+      if (disk.startsWith(data) || data.startsWith(disk)) {
+        throw new FsException(
+            Errno.EINVAL,
+            "%s: disk %s overlaps the data directory %s; choose a directory beside it"
+                .formatted(config.source(DISKS), disk, data));
+      }
+    }
+  }
+
+  /** The disks of a configuration. */
+  static DiskSetup disks(Config config) {
+    return new DiskSetup(config.get(DATA).toAbsolutePath(), config.get(DISKS));
   }
 
   /** The settings a configuration stands for. */
@@ -200,7 +230,8 @@ final class ServerKeys {
 
   /** The part of a configuration that a running server takes over. */
   static LiveSettings live(Config config) {
-    return new LiveSettings(config.get(HEAL_AFTER), config.get(DOMAIN), config.get(SCRUB_PERIOD));
+    return new LiveSettings(
+        config.get(HEAL_AFTER), config.get(DOMAIN), config.get(SCRUB_PERIOD), config.get(DISKS));
   }
 
   /** The settings with {@code address: auto} resolved, as the server would announce it now. */

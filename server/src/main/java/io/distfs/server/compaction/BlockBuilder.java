@@ -1,7 +1,7 @@
 package io.distfs.server.compaction;
 
-import io.distfs.server.block.BlockStore;
-import io.distfs.server.block.BlockWriter;
+import io.distfs.server.block.CommittedBlock;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.compress.BlockCompressor;
@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
  * Carries out {@link BlockBuild} orders. Every source is verified against its row, or damage would
  * get a valid checksum. Thread-safe; blocks on disk and network.
  */
-public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
+public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
   /** Extents of one block that are nearer to each other than this are read together. */
   private static final int GAP_BYTES_MAX = 256 << 10;
 
@@ -53,9 +53,18 @@ public record BlockBuilder(ReplicaReader replicas, BlockStore store) {
         new BlockPiece.Hint(
             order.inode(), order.sources().getFirst().offset(), System.currentTimeMillis());
     BlockCompressor.Encoded encoded = BlockCompressor.encode(order.codec(), gather(order));
-    try (BlockWriter writer = store.begin(order.block(), encoded.length(), hint)) {
-      writer.write(0, joined(encoded.buffers()));
-      return new BlockBuild.Built(writer.commit().join().checksum(), encoded.encoding());
+    ByteBuffer data = joined(encoded.buffers());
+    try {
+      CommittedBlock built =
+          store.write(
+              order.block(),
+              encoded.length(),
+              hint,
+              writer -> {
+                writer.write(0, data.duplicate());
+                return writer.commit().join();
+              });
+      return new BlockBuild.Built(built.checksum(), encoded.encoding());
     } catch (CompletionException e) {
       throw e.getCause() instanceof FsException known ? known : e;
     }

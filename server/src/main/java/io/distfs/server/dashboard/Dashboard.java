@@ -8,11 +8,13 @@ import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.DiskSurvey;
 import io.distfs.shared.inspect.LockInfo;
 import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
 import java.nio.ByteBuffer;
@@ -33,6 +35,7 @@ public final class Dashboard {
   private static final Logger LOG = LoggerFactory.getLogger(Dashboard.class);
   private static final int LOCKS_MAX = 1000;
   private static final int QUOTAS_MAX = 10;
+  private static final Duration DISKS_LIMIT = Duration.ofSeconds(1);
 
   // For figures that make the leader scan a table.
   private static final Duration SCAN_LIFETIME = Duration.ofSeconds(30);
@@ -44,6 +47,7 @@ public final class Dashboard {
   private final Cached<List<SessionInfo>> mounts;
   private final Cached<List<LockInfo>> locks;
   private final Cached<List<QuotaRow>> quotas;
+  private final Cached<DiskSurvey> disks;
   private final Map<String, Cached<Object>> figures;
 
   /** {@code own} is this server's view of the cluster. */
@@ -55,6 +59,13 @@ public final class Dashboard {
     this.mounts = cached(() -> reader.inspector().mounts());
     this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
     this.quotas = new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, System::nanoTime);
+    this.disks =
+        cached(
+            () ->
+                DiskSurvey.take(
+                    own.get().map().servers(),
+                    (server, request) ->
+                        rpc.question(server, MessageKind.VITALS, request, DISKS_LIMIT)));
     this.figures =
         Map.of(
             "space",
@@ -76,6 +87,7 @@ public final class Dashboard {
     Map<String, Route> routes = new HashMap<>(StaticFiles.routes());
     routes.put("/api/v1/status", _ -> WebResponse.json(summary.get().statusJson()));
     routes.put("/api/v1/servers", _ -> WebResponse.json(summary.get().serversJson()));
+    routes.put("/api/v1/disks", _ -> WebResponse.json(disks.get().json()));
     routes.put("/api/v1/mounts", _ -> WebResponse.json(mountsJson(mounts.get())));
     routes.put(
         "/api/v1/locks",
@@ -94,6 +106,7 @@ public final class Dashboard {
     parts.put("server", cluster.thenApply(loaded -> loaded.state().answering().value()));
     parts.put("status", cluster.thenApply(ClusterSummary::statusJson));
     parts.put("servers", cluster.thenApply(ClusterSummary::serversJson));
+    parts.put("disks", disks.load().thenApply(DiskSurvey::json));
     parts.put("health", health.load().thenApply(HealthReport::json));
     parts.put("mounts", mounts.load().thenApply(Dashboard::mountsJson));
     parts.put("locks", locks.load().thenApply(loaded -> locksJson(loaded, withPaths)));

@@ -1,6 +1,7 @@
 package io.distfs.server.monitor;
 
 import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.HealthReport;
@@ -45,6 +46,7 @@ public final class ClusterMetrics {
     cluster.replicas();
     cluster.voters();
     cluster.dataServices();
+    cluster.disks();
   }
 
   /** A server without a leader can judge nothing else, and exports only that code. */
@@ -138,6 +140,21 @@ public final class ClusterMetrics {
               state.local().servers().stream()
                   .filter(ServerStatus::voter)
                   .forEach(voter -> out.add(1, voter.isUp() ? "up" : "down"));
+            }));
+  }
+
+  private void disks() {
+    metrics.gauges(
+        "disks",
+        "Disks of the servers that respond.",
+        List.of("state"),
+        source(
+            HealthMonitor.Sample::observed,
+            (observed, out) -> {
+              Stream.of(DiskStatus.State.values()).forEach(state -> out.add(0, state.word()));
+              observed.servers().stream()
+                  .flatMap(polled -> polled.vitals().disks().stream())
+                  .forEach(disk -> out.add(1, disk.state().word()));
             }));
   }
 

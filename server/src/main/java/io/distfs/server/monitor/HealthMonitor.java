@@ -7,11 +7,13 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
@@ -44,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class HealthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);
+  private static final int DISK_LINES_MAX = 8;
   private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Parts parts;
@@ -155,10 +158,37 @@ public final class HealthMonitor {
             : parts
                 .rpc()
                 .question(
-                    server.address(), MessageKind.VITALS, ByteBuffer.allocate(0), REQUEST_LIMIT)
+                    server.address(),
+                    MessageKind.VITALS,
+                    HealthCodec.encodeVitalsRequest(),
+                    REQUEST_LIMIT)
                 .thenApply(HealthCodec::decodeVitals);
     return vitals.thenApply(
         told -> new Observations.Polled(server.id(), told, asked, System.currentTimeMillis()));
+  }
+
+  /** A line for each disk that was not ok in the last round. */
+  public List<Activity> diskActivities() {
+    Sample sample = last;
+    return sample == null
+        ? List.of()
+        : sample.observed().servers().stream()
+            .flatMap(
+                polled ->
+                    polled.vitals().disks().stream()
+                        .filter(disk -> disk.state() != DiskStatus.State.OK)
+                        .map(
+                            disk ->
+                                new Activity(
+                                    "disk",
+                                    disk.describe("server " + polled.server()),
+                                    disk.state() == DiskStatus.State.DRAINING
+                                        ? disk.usedBytes()
+                                        : 0,
+                                    -1,
+                                    false)))
+            .limit(DISK_LINES_MAX)
+            .toList();
   }
 
   /** Null on a follower. */

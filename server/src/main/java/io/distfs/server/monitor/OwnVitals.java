@@ -2,17 +2,21 @@ package io.distfs.server.monitor;
 
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.metrics.Timer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** This server's {@link Vitals}. {@link #sample} is for one thread, the rest thread-safe. */
 public final class OwnVitals {
   /** Damage is repaired by itself, so the finding must last long enough to be noticed. */
   private static final long ERRORS_KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  private final List<SlowDisk> disks;
+  private final Supplier<List<Timer>> fsyncs;
+  private final Map<Timer, SlowDisk> disks = new HashMap<>();
   private final LongSupplier errors;
   private final BooleanSupplier isScrubOverdue;
   private long errorsSeen;
@@ -23,8 +27,9 @@ public final class OwnVitals {
   /**
    * @param errors disk errors since the start
    */
-  public OwnVitals(List<Timer> fsyncs, LongSupplier errors, BooleanSupplier isScrubOverdue) {
-    this.disks = fsyncs.stream().map(SlowDisk::new).toList();
+  public OwnVitals(
+      Supplier<List<Timer>> fsyncs, LongSupplier errors, BooleanSupplier isScrubOverdue) {
+    this.fsyncs = fsyncs;
     this.errors = errors;
     this.isScrubOverdue = isScrubOverdue;
   }
@@ -38,8 +43,10 @@ public final class OwnVitals {
     }
     recentErrors = nowNanos - lastErrorNanos < ERRORS_KEPT_NANOS ? errorsSeen : 0;
     boolean any = false;
-    for (SlowDisk disk : disks) {
-      any |= disk.isSlow(nowNanos);
+    List<Timer> timers = fsyncs.get();
+    disks.keySet().retainAll(timers);
+    for (Timer timer : timers) {
+      any |= disks.computeIfAbsent(timer, SlowDisk::new).isSlow(nowNanos);
     }
     isSlow = any;
   }

@@ -1,5 +1,6 @@
 package io.distfs.server.repair;
 
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
@@ -12,7 +13,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares a server's blocks with the rows that list it, and reports the missing ones, as after a
  * block file could not be read. The first pass begins once the server has caught up with the log;
- * further ones follow ever less often, at least daily. Confined to one thread, but for {@link
- * #isTaken}.
+ * further ones follow ever less often, at least daily. It starts over when a disk comes or goes.
+ * Confined to one thread, but for {@link #isTaken}.
  *
  * <p>The local state may lag, and list a block that was deleted since. The leader goes by its own
  * row.
@@ -40,7 +40,7 @@ public final class Inventory {
 
   private final ServerId self;
   private final Supplier<MetaStore.Snapshot> state;
-  private final Predicate<BlockId> isHere;
+  private final DiskArray store;
   private final LeaderClient leader;
   private final LongSupplier nanoClock;
   private final List<BlockId> missing = new ArrayList<>();
@@ -49,18 +49,19 @@ public final class Inventory {
   private long periodNanos = PERIOD_NANOS_MIN;
   private long dueNanos;
   private long reported;
-  private volatile boolean taken;
+  private long generation = -1;
+  private volatile long takenGeneration = -1;
 
-  /** An inventory of what {@code isHere} knows. */
+  /** An inventory of that store. */
   public Inventory(
       ServerId self,
       Supplier<MetaStore.Snapshot> state,
-      Predicate<BlockId> isHere,
+      DiskArray store,
       LeaderClient leader,
       LongSupplier nanoClock) {
     this.self = self;
     this.state = state;
-    this.isHere = isHere;
+    this.store = store;
     this.leader = leader;
     this.nanoClock = nanoClock;
     this.walk = new TableWalk(nanoClock);
@@ -69,12 +70,20 @@ public final class Inventory {
 
   /** Whether a pass is complete, and the rows show all that it found. */
   public boolean isTaken() {
-    return taken;
+    return takenGeneration == store.generation();
   }
 
   /** Works for a moment if a pass is due; called about ten times a second. */
   public void run() {
     long began = nanoClock.getAsLong();
+    if (generation != store.generation()) {
+      generation = store.generation();
+      leaderIndex = OptionalLong.empty();
+      missing.clear();
+      walk = new TableWalk(nanoClock);
+      periodNanos = PERIOD_NANOS_MIN;
+      dueNanos = began;
+    }
     try {
       boolean more = began - dueNanos >= 0;
       while (more) {
@@ -112,14 +121,14 @@ public final class Inventory {
           "{} blocks that should be here are not: they are copied from other servers", reported);
       reported = 0;
     }
-    taken = true;
+    takenGeneration = generation;
     dueNanos = nanoClock.getAsLong() + Math.max(periodNanos, REST * walk.workedNanos());
     periodNanos = Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
     walk = new TableWalk(nanoClock);
   }
 
   private void check(BlockRow row) {
-    if (row.isIntactOn(self) && !isHere.test(row.block())) {
+    if (row.isIntactOn(self) && !store.contains(row.block())) {
       missing.add(row.block());
     }
   }

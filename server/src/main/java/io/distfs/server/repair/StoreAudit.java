@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
@@ -50,7 +50,7 @@ public final class StoreAudit {
   public record Parts(
       ServerId self,
       MetadataState state,
-      BlockStore store,
+      DiskArray store,
       Sweeper sweeper,
       Reclaimer reclaimer,
       Consumer<BlockId> strays,
@@ -58,7 +58,7 @@ public final class StoreAudit {
       LongSupplier nanoClock) {}
 
   /** What a pass depends on. */
-  private record Inputs(long appliedIndex, long blocks, long epoch, boolean caughtUp) {}
+  private record Inputs(long appliedIndex, long blocks, long epoch, long disks, boolean caughtUp) {}
 
   private record Pass(
       Inputs inputs, long newestReclaim, boolean foundUnlisted, long endedNanos, long tookNanos) {}
@@ -83,6 +83,7 @@ public final class StoreAudit {
             parts.state().appliedIndex(),
             parts.store().usage().blocks(),
             parts.state().clusterMap().epoch(),
+            parts.store().generation(),
             parts.caughtUp().getAsBoolean());
     if (last == null || (unlisted.isEmpty() && isDue(last, now))) {
       last = pass(now);
@@ -100,6 +101,7 @@ public final class StoreAudit {
     }
     boolean draining = parts.state().serverStates().of(parts.self()).isDeparting();
     return now.epoch() != before.inputs().epoch()
+        || now.disks() != before.inputs().disks()
         || now.caughtUp() != before.inputs().caughtUp()
         || (before.foundUnlisted() && rested >= periodNanos)
         || (!now.equals(before.inputs()) && (draining || rested >= PERIOD_NANOS_MAX));

@@ -1,7 +1,8 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockWriter;
+import io.distfs.server.block.CommittedBlock;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -39,11 +40,11 @@ public final class BlockFetch {
   private static final BlockPiece.Hint NO_HINT = new BlockPiece.Hint(new InodeId(0), 0, 0);
 
   private final RpcClient rpc;
-  private final BlockStore store;
+  private final DiskArray store;
   private final AtomicInteger receiving = new AtomicInteger();
 
   /** Copies by way of these, which stay the caller's. */
-  public BlockFetch(RpcClient rpc, BlockStore store) {
+  public BlockFetch(RpcClient rpc, DiskArray store) {
     this.rpc = rpc;
     this.store = store;
   }
@@ -55,20 +56,23 @@ public final class BlockFetch {
    *     bytes than the row wants. Nothing is left of the block then.
    */
   void fetch(BlockInfo block, HostPort source) {
-    try (BlockWriter writer = store.begin(block.block(), block.length(), NO_HINT)) {
-      List<Checksums> checksums = new ArrayList<>();
-      while (writer.position() < block.length()) {
-        checksums.add(fetchPiece(writer, source));
-      }
-      int have = new Crc32c().ofChecksums(checksums.toArray(Checksums[]::new));
-      if (have != block.checksum()) {
-        throw new FsException(
-            Errno.EIO,
-            "block %s at %s has checksum %08x, its row wants %08x"
-                .formatted(block.block(), source, have, block.checksum()));
-      }
-      await(writer.commit());
+    CommittedBlock _ =
+        store.write(block.block(), block.length(), NO_HINT, writer -> fetch(block, source, writer));
+  }
+
+  private CommittedBlock fetch(BlockInfo block, HostPort source, BlockWriter writer) {
+    List<Checksums> checksums = new ArrayList<>();
+    while (writer.position() < block.length()) {
+      checksums.add(fetchPiece(writer, source));
     }
+    int have = new Crc32c().ofChecksums(checksums.toArray(Checksums[]::new));
+    if (have != block.checksum()) {
+      throw new FsException(
+          Errno.EIO,
+          "block %s at %s has checksum %08x, its row wants %08x"
+              .formatted(block.block(), source, have, block.checksum()));
+    }
+    return await(writer.commit());
   }
 
   /** Writes the next piece; its checksums. */

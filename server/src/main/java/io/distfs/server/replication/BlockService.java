@@ -3,6 +3,7 @@ package io.distfs.server.replication;
 import io.distfs.server.block.BlockPlace;
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.PinnedBlock;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -14,6 +15,8 @@ import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
@@ -22,13 +25,16 @@ import io.distfs.shared.wire.BlockCodec;
 import io.distfs.shared.wire.VectorReadCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,24 +69,22 @@ public final class BlockService {
   private final ServerId self;
   private final Peers peers;
   private final RpcClient rpc;
-  private final BlockStore store;
+  private final DiskArray store;
   private final BlockTable table;
-  private final Executor writers;
-  private final Executor readers;
+  private final Executor abandons;
   private final LongSupplier nanoClock;
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
 
-  /** What the service works with; the pools are bounded pools of platform threads. */
+  /** What the service works with; the pool is a bounded one of platform threads. */
   public record Parts(
       ServerId self,
       Peers peers,
       RpcClient rpc,
-      BlockStore store,
+      DiskArray store,
       BlockTable table,
-      Executor writers,
-      Executor readers,
+      Executor abandons,
       LongSupplier nanoClock) {}
 
   /** A service over these parts, which stay the caller's. */
@@ -90,8 +94,7 @@ public final class BlockService {
     this.rpc = parts.rpc();
     this.store = parts.store();
     this.table = parts.table();
-    this.writers = parts.writers();
-    this.readers = parts.readers();
+    this.abandons = parts.abandons();
     this.nanoClock = parts.nanoClock();
     this.askedNanos = nanoClock.getAsLong();
   }
@@ -174,7 +177,7 @@ public final class BlockService {
     ServerId next = chain.isEmpty() ? null : chain.get(0);
     Downstream downstream =
         next == null ? null : new Downstream(rpc, addressOf(next), chain.subList(1, chain.size()));
-    LocalWrite local = new LocalWrite(store, first, writers);
+    LocalWrite local = LocalWrite.on(store, first);
     IncomingBlock block = new IncomingBlock(self, local, next, downstream, nanoClock.getAsLong());
     if (incoming.putIfAbsent(first.block(), block) != null) {
       throw new FsException(Errno.EEXIST, "block " + first.block() + " is being written already");
@@ -196,52 +199,81 @@ public final class BlockService {
 
   /** {@code BLOCK_READ}: the bytes go from the mapping to the socket. */
   public void read(Request request, Responder responder) {
-    answerInTime(
-        request,
+    long arrivedNanos = noteRead(request);
+    answer(
         responder,
-        header -> {
-          BlockRead wanted = BlockCodec.decodeRead(header);
-          // Verified here, on the pool: that also brings the pages in, so that the event loop,
-          // which sends them, does not wait for the disk.
-          PinnedBlock pinned = store.read(wanted.block(), wanted.offset(), wanted.length());
-          BlockRead.Reply reply = new BlockRead.Reply(pinned.offset(), pinned.checksums());
-          responder.reply(
-              BlockCodec.encodeReadReply(reply), Payload.of(pinned::close, pinned.buffer()));
+        () -> {
+          BlockRead wanted = BlockCodec.decodeRead(request.header());
+          store
+              .readers(wanted.block())
+              .execute(() -> answer(responder, () -> read(wanted, arrivedNanos, responder)));
         });
+  }
+
+  private void read(BlockRead wanted, long arrivedNanos, Responder responder) {
+    requireAwaited(arrivedNanos);
+    // Verified here, on the pool: that also brings the pages in, so that the event loop,
+    // which sends them, does not wait for the disk.
+    PinnedBlock pinned = store.read(wanted.block(), wanted.offset(), wanted.length());
+    BlockRead.Reply reply = new BlockRead.Reply(pinned.offset(), pinned.checksums());
+    responder.reply(BlockCodec.encodeReadReply(reply), Payload.of(pinned::close, pinned.buffer()));
   }
 
   /** {@code BLOCK_READV}: see {@link VectorRead}. */
   public void readVector(Request request, Responder responder) {
-    long arrivedNanos = nanoClock.getAsLong();
-    answerInTime(
-        request,
+    long arrivedNanos = noteRead(request);
+    answer(
         responder,
-        header -> {
-          try (VectorResponse response = new VectorResponse(store)) {
-            for (BlockRead range : VectorReadCodec.decode(header).ranges()) {
-              response.add(range);
-              if (nanoClock.getAsLong() - arrivedNanos > VECTOR_NANOS_MAX) {
-                break;
-              }
-            }
-            response.send(responder);
+        () ->
+            readVector(VectorReadCodec.decode(request.header()).ranges(), arrivedNanos, responder));
+  }
+
+  private void readVector(List<BlockRead> ranges, long arrivedNanos, Responder responder) {
+    VectorResponse response = new VectorResponse(store);
+    IntConsumer read =
+        index -> {
+          if (index == 0 || nanoClock.getAsLong() - arrivedNanos <= VECTOR_NANOS_MAX) {
+            requireAwaited(arrivedNanos);
+            response.add(index, ranges.get(index));
           }
-        });
+        };
+    var _ =
+        ReadFanOut.run(
+                store,
+                ranges.stream().map(BlockRead::block).toList(),
+                AWAITED_NANOS_MAX,
+                read,
+                response::fail)
+            .thenRun(() -> response.send(responder))
+            .whenComplete(
+                (_, error) -> {
+                  response.close();
+                  if (error != null) {
+                    fail(responder, error);
+                  }
+                });
   }
 
   /** {@code BLOCK_LOCATE}: the client reads the files by itself. */
   public void locate(Request request, Responder responder) {
-    answerInTime(
-        request,
+    long arrivedNanos = noteRead(request);
+    answer(
         responder,
-        header -> {
-          List<BlockLocate.Place> places = new ArrayList<>();
-          for (BlockId block : BlockCodec.decodeLocate(header).blocks()) {
-            addPlace(block, places);
-          }
-          responder.reply(
-              BlockCodec.encodeLocateReply(new BlockLocate.Reply(places)), Payload.empty());
-        });
+        () -> locate(BlockCodec.decodeLocate(request.header()).blocks(), arrivedNanos, responder));
+  }
+
+  private void locate(List<BlockId> blocks, long arrivedNanos, Responder responder) {
+    List<BlockLocate.Place> places = Collections.synchronizedList(new ArrayList<>());
+    IntConsumer place =
+        index -> {
+          requireAwaited(arrivedNanos);
+          addPlace(blocks.get(index), places);
+        };
+    LaterReply.send(
+        "locating blocks",
+        ReadFanOut.run(store, blocks, AWAITED_NANOS_MAX, place, (_, _) -> {})
+            .thenApply(_ -> BlockCodec.encodeLocateReply(new BlockLocate.Reply(places))),
+        responder);
   }
 
   /** None where the client has to ask for the bytes, and is told the reason then. */
@@ -259,64 +291,66 @@ public final class BlockService {
 
   /** {@code BLOCK_ABANDON}: deletes a block no command named. */
   public void abandon(Request request, Responder responder) {
-    answerOn(
-        writers,
-        request,
+    request.payload().close();
+    answer(
         responder,
-        header -> {
-          BlockAbandon abandon = BlockCodec.decodeAbandon(header);
-          BlockId block = abandon.block();
-          if (table.contains(block)) {
-            throw new FsException(Errno.EBUSY, "block " + block + " is in the block table");
-          }
-          IncomingBlock half = incoming.remove(block);
-          if (half != null) {
-            half.giveUp(new FsException(Errno.EIO, "block " + block + " was abandoned"));
-          }
-          store.delete(block);
-          responder.reply(ByteBuffer.allocate(0), Payload.empty());
-        });
+        () ->
+            abandons.execute(() -> answer(responder, () -> abandon(request.header(), responder))));
+  }
+
+  private void abandon(ByteBuffer header, Responder responder) {
+    BlockAbandon abandon = BlockCodec.decodeAbandon(header);
+    BlockId block = abandon.block();
+    if (table.contains(block)) {
+      throw new FsException(Errno.EBUSY, "block " + block + " is in the block table");
+    }
+    IncomingBlock half = incoming.remove(block);
+    if (half != null) {
+      half.giveUp(new FsException(Errno.EIO, "block " + block + " was abandoned"));
+    }
+    store.delete(block);
+    responder.reply(ByteBuffer.allocate(0), Payload.empty());
   }
 
   /**
    * A read is carried out only as long as somebody waits for it: else a slow disk never recovers.
    */
-  private void answerInTime(Request request, Responder responder, Answering answer) {
+  private void requireAwaited(long arrivedNanos) {
+    if (nanoClock.getAsLong() - arrivedNanos > AWAITED_NANOS_MAX) {
+      throw ReadFanOut.busy();
+    }
+  }
+
+  /** Returns the time of its arrival. */
+  private long noteRead(Request request) {
+    request.payload().close();
     long arrivedNanos = nanoClock.getAsLong();
     if (!request.fromServer()) {
       askedNanos = arrivedNanos;
     }
-    answerOn(
-        readers,
-        request,
-        responder,
-        header -> {
-          if (nanoClock.getAsLong() - arrivedNanos > AWAITED_NANOS_MAX) {
-            throw new FsException(Errno.EAGAIN, "the server is busy; try again");
-          }
-          answer.to(header);
-        });
+    return arrivedNanos;
   }
 
-  private void answerOn(Executor pool, Request request, Responder responder, Answering answer) {
-    request.payload().close();
+  private static void answer(Responder responder, Runnable answering) {
     try {
-      pool.execute(
-          () -> {
-            try {
-              answer.to(request.header());
-            } catch (FsException e) {
-              responder.fail(e.errno(), e.detail());
-            } catch (InternalError e) {
-              // How the JVM tells of an I/O error under a mapping.
-              responder.fail(Errno.EIO, "the device failed: " + e.getMessage());
-            } catch (RuntimeException e) {
-              LOG.error("a request for a block failed on a broken invariant", e);
-              responder.fail(Errno.EIO, "the server failed on this request: " + e);
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      responder.fail(Errno.EAGAIN, "too many requests for blocks are waiting; try again");
+      answering.run();
+    } catch (RuntimeException | InternalError e) {
+      fail(responder, e);
+    }
+  }
+
+  private static void fail(Responder responder, Throwable error) {
+    switch (error instanceof CompletionException ? error.getCause() : error) {
+      case FsException known -> responder.fail(known.errno(), known.detail());
+      case RejectedExecutionException _ ->
+          responder.fail(Errno.EAGAIN, "too many requests for blocks are waiting; try again");
+      // How the JVM tells of an I/O error under a mapping.
+      case InternalError fault ->
+          responder.fail(Errno.EIO, "the device failed: " + fault.getMessage());
+      case null, default -> {
+        LOG.error("a request for a block failed on a broken invariant", error);
+        responder.fail(Errno.EIO, "the server failed on this request: " + error);
+      }
     }
   }
 
@@ -335,11 +369,5 @@ public final class BlockService {
   /** Blocks being received now. */
   public int incomingCount() {
     return incoming.size();
-  }
-
-  /** Decodes a header and answers. */
-  @FunctionalInterface
-  private interface Answering {
-    void to(ByteBuffer header);
   }
 }

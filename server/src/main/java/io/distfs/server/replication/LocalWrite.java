@@ -1,10 +1,12 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockWriter;
 import io.distfs.server.block.CommittedBlock;
+import io.distfs.server.disk.DiskArray;
+import io.distfs.server.disk.DiskChoice;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Payload;
 import java.util.Queue;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LocalWrite {
   private static final Logger LOG = LoggerFactory.getLogger(LocalWrite.class);
 
-  private final BlockStore store;
+  private final Opener store;
   private final BlockPiece first;
   private final SerialQueue queue;
   private final CompletableFuture<CommittedBlock> done = new CompletableFuture<>();
@@ -35,7 +37,28 @@ final class LocalWrite {
   /** Confined to the queue's tasks. */
   private @Nullable BlockWriter writer;
 
-  LocalWrite(BlockStore store, BlockPiece first, Executor pool) {
+  /** Begins a block on a disk. */
+  @FunctionalInterface
+  interface Opener {
+    BlockWriter begin(BlockId block, int length, BlockPiece.Hint hint);
+  }
+
+  /** One on a disk of the array. If that refuses it, the block is still forwarded. */
+  static LocalWrite on(DiskArray disks, BlockPiece first) {
+    try {
+      DiskChoice choice = disks.choose(first.block());
+      return new LocalWrite(choice::begin, first, choice.writers());
+    } catch (FsException e) {
+      return new LocalWrite(
+          (_, _, _) -> {
+            throw e;
+          },
+          first,
+          Runnable::run);
+    }
+  }
+
+  LocalWrite(Opener store, BlockPiece first, Executor pool) {
     this.store = store;
     this.first = first;
     this.queue = new SerialQueue(pool);

@@ -1,7 +1,7 @@
 package io.distfs.server.replication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.BlockStorage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
@@ -35,7 +35,7 @@ public final class Reclaimer {
   private static final long CATCH_UP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final BlockTable table;
-  private final BlockStore store;
+  private final BlockStorage store;
   private final ReclaimRecord record;
   private final LongSupplier nanoClock;
 
@@ -59,7 +59,7 @@ public final class Reclaimer {
 
   /** A reclaimer that goes on where the record ends. */
   public Reclaimer(
-      BlockTable table, BlockStore store, ReclaimRecord record, LongSupplier nanoClock) {
+      BlockTable table, BlockStorage store, ReclaimRecord record, LongSupplier nanoClock) {
     this.table = table;
     this.store = store;
     this.record = record;

@@ -1,6 +1,6 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -18,13 +18,13 @@ public final class ReplicaKeeper {
 
   private final ServerId self;
   private final Peers peers;
-  private final BlockStore store;
+  private final DiskArray store;
   private final BlockFetch fetch;
   private final ReplicaReader reader;
 
   /** A keeper over these parts, which stay the caller's. */
   public ReplicaKeeper(
-      ServerId self, Peers peers, BlockStore store, BlockFetch fetch, ReplicaReader reader) {
+      ServerId self, Peers peers, DiskArray store, BlockFetch fetch, ReplicaReader reader) {
     this.self = self;
     this.peers = peers;
     this.store = store;

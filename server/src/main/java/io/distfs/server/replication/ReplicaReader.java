@@ -1,7 +1,7 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.RawReplica;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.HostPort;
@@ -39,10 +39,10 @@ public final class ReplicaReader {
   private final ServerId self;
   private final Peers peers;
   private final RpcClient rpc;
-  private final BlockStore store;
+  private final DiskArray store;
 
   /** A reader over these parts, which stay the caller's. */
-  public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, BlockStore store) {
+  public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, DiskArray store) {
     this.self = self;
     this.peers = peers;
     this.rpc = rpc;

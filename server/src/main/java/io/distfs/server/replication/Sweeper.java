@@ -1,6 +1,6 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.BlockStorage;
 import io.distfs.shared.id.BlockId;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +22,10 @@ public final class Sweeper {
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
 
   private final BlockTable table;
-  private final BlockStore store;
+  private final BlockStorage store;
 
   /** A sweeper of one store. */
-  public Sweeper(BlockTable table, BlockStore store) {
+  public Sweeper(BlockTable table, BlockStorage store) {
     this.table = table;
     this.store = store;
   }

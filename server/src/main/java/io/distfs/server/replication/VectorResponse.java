@@ -1,7 +1,8 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.BlockStore;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.block.PinnedBlock;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.BlockRead;
@@ -11,42 +12,74 @@ import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.VectorReadCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Collects the response to a {@link VectorRead}. Used by one thread at a time. */
+/** Collects the response to a {@link VectorRead} from the threads of several disks. Thread-safe. */
 final class VectorResponse implements AutoCloseable {
-  private final BlockStore store;
-  private final List<VectorRead.Part> parts = new ArrayList<>();
-  private final List<PinnedBlock> unsent = new ArrayList<>();
+  private final DiskArray store;
 
-  VectorResponse(BlockStore store) {
+  @GuardedBy("this")
+  private final Map<Integer, PinnedBlock> unsent = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Map<Integer, VectorRead.Part> parts = new HashMap<>();
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  VectorResponse(DiskArray store) {
     this.store = store;
   }
 
-  /** Reads and verifies the next range. A failure becomes that range's status. */
-  void add(BlockRead range) {
+  /** Reads and verifies the range with that index. A failure becomes its status. */
+  void add(int index, BlockRead range) {
     try {
-      PinnedBlock pinned = store.read(range.block(), range.offset(), range.length());
-      unsent.add(pinned);
-      parts.add(
-          new VectorRead.Part(
-              Errno.OK, pinned.length(), new BlockRead.Reply(pinned.offset(), pinned.checksums())));
+      keep(index, store.read(range.block(), range.offset(), range.length()));
     } catch (FsException e) {
-      parts.add(VectorRead.Part.failed(e.errno()));
+      fail(e, index);
     }
   }
 
-  /** The blocks stay pinned until the transport has written their bytes. */
-  void send(Responder responder) {
-    ByteBuffer header = VectorReadCodec.encodeReply(new VectorRead.Reply(parts));
-    List<PinnedBlock> sent = List.copyOf(unsent);
+  synchronized void fail(FsException cause, int index) {
+    parts.put(index, VectorRead.Part.failed(cause.errno()));
+  }
+
+  private synchronized void keep(int index, PinnedBlock pinned) {
+    if (closed) {
+      pinned.close();
+      return;
+    }
+    unsent.put(index, pinned);
+    parts.put(
+        index,
+        new VectorRead.Part(
+            Errno.OK, pinned.length(), new BlockRead.Reply(pinned.offset(), pinned.checksums())));
+  }
+
+  /**
+   * Sends the ranges up to the first that was left out. They stay pinned until the transport has
+   * written them.
+   */
+  synchronized void send(Responder responder) {
+    List<VectorRead.Part> prefix = new ArrayList<>();
+    List<PinnedBlock> sent = new ArrayList<>();
+    for (int index = 0; parts.containsKey(index); index++) {
+      prefix.add(parts.get(index));
+      PinnedBlock pinned = unsent.remove(index);
+      if (pinned != null) {
+        sent.add(pinned);
+      }
+    }
+    ByteBuffer header = VectorReadCodec.encodeReply(new VectorRead.Reply(prefix));
     ByteBuffer[] buffers = sent.stream().map(PinnedBlock::buffer).toArray(ByteBuffer[]::new);
-    unsent.clear();
     responder.reply(header, Payload.of(() -> sent.forEach(PinnedBlock::close), buffers));
   }
 
   @Override
-  public void close() {
-    unsent.forEach(PinnedBlock::close);
+  public synchronized void close() {
+    closed = true;
+    unsent.values().forEach(PinnedBlock::close);
   }
 }

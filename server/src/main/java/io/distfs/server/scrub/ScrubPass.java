@@ -1,6 +1,6 @@
 package io.distfs.server.scrub;
 
-import io.distfs.server.block.BlockStore;
+import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.StoredBlock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -33,7 +33,7 @@ final class ScrubPass {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Scrubber.Parts parts;
-  private final BlockStore store;
+  private final BlockStorage store;
   private final ArrayDeque<StoredBlock> ahead = new ArrayDeque<>();
   private final List<BlockId> lost = new ArrayList<>();
   private ScrubPosition position;
@@ -78,7 +78,14 @@ final class ScrubPass {
     StoredBlock next = ahead.peek();
     if (next != null) {
       boolean read = check(next.block());
-      position = position.advanced(ahead.remove().position() + 1, read ? next.length() : 0);
+      ahead.remove();
+      // Other disks may have a block at the same position, which a restart must not skip.
+      position =
+          position.advanced(
+              ahead.isEmpty()
+                  ? next.position() + 1
+                  : Math.min(next.position() + 1, ahead.element().position()),
+              read ? next.length() : 0);
       return;
     }
     BlockId reached =

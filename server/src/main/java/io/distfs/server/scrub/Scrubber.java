@@ -1,7 +1,9 @@
 package io.distfs.server.scrub;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.BlockStore;
+import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.maintenance.ScrubReport;
@@ -62,7 +64,7 @@ public final class Scrubber {
    * @param file keeps the position
    */
   public record Parts(
-      BlockStore store,
+      BlockStorage store,
       ListedReplicas listed,
       Function<BlockInfo, ByteBuffer> assemble,
       Supplier<Duration> period,

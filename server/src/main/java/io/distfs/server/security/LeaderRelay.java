@@ -3,6 +3,7 @@ package io.distfs.server.security;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.MessageKind;
@@ -44,6 +45,29 @@ public final class LeaderRelay {
       } else {
         LaterReply.send(
             "an admin request", parts.passOn(leader, kind, request.header()), responder);
+      }
+    };
+  }
+
+  /** For the admin socket: passes a request on to another server, whether that leads or not. */
+  public RequestHandler toServer(ServerId server) {
+    return (request, responder) -> {
+      request.payload().close();
+      HostPort address =
+          parts.state().clusterMap().server(server) == null
+              ? null
+              : parts.whereabouts().address(server);
+      if (address == null) {
+        responder.fail(
+            Errno.ENOENT, "the cluster has no server " + server + "; see 'distfs servers'");
+      } else if (isHere(address)) {
+        responder.redirect(server);
+      } else {
+        LaterReply.send(
+            "an admin request",
+            parts.passOn(
+                new AccessParts.KnownPlace(server, address), request.kind(), request.header()),
+            responder);
       }
     };
   }

@@ -2,12 +2,16 @@ package io.distfs.server.setup;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.file.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The server as a service of systemd. Stateless. */
 public final class Unit {
@@ -23,7 +27,7 @@ public final class Unit {
    * @throws FsException EOPNOTSUPP where there is no such service, EIO if it does not start
    */
   public static void run(boolean anew) {
-    if (!Files.isDirectory(SYSTEMD) || run(List.of("cat", NAME)).code() != 0) {
+    if (!isInstalled()) {
       throw new FsException(
           Errno.EOPNOTSUPP,
           "the systemd service distfs-server is not available: add --no-start, and run"
@@ -37,6 +41,45 @@ public final class Unit {
           "the service does not start; 'journalctl -u distfs-server' says why: "
               + (enabled.text() + " " + started.text()).strip());
     }
+  }
+
+  private static boolean isInstalled() {
+    return Files.isDirectory(SYSTEMD) && run(List.of("cat", NAME)).code() == 0;
+  }
+
+  /** The account that the service runs as; null without the service, or if it names none. */
+  public static @Nullable UserPrincipal account() {
+    String name =
+        isInstalled()
+            ? run(List.of("show", "--property=User", "--value", NAME)).text().strip()
+            : "";
+    try {
+      return name.isEmpty()
+          ? null
+          : SYSTEMD.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(name);
+    } catch (IOException e) {
+      throw new FsException(Errno.EINVAL, "the service's account '" + name + "' does not exist", e);
+    }
+  }
+
+  /** Writes a drop-in if the service is installed; returns whether that needs a restart for it. */
+  public static boolean writeDropIn(Path file, String text) {
+    try {
+      if (!isInstalled() || (Files.exists(file) && Files.readString(file).equals(text))) {
+        return false;
+      }
+      Files.createDirectories(file.getParent());
+      DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new FsException(
+          Errno.EIO, "cannot write " + file + ": " + Reasons.of(e) + "; run this as root", e);
+    }
+    Answer reloaded = run(List.of("daemon-reload"));
+    if (reloaded.code() != 0) {
+      throw new FsException(
+          Errno.EIO, "'systemctl daemon-reload' failed: " + reloaded.text().strip());
+    }
+    return true;
   }
 
   /** Ends the service if it runs. */

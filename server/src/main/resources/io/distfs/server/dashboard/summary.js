@@ -3,6 +3,7 @@
 import {badge, bar, byId, element, note, show} from './dom.js';
 import {bytes, clock, count, duration, perSecond, plural} from './format.js';
 
+const VOTERS_MAX = 7;
 const VERDICTS = {ok: 'Healthy', warning: 'Needs attention', critical: 'Act now'};
 
 const finding = (health, ...codes) => health.checks.find(check => codes.includes(check.code));
@@ -73,13 +74,17 @@ function space({space, savings, snapshots, health, unavailable}) {
     snapshots?.heldBytes && note(`${bytes(snapshots.heldBytes)} held by snapshots`));
 }
 
-function servers({status, servers}) {
+function servers({status, servers, disks}) {
   const voters = servers.filter(server => server.role !== 'joining' && server.voter !== false);
-  const quorum = Math.floor(voters.length / 2) + 1;
-  if (!hasReports(servers)) return tile('Servers', 'critical', 'No leader', note(`a quorum needs ${quorum} of ${voters.length}`));
-  const spare = voters.filter(server => server.alive).length - quorum;
-  return tile('Servers', status.serversAlive < status.servers ? 'warning' : '', `${status.serversAlive} of ${status.servers} up`,
-    note(spare > 0 ? `the quorum survives ${plural(spare, 'failure')}` : 'the next failure stops the filesystem'));
+  const votes = Math.min(voters.length, VOTERS_MAX); // only a leader says which servers are learners
+  const quorum = Math.floor(votes / 2) + 1;
+  if (!hasReports(servers)) return tile('Servers', 'critical', 'No leader', note(`a quorum needs ${quorum} of ${plural(votes, 'voter')}`));
+  const alive = voters.filter(server => server.alive).length;
+  const failed = disks?.filter(disk => ['missing', 'failing'].includes(disk.state)).length;
+  return tile('Servers', failed || status.serversAlive < status.servers ? 'warning' : '', `${status.serversAlive} of ${status.servers} up`,
+    note(`${alive} of ${plural(votes, 'voter')} up`),
+    note(alive > quorum ? `the quorum survives ${plural(alive - quorum, 'failure')}` : 'the next failure stops the filesystem'),
+    failed && note(`${plural(failed, 'disk')} missing or failing`));
 }
 
 function mounts({mounts, health, unavailable}) {

@@ -1,4 +1,4 @@
-// The lists of servers, background work, mounts, quotas and locks.
+// The lists of servers, disks, background work, mounts, quotas and locks.
 
 import {badge, bar, element, note, show, table} from './dom.js';
 import {age, bytes, count, duration, perSecond} from './format.js';
@@ -11,6 +11,17 @@ const ACTIVITY_COLUMNS = {
   'Progress': activity => activity.detail,
   'Remaining': activity => bytes(activity.bytesLeft || null),
   'Time left': activity => duration(activity.secondsLeft),
+};
+
+const fill = ({usedBytes, totalBytes}) =>
+  totalBytes ? element('div', '', `${bytes(usedBytes)} of ${bytes(totalBytes)}`, bar(usedBytes, totalBytes)) : null;
+
+const DISK_COLUMNS = {
+  'Server': disk => disk.server,
+  'State': disk => badge({ok: 'ok', draining: 'warning'}[disk.state] ?? 'critical', disk.state),
+  'Path': disk => disk.path,
+  'Used': fill,
+  'Detail': disk => disk.detail || null,
 };
 
 const MOUNT_COLUMNS = {
@@ -45,7 +56,7 @@ const LOCK_COLUMNS = {
   'Session': lock => lock.session,
 };
 
-export function showTables({server, status, servers, mounts, quotas, locks, unavailable}) {
+export function showTables({server, status, servers, disks, mounts, quotas, locks, unavailable}) {
   const isKnown = hasReports(servers);
   const list = (id, rows, columns, empty) => {
     if (!rows) show(id, note(`Unknown: ${unavailable[id] ?? 'the cluster has no leader'}.`));
@@ -53,6 +64,7 @@ export function showTables({server, status, servers, mounts, quotas, locks, unav
     else show(id, table(rows.slice(0, ROWS_MAX), columns), rows.length > ROWS_MAX ? note(`Only the first ${ROWS_MAX} are shown.`) : '');
   };
   list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each.id === server)));
+  list('disks', disks?.sort((a, b) => (a.state === 'ok') - (b.state === 'ok')), DISK_COLUMNS, 'No server reports a disk.');
   list('activities', isKnown && status.activities, ACTIVITY_COLUMNS, 'Repair, scrub and compaction have nothing to report.');
   list('mounts', mounts?.sort(troubledThenBusiest), MOUNT_COLUMNS, 'Nothing is mounted.');
   list('quotas', isKnown && quotas, QUOTA_COLUMNS, 'No quotas are set.');
@@ -63,12 +75,10 @@ const troubledThenBusiest = (a, b) =>
   (a.state === 'active') - (b.state === 'active') || (b.operationsPerSecond ?? 0) - (a.operationsPerSecond ?? 0);
 
 const serverColumns = state => ({
-  'Server': server => `${server.id}${server.role === 'leader' ? ' (leader)' : ''}`,
+  'Server': server => `${server.id}${['leader', 'learner'].includes(server.role) ? ` (${server.role})` : ''}`,
   'State': state,
   'Address': server => server.address,
-  'Disk': server => server.totalBytes
-    ? element('div', '', `${bytes(server.usedBytes)} of ${bytes(server.totalBytes)}`, bar(server.usedBytes, server.totalBytes))
-    : null,
+  'Used': fill,
   'Version': server => server.version,
   'Last seen': server => age(server.lastSeenMillis),
 });

@@ -62,9 +62,12 @@ class GoldenBlockFileTest {
     SuperblockCodec.encode(memory, new Superblock(STORE, 0, geometry, CREATED_MILLIS));
     Bitmap bitmap = new Bitmap(memory, geometry);
     put(memory, geometry, 1, 0xabc1, 0, "hello, disk".getBytes(StandardCharsets.US_ASCII));
-    
+
     put(memory, geometry, 3, 0xabc2, 2, alphabet(5_000));
-    memory.asSlice(geometry.bitmapOffset()).copyFrom(MemorySegment.ofArray(Bitmap.encode(BitSet.valueOf(new byte[] {0b1101}), geometry)));
+    memory
+        .asSlice(geometry.bitmapOffset())
+        .copyFrom(
+            MemorySegment.ofArray(Bitmap.encode(BitSet.valueOf(new byte[] {0b1101}), geometry)));
     FileStateCodec.encode(memory, new FileState(true, bitmap.checksum(), 4));
     assertThat(file).isEqualTo(golden());
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class OwnVitalsTest {
   private final Timer fsyncs = new Timer();
   private final AtomicLong errors = new AtomicLong();
-  private final OwnVitals vitals = new OwnVitals(List.of(fsyncs), errors::get, () -> false);
+  private final OwnVitals vitals = new OwnVitals(() -> List.of(fsyncs), errors::get, () -> false);
   private long nowNanos;
 
   /** Passes time in steps of 2 s, each with an fsync of that length unless it is 0. */

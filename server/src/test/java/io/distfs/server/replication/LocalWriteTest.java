@@ -66,7 +66,7 @@ class LocalWriteTest {
   }
 
   private LocalWrite twoPieces() {
-    LocalWrite write = new LocalWrite(store, piece(0), stuck::add);
+    LocalWrite write = new LocalWrite(store::begin, piece(0), stuck::add);
     add(write, 0);
     add(write, UNIT);
     assertThat(held).hasValue(2);
@@ -94,7 +94,7 @@ class LocalWriteTest {
   void whatThePoolDoesNotTakeIsRefusedAndNotWrittenHere() {
     LocalWrite write =
         new LocalWrite(
-            store,
+            store::begin,
             piece(0),
             _ -> {
               throw new RejectedExecutionException();

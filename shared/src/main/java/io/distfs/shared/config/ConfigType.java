@@ -5,6 +5,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.input.TypedText;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -53,6 +54,31 @@ public record ConfigType<T>(String want, Function<String, @Nullable T> parser) {
   /** Hosts and ports, at least one; see {@link HostPort#parseAll}, or a YAML list. */
   public static final ConfigType<List<HostPort>> ADDRESSES =
       new ConfigType<>("host:port,host:port,…", HostPort::parseAll);
+
+  /** Distinct absolute paths, none inside another: separated by commas, or a YAML list. */
+  public static ConfigType<List<Path>> directories(int countMax) {
+    return new ConfigType<>(
+        "up to "
+            + countMax
+            + " absolute paths with commas between them, none repeated or inside another",
+        text -> {
+          List<Path> paths = new ArrayList<>();
+          for (String word : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            Path typed =
+                word.strip().matches("(?s).*(\\p{Cntrl}|[ ;:]/).*")
+                    ? null
+                    : PATH.parse(word.strip());
+            Path path = typed == null ? Path.of("") : typed.normalize();
+            if (!path.isAbsolute()
+                || paths.stream()
+                    .anyMatch(other -> other.startsWith(path) || path.startsWith(other))) {
+              return null;
+            }
+            paths.add(path);
+          }
+          return paths.size() > countMax ? null : List.copyOf(paths);
+        });
+  }
 
   /** A whole number within bounds, both included. */
   public static ConfigType<Integer> integer(int min, int max) {

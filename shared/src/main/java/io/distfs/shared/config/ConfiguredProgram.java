@@ -56,7 +56,13 @@ public interface ConfiguredProgram {
    * @param servers the servers of a mount, or a server's own address
    * @param data a server's data directory; null for a mount
    * @param key the key file, which need not exist
+   * @param disks a server's further directories for blocks
    */
   record Resources(
-      boolean isInUse, List<HostPort> servers, @Nullable Path data, Path key, @Nullable Path log) {}
+      boolean isInUse,
+      List<HostPort> servers,
+      @Nullable Path data,
+      Path key,
+      @Nullable Path log,
+      List<Path> disks) {}
 }

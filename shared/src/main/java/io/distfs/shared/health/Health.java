@@ -240,6 +240,13 @@ public final class Health {
               + vitals.diskErrors()
               + " since its start)");
     }
+    for (DiskStatus disk : vitals.disks()) {
+      switch (disk.state()) {
+        case MISSING -> add(HealthCode.DISK_MISSING, disk.describe(who));
+        case FAILING -> add(HealthCode.DISK_FAILING, disk.describe(who));
+        case OK, DRAINING -> {}
+      }
+    }
     if (vitals.isDiskSlow()) {
       add(HealthCode.DISK_SLOW, "fsync on " + who + " has taken over 1 s for a minute");
     }

@@ -20,6 +20,12 @@ public enum HealthCode {
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),
+  DISK_MISSING(
+      Severity.WARNING,
+      "mount it; if it is lost, run 'distfs heal --wait' and 'distfs disks forget'"),
+  DISK_FAILING(
+      Severity.WARNING,
+      "check dmesg and smartctl; to replace it, run 'distfs heal --wait' and 'distfs disks forget'"),
   DISK_SLOW(Severity.WARNING, "check the disk and what else uses it, or replace it"),
   MOUNT_UNRESPONSIVE(
       Severity.WARNING, "check its host, or run 'distfs mounts evict' with its session"),
@@ -27,7 +33,9 @@ public enum HealthCode {
   UPGRADE_PENDING(
       Severity.WARNING, "install one version on all servers, then run 'distfs upgrade'"),
   SCRUB_OVERDUE(Severity.WARNING, "run 'distfs scrub', or raise scrub-period"),
-  DOMAIN_AT_RISK(Severity.WARNING, "spread the servers over at least three failure domains"),
+  DOMAIN_AT_RISK(
+      Severity.WARNING,
+      "spread the servers so that every failure domain has fewer than half of the voters"),
   MAINTENANCE_FAILED(Severity.WARNING, "see the leader's log");
 
   private final Severity severity;

@@ -26,6 +26,7 @@ final class KeyRules {
           MessageKind.BLOCK_SALVAGE,
           MessageKind.BLOCK_BUILD,
           MessageKind.SCRUB,
+          MessageKind.DISK_ADMIN,
           MessageKind.CLUSTER,
           MessageKind.QUERY,
           MessageKind.VERIFY,

@@ -98,6 +98,8 @@ public enum MessageKind {
   BLOCK_SALVAGE(52),
   /** The leader has a server assemble a new block from ranges of others. */
   BLOCK_BUILD(53),
+  /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
+  DISK_ADMIN(60),
   /** The leader starts or polls a server's scrub. */
   SCRUB(54);
 

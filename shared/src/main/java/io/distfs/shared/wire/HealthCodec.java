@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Severity;
@@ -13,6 +14,9 @@ import java.util.List;
 public final class HealthCodec {
   private static final int CHECKS_MAX = 128;
   private static final int CHECK_BYTES_MIN = 3 * Short.BYTES + 1;
+
+  private static final int DISKS_MAX = 255;
+  private static final int DISK_BYTES_MIN = 3 * Short.BYTES + 2 * Long.BYTES;
 
   private HealthCodec() {}
 
@@ -51,6 +55,11 @@ public final class HealthCodec {
         reader.text("remedy"));
   }
 
+  /** A {@code VITALS} request that includes the disks; an empty one leaves them out. */
+  public static ByteBuffer encodeVitalsRequest() {
+    return ByteBuffer.wrap(new byte[] {1});
+  }
+
   /** A server's vitals. */
   public static ByteBuffer encodeVitals(Vitals vitals) {
     WireWriter writer = new WireWriter();
@@ -58,6 +67,10 @@ public final class HealthCodec {
     writer.u63("disk errors", vitals.diskErrors());
     writer.flag(vitals.isDiskSlow());
     writer.flag(vitals.isScrubOverdue());
+    if (!vitals.disks().isEmpty()) {
+      writer.count8("disks", vitals.disks().size(), DISKS_MAX);
+      vitals.disks().forEach(disk -> writeDisk(writer, disk));
+    }
     return writer.toBuffer();
   }
 
@@ -71,6 +84,29 @@ public final class HealthCodec {
                 reader.i64(),
                 reader.u63("disk errors"),
                 reader.flag("disk slow"),
-                reader.flag("scrub overdue")));
+                reader.flag("scrub overdue"),
+                reader.remaining() == 0
+                    ? List.of()
+                    : Decoding.readAll(
+                        reader,
+                        reader.count8("disks", DISKS_MAX, DISK_BYTES_MIN),
+                        HealthCodec::readDisk)));
+  }
+
+  private static void writeDisk(WireWriter writer, DiskStatus disk) {
+    MaintenanceCodec.writeLine(writer, disk.path());
+    writer.text("state", disk.state().name());
+    MaintenanceCodec.writeLine(writer, disk.detail());
+    writer.u63("used", disk.usedBytes());
+    writer.u63("total", disk.totalBytes());
+  }
+
+  private static DiskStatus readDisk(WireReader reader) {
+    return new DiskStatus(
+        reader.text("path"),
+        MaintenanceCodec.readName(reader, DiskStatus.State.class),
+        reader.text("detail"),
+        reader.u63("used"),
+        reader.u63("total"));
   }
 }

@@ -1,6 +1,7 @@
 package io.distfs.shared.wire;
 
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
@@ -37,7 +38,28 @@ public final class MaintenanceCodec {
         reader -> new JobRequest(readName(reader, Operation.class), reader.i64(), reader.i64()));
   }
 
-  /** The response to {@code MAINTAIN}. */
+  /** A {@code DISK_ADMIN} request. */
+  public static ByteBuffer encodeDiskRequest(DiskRequest request) {
+    WireWriter writer = new WireWriter();
+    writer.text("action", request.action().name());
+    IdCodec.write(writer, request.server());
+    writer.text("path", request.path());
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeDiskRequest}. */
+  public static DiskRequest decodeDiskRequest(ByteBuffer bytes) {
+    return Decoding.decode(
+        "disk request",
+        bytes,
+        reader ->
+            new DiskRequest(
+                readName(reader, DiskRequest.Action.class),
+                IdCodec.readServer(reader),
+                reader.text("path")));
+  }
+
+  /** The response to {@code MAINTAIN} and {@code DISK_ADMIN}. */
   public static ByteBuffer encodeProgress(JobProgress progress) {
     WireWriter writer = new WireWriter();
     writer.text("state", progress.state().name());
@@ -176,7 +198,7 @@ public final class MaintenanceCodec {
     writer.text("line", text.substring(0, Math.min(text.length(), CHARACTERS_MAX)));
   }
 
-  private static <E extends Enum<E>> E readName(WireReader reader, Class<E> type) {
+  static <E extends Enum<E>> E readName(WireReader reader, Class<E> type) {
     String name = reader.text(type.getSimpleName());
     try {
       return Enum.valueOf(type, name);

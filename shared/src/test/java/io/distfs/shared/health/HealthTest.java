@@ -11,6 +11,7 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
@@ -19,6 +20,7 @@ import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -110,6 +112,12 @@ class HealthTest {
       case SPACE_FULL -> freeBytes = 19;
       case METADATA_DISK_FULL -> second = report(TWO, true);
       case DISK_ERRORS -> vitals = new Vitals(5_000, 1, false, false);
+      case DISK_MISSING ->
+          vitals =
+              vitals.withDisks(List.of(new DiskStatus("/d", DiskStatus.State.MISSING, "", 0, 0)));
+      case DISK_FAILING ->
+          vitals =
+              vitals.withDisks(List.of(new DiskStatus("/d", DiskStatus.State.FAILING, "", 0, 0)));
       case DISK_SLOW -> vitals = new Vitals(5_000, 0, true, false);
       case SCRUB_OVERDUE -> vitals = new Vitals(5_000, 0, false, true);
       case CLOCK_SKEW -> vitals = new Vitals(2_999, 0, false, false);
@@ -156,6 +164,13 @@ class HealthTest {
     String golden = "0100000000000000" + "0200000000000000" + "0100";
     assertThat(HealthCodec.encodeVitals(sample)).isEqualTo(bytes(golden));
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(sample);
+    Vitals withDisk = sample.withDisks(List.of(new DiskStatus("/", DiskStatus.State.OK, "", 3, 4)));
+    golden += "01" + "01002f" + "02004f4b" + "0000" + "0300000000000000" + "0400000000000000";
+    assertThat(HealthCodec.encodeVitals(withDisk)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(withDisk);
+    DiskRequest drain = new DiskRequest(DiskRequest.Action.DRAIN, new ServerId(2), "/");
+    assertThat(MaintenanceCodec.encodeDiskRequest(drain))
+        .isEqualTo(bytes("0500445241494e" + "0200" + "01002f"));
   }
 
   @Test

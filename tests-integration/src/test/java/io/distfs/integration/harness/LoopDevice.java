@@ -81,12 +81,13 @@ public final class LoopDevice implements AutoCloseable {
     }
   }
 
-  private void mount() {
+  /** Mounts it again after {@link #unmount}. */
+  public void mount() {
     Shell.ok(List.of("mount", "-o", "loop", image.toString(), mountPoint.toString()));
   }
 
-  // A process just killed may hold it for a moment longer.
-  private void unmount() {
+  /** A process just killed may hold it for a moment longer. */
+  public void unmount() {
     Shell.Output output = new Shell.Output(0, "");
     for (int attempt = 0; attempt < 50; attempt++) {
       output = Shell.run(Duration.ofSeconds(30), List.of("umount", mountPoint.toString()));

@@ -18,6 +18,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,9 +53,25 @@ final class DashboardIT {
       checkHealthy(browser, cluster, url);
       checkKeyboardAndPhone(browser);
 
+      leader.configure(
+          List.of(
+              "disks: "
+                  + Files.createDirectory(folder.resolve("d1"))
+                  + ", "
+                  + folder.resolve("d2")));
+      Shell.bash("kill -HUP " + leader.pid());
+      awaitText(browser, "#disks", "/d1", "/d2", "missing", "no such directory");
+      awaitText(browser, "#health", "DISK_MISSING");
       followers.getLast().kill();
       awaitText(browser, "#health", "Needs attention", "SERVER_DOWN", "What to do");
-      awaitText(browser, "#tiles", "Reduced", "2 of 3 up", "the next failure stops");
+      awaitText(
+          browser,
+          "#tiles",
+          "Reduced",
+          "2 of 3 up",
+          "2 of 3 voters up",
+          "1 disk missing",
+          "the next failure stops");
       screenshot(browser, "degraded");
 
       leader.kill();

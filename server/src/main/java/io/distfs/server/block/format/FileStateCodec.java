@@ -14,7 +14,8 @@ public final class FileStateCodec {
   private static final long MAGIC = 0x5453_5346_5453_4944L;
 
   /** Where the page lies in the file. */
-public static final long PAGE_OFFSET = 2L * Geometry.PAGE_BYTES;
+  public static final long PAGE_OFFSET = 2L * Geometry.PAGE_BYTES;
+
   private static final int CRC_OFFSET = Geometry.PAGE_BYTES - Integer.BYTES;
   private static final int CLEAN = 1;
 

@@ -89,8 +89,6 @@ public final class SlotCodec {
     return bits == 0;
   }
 
-  
-
   private int crc(MemorySegment slot) {
     CRC32C crc = new CRC32C();
     crc.update(salt);

@@ -48,6 +48,11 @@ public interface BlockFileDirectory extends AutoCloseable {
   /** Bytes of the device that files could still take. */
   long usableBytes();
 
+  /** As {@link #usableBytes}, but may be a moment old to avoid waiting for the device. */
+  default long lastUsableBytes() {
+    return usableBytes();
+  }
+
   /** Lets another process use the directory. */
   @Override
   void close();

@@ -26,8 +26,7 @@ public interface BlockFileMedium {
   DataRange range(long offset, int bytes, boolean load) throws IOException;
 
   /**
-   * Brings a range into memory, so that nothing that follows waits for the
-   * device or fails by it.
+   * Brings a range into memory, so that nothing that follows waits for the device or fails by it.
    *
    * @throws IOException when the device cannot read a page of it
    * @throws InternalError the same

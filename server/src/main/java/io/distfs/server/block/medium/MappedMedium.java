@@ -97,7 +97,7 @@ final class MappedMedium implements BlockFileMedium {
   @Override
   public void load(long offset, int bytes) throws IOException {
     long inPage = offset % RawFile.pageBytes();
-MappedPages.load(memory.asSlice(offset - inPage, inPage + bytes));
+    MappedPages.load(memory.asSlice(offset - inPage, inPage + bytes));
   }
 
   @Override

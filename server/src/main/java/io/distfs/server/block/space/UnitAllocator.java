@@ -118,14 +118,16 @@ public final class UnitAllocator {
   }
 
   /** A bit for each unit that is taken. */
-public BitSet taken() {
-BitSet taken = new BitSet(unitCount);
-taken.set(0, writtenEnd);
-for (long run = byStart.ceiling(0); run != LongSet.NONE; run = byStart.ceiling(run + 1)) { taken.clear(upper(run), end(run)); }
-return taken;
-}
+  public BitSet taken() {
+    BitSet taken = new BitSet(unitCount);
+    taken.set(0, writtenEnd);
+    for (long run = byStart.ceiling(0); run != LongSet.NONE; run = byStart.ceiling(run + 1)) {
+      taken.clear(upper(run), end(run));
+    }
+    return taken;
+  }
 
-/** Units free in all runs together. */
+  /** Units free in all runs together. */
   public int freeCount() {
     return freeCount;
   }

@@ -1,0 +1,44 @@
+package io.distfs.server.block;
+
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.BlockId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stored blocks as deletion and scrub use them, on one disk or on several. Thread-safe; calls may
+ * block.
+ */
+public interface BlockStorage {
+  /** Whether the block is here and durable. */
+  boolean contains(BlockId block);
+
+  /** Deletes a block, and returns whether it was here. */
+  boolean delete(BlockId block);
+
+  /** Makes all deletions so far durable. */
+  void sync();
+
+  /** Visits the blocks; those that come, go or move meanwhile may be left out. */
+  void forEach(Consumer<BlockId> visitor);
+
+  /** Space and number of blocks. */
+  BlockUsage usage();
+
+  /**
+   * The first blocks from a position on, in disk order, and all that share the last one's position.
+   */
+  List<StoredBlock> blocksFrom(long position, int countMax);
+
+  /** Verifies a replica on the device; null if it is intact. ENOENT if it is not here. */
+  @Nullable FsException damageOnDisk(BlockInfo row);
+
+  /** Stores a block durably in place of the replica that is here, if any. */
+  void replace(BlockInfo row, ByteBuffer data);
+
+  /** Reports a replica that is damaged or missing. */
+  void reportDamage(BlockId block);
+}

@@ -1,0 +1,97 @@
+package io.distfs.server.disk;
+
+import io.distfs.server.cluster.FolderLayout;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Prepares the directories of {@code disks} for the commands that set a server up. */
+public record DiskSetup(Path data, List<Path> configured) {
+  /** Lets the systemd service write to its disks. */
+  public static final Path DROP_IN =
+      Path.of("/etc/systemd/system/distfs-server.service.d/disks.conf");
+
+  private DiskList list() {
+    return new DiskList(new FolderLayout(data).disks());
+  }
+
+  /** The configured disks, and those that have left the configuration without being forgotten. */
+  public List<Path> paths() {
+    DiskList list = list();
+    return Stream.concat(
+            configured.stream(),
+            list.paths().stream().filter(path -> path.isAbsolute() && list.expects(path)))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Creates the directories of new disks.
+   *
+   * @param owner the account to give them to; null to leave that
+   * @throws FsException EINVAL if one holds other files, or cannot be created
+   */
+  public void prepare(@Nullable UserPrincipal owner) {
+    DiskList list = list();
+    for (Path path : configured.stream().filter(each -> !list.expects(each)).toList()) {
+      DiskDirectory directory = new DiskDirectory(path);
+      try {
+        if (Files.notExists(path)) {
+          Files.createDirectory(path);
+        }
+        if (directory.label() == null) {
+          directory.requireEmpty();
+          if (owner != null) {
+            Files.setOwner(path, owner);
+          }
+        }
+      } catch (IOException e) {
+        throw new FsException(
+            Errno.EINVAL,
+            "cannot prepare disk " + path + ": " + Reasons.of(e) + "; is it mounted?",
+            e);
+      }
+    }
+  }
+
+  /**
+   * For a server that has just joined: moves aside what its predecessor left, and returns where to.
+   */
+  public List<Path> setAsideFormer() {
+    DiskList list = list();
+    List<Path> moved = new ArrayList<>();
+    for (Path path : configured) {
+      DiskDirectory directory = new DiskDirectory(path);
+      try {
+        if (!list.exists() && directory.label() != null) {
+          moved.add(directory.setAside());
+        }
+      } catch (IOException e) {
+        throw new FsException(
+            Errno.EIO, "cannot move the old contents of " + path + " aside: " + Reasons.of(e), e);
+      }
+    }
+    return moved;
+  }
+
+  /** The contents of {@link #DROP_IN}; "-" lets the service start while a path is missing. */
+  public String dropIn() {
+    return paths().stream()
+        .map(path -> path.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%"))
+        .map(path -> "ReadWritePaths=\"-" + path + "\"\n")
+        .collect(
+            Collectors.joining(
+                "",
+                "# Written by 'distfs-server init' and 'join' from 'disks' in server.yaml.\n[Service]\n",
+                ""));
+  }
+}

@@ -1,0 +1,78 @@
+package io.distfs.shared.inspect;
+
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.DiskStatus;
+import io.distfs.shared.health.Vitals;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.wire.HealthCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+
+/**
+ * The disks of a cluster, as each server reports its own. Needs no leader. Immutable.
+ *
+ * @param unknown why a server's disks are not listed
+ */
+public record DiskSurvey(Map<ServerId, List<DiskStatus>> disks, Map<ServerId, String> unknown) {
+  /** Asks all servers at once, by a function that sends a VITALS request, and waits for them. */
+  public static DiskSurvey take(
+      List<ServerInfo> servers,
+      BiFunction<HostPort, ByteBuffer, CompletableFuture<ByteBuffer>> vitals) {
+    Map<ServerId, CompletableFuture<Vitals>> requests = new TreeMap<>();
+    for (ServerInfo server : servers) {
+      requests.put(
+          server.id(),
+          vitals
+              .apply(server.address(), HealthCodec.encodeVitalsRequest())
+              .thenApply(HealthCodec::decodeVitals));
+    }
+    Map<ServerId, List<DiskStatus>> disks = new TreeMap<>();
+    Map<ServerId, String> unknown = new TreeMap<>();
+    requests.forEach(
+        (server, request) -> {
+          try {
+            List<DiskStatus> own = request.join().disks();
+            if (own.isEmpty()) {
+              unknown.put(server, "it reports none; it may be starting");
+            } else {
+              disks.put(server, own);
+            }
+          } catch (CompletionException e) {
+            boolean isOlder =
+                e.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
+            unknown.put(server, isOlder ? "it runs an older version" : Reasons.of(e.getCause()));
+          }
+        });
+    return new DiskSurvey(Collections.unmodifiableMap(disks), Collections.unmodifiableMap(unknown));
+  }
+
+  /** {@code distfs disks --json}. */
+  public List<Map<String, Object>> json() {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    disks.forEach((server, own) -> own.forEach(disk -> rows.add(json(server, disk))));
+    return rows;
+  }
+
+  private static Map<String, Object> json(ServerId server, DiskStatus disk) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("server", server.value());
+    json.put("path", disk.path());
+    json.put("state", disk.state().word());
+    json.put("usedBytes", disk.usedBytes());
+    json.put("totalBytes", disk.totalBytes());
+    json.put("detail", disk.detail());
+    return json;
+  }
+}
