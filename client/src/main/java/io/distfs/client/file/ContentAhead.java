@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.shared.fs.Extent;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.content.FileContent;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class ContentAhead {
   /** So many segments a change may cut however full its entry of the log is. */
   static final int CUTS_MAX = 64;
+
+  /** Larger files are truncated synchronously, which frees their space sooner. */
+  static final int RESIZED_BYTES_MAX = Extent.BLOCK_BYTES_MAX;
 
   private final FileParts parts;
   private final WriteBehind behind;
@@ -110,17 +114,15 @@ final class ContentAhead {
     long asked = parts.clock().nanos();
     Attributes before = parts.attributes().known(file.inode());
     if (before == null
+        || before.size() > RESIZED_BYTES_MAX
         || !behind.leases().mayChange(file.inode())
         || !NewAttributes.isCertainCut(before, wish.change())
-        || !parts.attributes().lacksCapability(file.inode())
-        || before.size() > InlineSegment.BYTES_MAX
-        || before.content().allocatedBytes()
-            != before.content().inlineBytes()) { // else some is reserved, maybe
+        || !parts.attributes().lacksCapability(file.inode())) {
       return null;
     }
     file.told(known -> known.learned(before));
     List<Segment> old = file.ask(known -> known.segments(size, Long.MAX_VALUE)).orElse(null);
-    if (old == null || old.size() > CUTS_MAX) {
+    if (old == null || old.size() > CUTS_MAX || mayHaveReservations(before, old)) {
       return null;
     }
     Attributes after = NewContent.resized(before, old, size, behind.now(before));
@@ -130,6 +132,12 @@ final class ContentAhead {
     file.told(known -> known.cleared(after, size, Long.MAX_VALUE));
     tell(after, asked);
     return after;
+  }
+
+  /** Maps do not show reserved space; it is what known segments leave of the allocated bytes. */
+  private static boolean mayHaveReservations(Attributes file, List<Segment> known) {
+    long inBlocks = known.stream().filter(Extent.class::isInstance).mapToLong(Segment::length).sum();
+    return file.content().allocatedBytes() != file.content().inlineBytes() + inBlocks;
   }
 
   private void tell(Attributes after, long askedNanos) {

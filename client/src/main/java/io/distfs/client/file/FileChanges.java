@@ -1,5 +1,8 @@
 package io.distfs.client.file;
 
+import io.distfs.client.lease.WriteLeases;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
@@ -87,6 +90,8 @@ final class FileChanges {
     if (size == null) {
       return null;
     }
+    fetchMap(file, size);
+    boolean freesBlocks = !file.isSmall() && size < file.content().size();
     check.run();
     var wish = new Mutation.SetAttributes(file.inode(), change, who);
     Attributes told =
@@ -94,7 +99,29 @@ final class FileChanges {
     if (told != null && size == 0) {
       file.empty(told);
     }
+    if (told != null && freesBlocks) {
+      space.freed();
+    }
     return told;
+  }
+
+  /**
+   * The servers may refuse to cut many segments, so even truncation to zero is written behind only
+   * with the map. In a run of truncations that is prefetched.
+   */
+  private void fetchMap(OpenInode file, long size) {
+    Attributes known = parts.attributes().known(file.inode());
+    WriteLeases leases = parts.behind().leases();
+    if (known != null
+        && known.type() == FileType.REGULAR
+        && size < known.size()
+        && known.size() <= ContentAhead.RESIZED_BYTES_MAX
+        && parts.behind().isOn()
+        && leases.mayChange(file.inode())
+        && !leases.isAhead(List.of(file.inode())) // else the query would wait for a commit
+        && !file.isMapped()) {
+      FileMap _ = file.askMap(0, Long.MAX_VALUE);
+    }
   }
 
   /**

@@ -399,7 +399,19 @@ public final class Files {
 
   /** chmod, chown, truncate, utimens of any inode, which a name led to. */
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
-    OpenInode file = open.find(inode);
+    Attributes known = parts.attributes().known(inode);
+    if (change.size() == null || known == null || known.type() != FileType.REGULAR || !behind.leases().isHeld(inode)) {
+      return setAttributes(inode, open.find(inode), change, credentials);
+    }
+    OpenInode file = open.acquire(inode); // only a file in use has a map, to predict the truncation
+    try {
+      return setAttributes(inode, file, change, credentials);
+    } finally {
+      opens.letGo(inode);
+    }
+  }
+
+  private Attributes setAttributes(InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
     admitChange(inode);
     Attributes after =
         changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);

@@ -34,14 +34,21 @@ public final class AttributeChanges {
   private final XattrValues xattrs;
   private final Files files;
   private final WriteBehind behind;
+  private final UpdateClaims claims;
 
   AttributeChanges(
-      Mutator mutator, Resolver resolver, XattrValues xattrs, Files files, WriteBehind behind) {
+      Mutator mutator, Resolver resolver, XattrValues xattrs, Files files, WriteBehind behind, UpdateClaims claims) {
     this.mutator = mutator;
     this.resolver = resolver;
     this.xattrs = xattrs;
     this.files = files;
     this.behind = behind;
+    this.claims = claims;
+  }
+
+  /** A file is about to be opened for writing; may claim its write lease. ETIMEDOUT. */
+  public void beforeWriting(InodeId inode) {
+    claims.changing(inode);
   }
 
   /** setxattr, removexattr. */
@@ -54,6 +61,7 @@ public final class AttributeChanges {
 
   /** chmod, chown, truncate, utimens of an inode that a name led to. */
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
+    claims.changing(inode);
     Effect predicted =
         mutator.tryWriteBehind(new Mutation.SetAttributes(inode, change, credentials));
     if (predicted != null) {

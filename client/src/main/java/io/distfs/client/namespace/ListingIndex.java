@@ -55,9 +55,10 @@ final class ListingIndex {
     }
   }
 
-  record Entry(InodeId inode, Kind kind, int inlineBytes) {}
+  /** The kind is null if there is nothing to prefetch. */
+  record Entry(InodeId inode, @Nullable Kind kind, int inlineBytes) {}
 
-  /** The entries of one page of a listing or lookup that have something to prefetch. */
+  /** The entries of one page of a listing or lookup. */
   static final class Page {
     final InodeId directory;
     final List<Entry> entries;
@@ -97,8 +98,7 @@ final class ListingIndex {
 
   /** Adds a page. Walks enter a directory at its first page, or at any while that is unknown. */
   void add(InodeId directory, List<DirectoryEntry> listed, boolean isFirst) {
-    Page page =
-        new Page(directory, listed.stream().mapMulti(ListingIndex::addIfPrefetchable).toList());
+    Page page = new Page(directory, listed.stream().map(ListingIndex::entryOf).toList());
     Page before = byDirectory.get(directory);
     if (before != null && before.entries.equals(page.entries)) {
       page = before; // keeps its history of misses
@@ -117,13 +117,14 @@ final class ListingIndex {
     }
   }
 
-  private static void addIfPrefetchable(DirectoryEntry listed, Consumer<Entry> entries) {
+  private static Entry entryOf(DirectoryEntry listed) {
     Attributes known = listed.attributes();
     if (listed.type() == FileType.DIRECTORY) {
-      entries.accept(new Entry(listed.inode(), Kind.LISTING, 0));
-    } else if (known != null && known.size() > 0 && known.size() <= FILE_BYTES_MAX) {
-      entries.accept(new Entry(listed.inode(), Kind.MAP, known.content().inlineBytes()));
+      return new Entry(listed.inode(), Kind.LISTING, 0);
     }
+    return known != null && known.size() > 0 && known.size() <= FILE_BYTES_MAX
+        ? new Entry(listed.inode(), Kind.MAP, known.content().inlineBytes())
+        : new Entry(listed.inode(), null, 0);
   }
 
   private void evict(Page page) {
@@ -136,8 +137,10 @@ final class ListingIndex {
     return byDirectory.containsKey(directory);
   }
 
+  /** Null also if the entry has nothing to prefetch. */
   @Nullable Page pageWith(InodeId inode) {
-    return byEntry.get(inode);
+    Page page = byEntry.get(inode);
+    return page == null || page.entries.get(page.indexOf(inode)).kind == null ? null : page;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.distfs.client.namespace;
 
+import java.util.ArrayList;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.cache.HeapShare;
 import io.distfs.client.cache.Validity;
@@ -161,6 +162,18 @@ public final class Prefetcher implements MapSource {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** An inode and those that a walk visits after it; empty unless it was listed lately. */
+  List<InodeId> walkFrom(InodeId first, int countMax) {
+    List<InodeId> inodes = new ArrayList<>();
+    lock.lock();
+    try {
+      index.walk(first, true, entry -> inodes.add(entry.inode()) && inodes.size() < countMax);
+    } finally {
+      lock.unlock();
+    }
+    return inodes;
   }
 
   /** Waits for the request in flight that covers the inode; false if there is none. */

@@ -27,6 +27,7 @@ public final class Resolver {
   private final Prefetcher prefetcher;
   private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
+  private volatile InodeId lastSearched = InodeId.ROOT;
 
   public Resolver(
       MetadataClient metadata,
@@ -48,6 +49,7 @@ public final class Resolver {
 
   /** The inode a name leads to. ENOENT, ENOTDIR. */
   public Attributes lookup(InodeId parent, FileName name) {
+    lastSearched = parent;
     Attributes cached = cached(parent, name);
     if (cached == null && prefetcher.awaitInFlight(parent)) {
       cached = cached(parent, name);
@@ -115,6 +117,18 @@ public final class Resolver {
     cache.fillListing(listing, isKept, stamp, asked);
     prefetcher.received(directory, listing.entries(), cookie == 0);
     return listing;
+  }
+
+  /** An inode and those that a program is likely to visit next, if known. Sends no request. */
+  List<InodeId> walkFrom(InodeId first, int countMax) {
+    List<InodeId> walk = prefetcher.walkFrom(first, countMax);
+    // A directory that this client has filled is cached without ever having been listed.
+    Answer.Listing own = walk.isEmpty() ? cache.listing(lastSearched, 0) : null;
+    if (own == null) {
+      return walk;
+    }
+    prefetcher.received(own.directory().inode(), own.entries(), true);
+    return prefetcher.walkFrom(first, countMax);
   }
 
   /** Asks for the first pages of directories under leases; the answer has the first of them. */

@@ -270,6 +270,9 @@ final class DistfsVfs implements Vfs {
     if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
       files.awaitClosed();
     }
+    if (OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
+      inodeChanges.beforeWriting(inode);
+    }
     return limit.open(() -> opener.open(inode, openFlags, credentials));
   }
 

@@ -1,5 +1,9 @@
 package io.distfs.client.vfs;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.distfs.shared.fs.AttributeChange;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who takes names from old files, one after the other, seldom waits for the servers. */
+/** A program that removes, renames or changes one old file after another seldom waits for the servers. */
 class ClaimsTest {
   private static final Credentials WHO = Credentials.ROOT;
   private static final int FOLDERS = 60;
@@ -122,6 +126,89 @@ class ClaimsTest {
       List<String> last = other.names(lookup(top, "d" + (FOLDERS - 1)));
       assertThat(last).hasSize(FILES).allMatch(name -> name.endsWith(".old"));
     }
+  }
+
+  /** Files with content in the root, every fiftieth in a block, which another client has made. */
+  private List<InodeId> oldFiles() {
+    try (TestClient other = new TestClient(cluster)) {
+      for (int i = 0; i < 300; i++) {
+        Vfs.OpenFile file = other.create("f" + i);
+        other.write(file, 0, TestClient.random(i, i % 50 == 49 ? 100_000 : 100));
+        other.vfs.release(file);
+      }
+    }
+    clock.run(0); // no pause ends the run, and no lease expires
+    return client.names(InodeId.ROOT).stream().map(name -> lookup(InodeId.ROOT, name)).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {OpenFlags.TRUNCATE, 0})
+  void overwritesOfOldFilesShareTheirCommits(int flags) {
+    List<InodeId> files = oldFiles();
+    byte[] content = TestClient.random(1000, 200);
+    int before = cluster.mutations.get();
+
+    for (InodeId inode : files) {
+      Vfs.OpenFile file = vfs.open(inode, OpenFlags.WRITE_ONLY | flags, WHO);
+      client.write(file, 0, content);
+      vfs.flush(file);
+      vfs.release(file);
+    }
+    vfs.syncAll();
+
+    assertThat(cluster.mutations.get() - before).isLessThan(files.size() * 15 / 100);
+    TestClient.assertReadElsewhere(cluster, flags == 0 ? "f298" : "f299", content);
+  }
+
+  @Test
+  void truncationsByNameAreWrittenBehindWithOrWithoutBlocks() {
+    List<InodeId> files = oldFiles();
+
+    files.forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofSize(10), WHO));
+    vfs.syncAll();
+
+    assertThat(waitedFor).filteredOn(Mutation.SetAttributes.class::isInstance).hasSize(3);
+    assertThat(files).allMatch(inode -> cluster.attributes(inode).size() == 10);
+  }
+
+  @Test
+  void truncationThatTheServersMayRefuseStaysSynchronous() {
+    Vfs.OpenFile file = client.create("fragmented");
+    IntStream.range(0, 100).forEach(i -> client.write(file, 2L * i, new byte[1]));
+    vfs.syncAll();
+
+    vfs.setAttributes(file.inode(), AttributeChange.ofSize(0), WHO);
+
+    assertThat(waitedFor).last().isInstanceOf(Mutation.SetAttributes.class);
+  }
+
+  @Test
+  void recursiveChmodSharesItsCommits() {
+    InodeId top = oldTree(FILES);
+    List<InodeId> inodes = new ArrayList<>();
+    clock.run(0);
+    for (String name : client.names(top)) {
+      InodeId folder = lookup(top, name);
+      inodes.add(folder);
+      client.names(folder).forEach(file -> inodes.add(lookup(folder, file)));
+    }
+    int before = cluster.mutations.get();
+
+    inodes.forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
+    vfs.syncAll();
+
+    assertThat(cluster.mutations.get() - before).isLessThan(inodes.size() / 10);
+    assertThat(inodes).allMatch(inode -> (cluster.attributes(inode).mode() & 0777) == 0700);
+  }
+
+  @Test
+  void claimsThatBringNoLeaseAreNotRepeated() {
+    List<InodeId> files = oldFiles();
+    cluster.letsWrite = false;
+
+    files.forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
+
+    assertThat(waitedFor).filteredOn(Mutation.Claim.class::isInstance).hasSize(1);
   }
 
   @Test

@@ -140,8 +140,11 @@ final class CrashIT {
     try (TestCluster cluster =
             TestCluster.start(folders, "2GiB", List.of(), "session-timeout: 10s");
         TestMount witness = TestMount.of(cluster, folder.resolve("witness"), "-o", "dirsync")) {
-      for (int round = 0; round < rounds; round++) {
-        Files.createDirectory(witness.path("round" + round));
+      try (TestMount earlier = TestMount.of(cluster, folder.resolve("earlier"))) {
+        for (int round = 0; round < rounds; round++) {
+          Recorder.createOldFiles(Files.createDirectory(earlier.path("round" + round)));
+        }
+        earlier.unmount();
       }
       for (int first = firstRound; first < rounds; first += JUDGED_TOGETHER) {
         Map<Integer, Recorder> records = new TreeMap<>();
@@ -164,6 +167,7 @@ final class CrashIT {
     ServerProcess leader = cluster.leader();
     try (TestMount mount = TestMount.of(cluster, folder.resolve("mount" + round))) {
       Recorder recorder = new Recorder(mount.path("round" + round), round);
+      recorder.includeOldFiles();
       SplittableRandom random = new SplittableRandom(round);
       recorder.workAndSync(Duration.ofMillis(random.nextInt(WORK_MILLIS_MAX / 4)));
       AtomicBoolean over = new AtomicBoolean();

@@ -1,5 +1,7 @@
 package io.distfs.integration.crash;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import static io.distfs.integration.syscall.Flags.O_APPEND;
 import static io.distfs.integration.syscall.Flags.O_CREAT;
 import static io.distfs.integration.syscall.Flags.O_EXCL;
@@ -45,7 +47,13 @@ final class Recorder {
   private static final int LARGE_PIECES_MIN = 17;
   private static final int LARGE_PIECES_MAX = 200;
 
+  private static final int OLD_FILES = 300;
+  private static final int OLD_LARGE_ONE_IN = 50;
+  private static final int OLD_ONE_IN = 4;
+
   private final Path folder;
+  private boolean hasOldFiles;
+  private int oldChanges;
   private final RandomGenerator random;
   private final Tree now = new Tree();
 
@@ -62,9 +70,36 @@ final class Recorder {
     this.random = new SplittableRandom(seed);
   }
 
+  /** Creates the files that {@link #includeOldFiles} expects. Use another mount, and unmount it. */
+  static void createOldFiles(Path folder) throws IOException {
+    for (int i = 0; i < OLD_FILES; i++) {
+      Attributes.chmod(Files.writeString(folder.resolve("old" + i), oldContent(i)).toString(), 0600);
+    }
+  }
+
+  private static String oldContent(int index) {
+    return ("old" + index).repeat(index % OLD_LARGE_ONE_IN == 0 ? 20_000 : 10);
+  }
+
+  /** From now on some steps change old files one after another, so the mount claims their leases. */
+  void includeOldFiles() {
+    hasOldFiles = true;
+    call(
+        () -> {},
+        tree -> {
+          for (int i = 0; i < OLD_FILES; i++) {
+            tree.nodes.put("old" + i, new Tree.Node(FILE | 0600, oldContent(i)));
+          }
+        });
+  }
+
   /** Makes one change, by a few calls; throws where one of them fails. */
   void step() {
     LockSupport.parkNanos(random.nextLong(PAUSE_NANOS_MAX));
+    if (hasOldFiles && random.nextInt(OLD_ONE_IN) == 0) {
+      changeInPlace("old" + oldChanges++ % OLD_FILES, random.nextInt(3));
+      return;
+    }
     String name = name();
     String other = name();
     Tree.Node node = now.nodes.get(name);
@@ -157,16 +192,22 @@ final class Recorder {
     }
   }
 
-  private void change(String name, String other) {
-    Tree.Node there = now.nodes.get(other);
+  private void changeInPlace(String name, int choice) {
     int mode = random.nextInt(0777);
-    int choice = random.nextInt(7);
     if (choice == 0) {
       write(name, O_TRUNC, tree -> tree.get(name).content = "");
     } else if (choice == 1) {
       write(name, O_APPEND, _ -> {});
-    } else if (choice == 2) {
+    } else {
       call(() -> Attributes.chmod(path(name), mode), tree -> tree.get(name).mode = FILE | mode);
+    }
+  }
+
+  private void change(String name, String other) {
+    Tree.Node there = now.nodes.get(other);
+    int choice = random.nextInt(7);
+    if (choice < 3) {
+      changeInPlace(name, choice);
     } else if (choice == 3 && there == null) {
       call(
           () -> Names.link(path(name), path(other)), tree -> tree.nodes.put(other, tree.get(name)));
