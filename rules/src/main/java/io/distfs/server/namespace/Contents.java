@@ -167,7 +167,7 @@ final class Contents {
     }
     // Behind the end there may be millions of removed ones to pass, of a file cut step by step.
     long end = Math.min(to, inode.size);
-    try (SegmentScan scan = new SegmentScan(transition.transaction(), inode.id, from, end)) {
+    try (SegmentScan scan = new SegmentScan(transition.transaction(), inode, from, end)) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
         transition.countCut();
         segments.add(segment);

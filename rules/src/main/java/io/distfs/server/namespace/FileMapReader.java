@@ -70,7 +70,7 @@ final class FileMapReader {
     List<Segment> segments = new ArrayList<>();
     Map<BlockId, BlockInfo> blocks = new LinkedHashMap<>();
     if (inode.allocatedBytes > 0) {
-      try (SegmentScan scan = new SegmentScan(records.reader(), inode.id, query.offset(), end)) {
+      try (SegmentScan scan = new SegmentScan(records.reader(), inode, query.offset(), end)) {
         for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
           if (segments.size() == segmentsMax) {
             end = segment.offset();

@@ -1,5 +1,7 @@
 package io.distfs.server.namespace;
 
+import java.util.EnumSet;
+import java.util.Set;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
@@ -11,20 +13,36 @@ import org.jspecify.annotations.Nullable;
  * runs merged. Confined to one thread.
  */
 final class SegmentScan implements AutoCloseable {
-  private final MetaReader.Cursor extents;
-  private final MetaReader.Cursor inlines;
+  private final MetaReader.@Nullable Cursor extents;
+  private final MetaReader.@Nullable Cursor inlines;
   private final long to;
   private @Nullable Extent nextExtent;
   private @Nullable InlineSegment nextInline;
 
   /** Segments with a byte in {@code from <= x < to}. */
   SegmentScan(MetaReader reader, InodeId inode, long from, long to) {
+    this(reader, inode, from, to, EnumSet.of(Table.EXTENT, Table.INLINE));
+  }
+
+  /** Skips a table in which the inode's accounts show nothing: a seek costs most of a short scan. */
+  SegmentScan(MetaReader reader, Inode inode, long from, long to) {
+    this(reader, inode.id, from, to, tablesOf(inode));
+  }
+
+  private static Set<Table> tablesOf(Inode inode) {
+    if (inode.inlineBytes == 0) {
+      return EnumSet.of(Table.EXTENT);
+    }
+    return inode.inlineBytes == inode.allocatedBytes ? EnumSet.of(Table.INLINE) : EnumSet.of(Table.EXTENT, Table.INLINE);
+  }
+
+  private SegmentScan(MetaReader reader, InodeId inode, long from, long to, Set<Table> tables) {
     byte[] first = Keys.of(inode.value(), from);
     // A key holds the segment's last byte. Behind there may be millions of removed ones to pass.
     boolean toEnd = to > Long.MAX_VALUE - Extent.BLOCK_BYTES_MAX;
     byte[] end = toEnd ? Keys.after(inode) : Keys.of(inode.value(), to + Extent.BLOCK_BYTES_MAX);
-    this.extents = reader.scan(Table.EXTENT, first, end);
-    this.inlines = reader.scan(Table.INLINE, first, end);
+    this.extents = tables.contains(Table.EXTENT) ? reader.scan(Table.EXTENT, first, end) : null;
+    this.inlines = tables.contains(Table.INLINE) ? reader.scan(Table.INLINE, first, end) : null;
     this.to = to;
     stepExtents();
     stepInlines();
@@ -46,13 +64,13 @@ final class SegmentScan implements AutoCloseable {
 
   @Override
   public void close() {
-    extents.close();
-    inlines.close();
+    if (extents != null) {extents.close();}
+    if (inlines != null) {inlines.close();}
   }
 
   private void stepExtents() {
     nextExtent = null;
-    if (extents.next()) {
+    if (extents != null && extents.next()) {
       Extent extent = SegmentCodec.decodeExtent(lastByte(extents.key()), extents.value());
       nextExtent = extent.offset() < to ? extent : null;
     }
@@ -60,7 +78,7 @@ final class SegmentScan implements AutoCloseable {
 
   private void stepInlines() {
     nextInline = null;
-    if (inlines.next()) {
+    if (inlines != null && inlines.next()) {
       InlineSegment inline = SegmentCodec.decodeInline(lastByte(inlines.key()), inlines.value());
       nextInline = inline.offset() < to ? inline : null;
     }
