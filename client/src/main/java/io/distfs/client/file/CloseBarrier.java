@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import java.util.Collection;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -24,6 +25,9 @@ final class CloseBarrier {
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final Map<InodeId, Closed> pending = new ConcurrentHashMap<>();
+
+  /** Those of the pending that concern every change: without a barrier in the queue, or failed. */
+  private final Map<InodeId, Closed> blocking = new ConcurrentHashMap<>();
 
   /** The file closed last, until something else changes: more of its data overtakes nothing. */
   private volatile @Nullable InodeId newest;
@@ -70,14 +74,19 @@ final class CloseBarrier {
       newest = file.inode();
     }
     Closed closed = pending.merge(file.inode(), own, Closed::and);
+    if (!closed.holdsQueue && !closed.flushed.isDone()) {
+      block(closed);
+    }
     var _ =
         closed.flushed.thenRun(
             () -> {
               // A lost session fails later changes by itself. A full cluster does not.
               FsException failure = closed.failure();
               if (failure == null || failure.errno() != Errno.ENOSPC) {
-                pending.remove(file.inode(), closed);
-              }
+                forget(closed);
+              } else {
+ block(closed);
+}
             });
   }
 
@@ -93,7 +102,7 @@ final class CloseBarrier {
   /** As {@link #admit} for data or timestamps, which travel with the file's batches. */
   void admitData(Change change, InodeId file) {
     if (file.equals(newest)) {
-      awaitEach(closed -> !closed.file.inode().equals(file) && delays(closed, change));
+      admitAfterOthers(change, file);
     } else {
       admit(change, file);
     }
@@ -106,28 +115,53 @@ final class CloseBarrier {
    */
   void admit(Change change, @Nullable InodeId subject) {
     newest = null;
-    awaitEach(closed -> closed.file.inode().equals(subject) || delays(closed, change));
+    Closed own = subject == null ? null : pending.get(subject);
+    if (own != null) {
+      requireSaved(own);
+    }
+    admitAfterOthers(change, subject);
   }
 
-  private static boolean delays(Closed closed, Change change) {
-    return change == Change.DESTRUCTIVE || !closed.holdsQueue || closed.flushed.isDone();
-  }
-
-  private void awaitEach(Predicate<Closed> isAwaited) {
-    if (pending.isEmpty()) {
+  private void admitAfterOthers(Change change, @Nullable InodeId subject) {
+    Collection<Closed> awaited = change == Change.DESTRUCTIVE ? pending.values() : blocking.values();
+    if (awaited.isEmpty()) {
       return;
     }
-    for (Closed closed : pending.values().stream().filter(isAwaited).toList()) {
+    for (Closed closed : List.copyOf(awaited)) {
       InodeId inode = closed.file.inode();
-      await(closed);
-      FsException failure = closed.failure();
-      if (failure != null) {
-        pending.remove(inode, closed);
-        throw new FsException(
-            failure.errno(),
-            "inode " + inode + ", closed before this change, was not saved",
-            failure);
+      if (!inode.equals(subject)) {
+        requireSaved(closed);
       }
     }
+  }
+
+  private void requireSaved(Closed closed) {
+    await(closed);
+    FsException failure = closed.failure();
+    if (failure != null) {
+      forget(closed);
+      throw new FsException(
+          failure.errno(),
+          "inode " + closed.file.inode() + ", closed before this change, was not saved",
+          failure);
+    }
+  }
+
+  /** Atomically with {@link #forget}, so that a failure is reported once. */
+  private void block(Closed closed) {
+    Closed _ = pending.computeIfPresent(closed.file.inode(), (inode, current) -> {
+      blocking.put(inode, current);
+      return current;
+    });
+  }
+
+  private void forget(Closed closed) {
+    Closed _ = pending.computeIfPresent(closed.file.inode(), (inode, current) -> {
+      if (!current.equals(closed)) {
+        return current;
+      }
+      blocking.remove(inode);
+      return null;
+    });
   }
 }

@@ -375,7 +375,7 @@ public final class Files {
 
   /** As {@link #awaitClosed()} before a change of attributes, which seldom has to wait. */
   public void awaitClosed(InodeId inode, AttributeChange change) {
-    if (change.equals(AttributeChange.ofTimes(change.atime(), change.mtime()))) {
+    if (change.size() == null && change.mode() == null && change.uid() == null && change.gid() == null) {
       closed.admitData(Change.ADDITIVE, inode);
     } else {
       closed.admit(change.size() == null ? Change.ADDITIVE : Change.DESTRUCTIVE, inode);

@@ -285,6 +285,18 @@ class AcknowledgedDataTest {
   }
 
   @Test
+  void copyThatFindsNoSpaceAfterCloseFailsOneLaterCreation() {
+    InodeId _ = putHeld();
+    cluster.blocks.full.add(new ServerId(1));
+    clock.run(10);
+    commit();
+    clock.run(1);
+
+    await().atMost(LONG).untilAsserted(() -> TestClient.assertErrno(Errno.ENOSPC, () -> client.create("f" + clock.nanos())));
+    vfs.unlink(InodeId.ROOT, FileName.of("copy"), WHO);
+  }
+
+  @Test
   void acknowledgedBytesNeverExceedTheUploadWindow() {
     cluster.link.connectedRemotely();
     long window = cluster.uplink().windowBytes();
