@@ -1,16 +1,15 @@
 package io.distfs.client.file;
 
-import java.util.Collection;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +84,8 @@ final class CloseBarrier {
               if (failure == null || failure.errno() != Errno.ENOSPC) {
                 forget(closed);
               } else {
- block(closed);
-}
+                block(closed);
+              }
             });
   }
 
@@ -123,7 +122,8 @@ final class CloseBarrier {
   }
 
   private void admitAfterOthers(Change change, @Nullable InodeId subject) {
-    Collection<Closed> awaited = change == Change.DESTRUCTIVE ? pending.values() : blocking.values();
+    Collection<Closed> awaited =
+        change == Change.DESTRUCTIVE ? pending.values() : blocking.values();
     if (awaited.isEmpty()) {
       return;
     }
@@ -149,19 +149,25 @@ final class CloseBarrier {
 
   /** Atomically with {@link #forget}, so that a failure is reported once. */
   private void block(Closed closed) {
-    Closed _ = pending.computeIfPresent(closed.file.inode(), (inode, current) -> {
-      blocking.put(inode, current);
-      return current;
-    });
+    Closed _ =
+        pending.computeIfPresent(
+            closed.file.inode(),
+            (inode, current) -> {
+              blocking.put(inode, current);
+              return current;
+            });
   }
 
   private void forget(Closed closed) {
-    Closed _ = pending.computeIfPresent(closed.file.inode(), (inode, current) -> {
-      if (!current.equals(closed)) {
-        return current;
-      }
-      blocking.remove(inode);
-      return null;
-    });
+    Closed _ =
+        pending.computeIfPresent(
+            closed.file.inode(),
+            (inode, current) -> {
+              if (!current.equals(closed)) {
+                return current;
+              }
+              blocking.remove(inode);
+              return null;
+            });
   }
 }

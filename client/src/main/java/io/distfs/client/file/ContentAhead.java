@@ -1,12 +1,12 @@
 package io.distfs.client.file;
 
-import io.distfs.shared.fs.Extent;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
@@ -136,7 +136,8 @@ final class ContentAhead {
 
   /** Maps do not show reserved space; it is what known segments leave of the allocated bytes. */
   private static boolean mayHaveReservations(Attributes file, List<Segment> known) {
-    long inBlocks = known.stream().filter(Extent.class::isInstance).mapToLong(Segment::length).sum();
+    long inBlocks =
+        known.stream().filter(Extent.class::isInstance).mapToLong(Segment::length).sum();
     return file.content().allocatedBytes() != file.content().inlineBytes() + inBlocks;
   }
 

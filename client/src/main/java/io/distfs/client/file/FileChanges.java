@@ -1,18 +1,18 @@
 package io.distfs.client.file;
 
-import io.distfs.client.lease.WriteLeases;
-import io.distfs.shared.fs.FileType;
-import io.distfs.shared.fs.FileMap;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
 import io.distfs.client.content.Ranges;
+import io.distfs.client.lease.WriteLeases;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;

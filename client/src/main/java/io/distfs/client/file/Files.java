@@ -375,11 +375,22 @@ public final class Files {
 
   /** As {@link #awaitClosed()} before a change of attributes, which seldom has to wait. */
   public void awaitClosed(InodeId inode, AttributeChange change) {
-    if (change.size() == null && change.mode() == null && change.uid() == null && change.gid() == null) {
+    if (change.size() == null
+        && change.mode() == null
+        && change.uid() == null
+        && change.gid() == null) {
       closed.admitData(Change.ADDITIVE, inode);
     } else {
-      closed.admit(change.size() == null ? Change.ADDITIVE : Change.DESTRUCTIVE, inode);
+      closed.admit(mayShrink(inode, change.size()) ? Change.DESTRUCTIVE : Change.ADDITIVE, inode);
     }
+  }
+
+  private boolean mayShrink(InodeId inode, @Nullable Long size) {
+    if (size == null) {
+      return false;
+    }
+    Attributes known = parts.attributes().known(inode);
+    return known == null || size < merged(known).size();
   }
 
   /** As {@link #awaitClosed()} before an inode is created, which seldom has to wait. */
@@ -400,7 +411,10 @@ public final class Files {
   /** chmod, chown, truncate, utimens of any inode, which a name led to. */
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     Attributes known = parts.attributes().known(inode);
-    if (change.size() == null || known == null || known.type() != FileType.REGULAR || !behind.leases().isHeld(inode)) {
+    if (change.size() == null
+        || known == null
+        || known.type() != FileType.REGULAR
+        || !behind.leases().isHeld(inode)) {
       return setAttributes(inode, open.find(inode), change, credentials);
     }
     OpenInode file = open.acquire(inode); // only a file in use has a map, to predict the truncation
@@ -411,7 +425,8 @@ public final class Files {
     }
   }
 
-  private Attributes setAttributes(InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
+  private Attributes setAttributes(
+      InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
     admitChange(inode);
     Attributes after =
         changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);

@@ -37,7 +37,12 @@ public final class AttributeChanges {
   private final UpdateClaims claims;
 
   AttributeChanges(
-      Mutator mutator, Resolver resolver, XattrValues xattrs, Files files, WriteBehind behind, UpdateClaims claims) {
+      Mutator mutator,
+      Resolver resolver,
+      XattrValues xattrs,
+      Files files,
+      WriteBehind behind,
+      UpdateClaims claims) {
     this.mutator = mutator;
     this.resolver = resolver;
     this.xattrs = xattrs;
@@ -78,7 +83,6 @@ public final class AttributeChanges {
   /** As {@link Files#setAttributes(OpenDescriptor, AttributeChange, Credentials, Runnable)}. */
   public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
-    files.awaitClosed();
     try {
       return files.setAttributes(through, change, credentials, check);
     } finally {

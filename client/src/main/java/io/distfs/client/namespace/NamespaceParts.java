@@ -26,7 +26,13 @@ public record NamespaceParts(
         resolver,
         xattrs,
         new NodeChanges(mutator, resolver, xattrs, files, behind, claims),
-        new AttributeChanges(mutator, resolver, xattrs, files, behind, new UpdateClaims(metadata, behind, resolver, clock)));
+        new AttributeChanges(
+            mutator,
+            resolver,
+            xattrs,
+            files,
+            behind,
+            new UpdateClaims(metadata, behind, resolver, clock)));
   }
 
   private record OpenFileSubscriber(Files files) implements MetadataCache.Subscriber {

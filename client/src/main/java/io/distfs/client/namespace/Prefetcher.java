@@ -1,6 +1,5 @@
 package io.distfs.client.namespace;
 
-import java.util.ArrayList;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.cache.HeapShare;
 import io.distfs.client.cache.Validity;
@@ -21,6 +20,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,6 @@
 package io.distfs.client.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.shared.message.InodeVersion;
-import io.distfs.shared.id.SnapshotIds;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
@@ -11,6 +9,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.util.HashSet;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Claims write leases for a program that changes one existing inode after another in place, such as
- * {@code chmod -R} or a copy over a tree. Unlike the removals that {@link Claims} serves, it may skip
- * most files, so the size of a claim follows the use of the previous one. Thread-safe.
+ * {@code chmod -R} or a copy over a tree. Unlike the removals that {@link Claims} serves, it may
+ * skip most files, so the size of a claim follows the use of the previous one. Thread-safe.
  */
 final class UpdateClaims {
   private static final Logger LOG = LoggerFactory.getLogger(UpdateClaims.class);

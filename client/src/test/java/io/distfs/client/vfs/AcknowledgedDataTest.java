@@ -192,7 +192,8 @@ class AcknowledgedDataTest {
     vfs.makeNode(InodeId.ROOT, FileName.of("directory"), NewMode.of(0040755), 0, WHO);
     vfs.setAttributes(other, AttributeChange.ofMode(0), WHO);
     client.write(vfs.open(other, OpenFlags.WRITE_ONLY, WHO), 0, new byte[1]);
-    client.create("done");
+    Vfs.OpenFile done = client.create("done");
+    vfs.setAttributes(done.inode(), done, AttributeChange.ofSize(0), WHO);
     passSeveralDeadlines();
 
     assertThat(committedNames()).isSubsetOf("old", "lease", "copy");
@@ -200,7 +201,7 @@ class AcknowledgedDataTest {
     assertThat(cluster.attributes(other).mode() & 0777).isNotZero();
     commit();
     assertThat(committedNames()).contains("new", "directory", "done");
-    assertThat(writtenFiles()).endsWith(copy, other);
+    assertThat(writtenFiles()).endsWith(copy, other, done.inode());
   }
 
   private List<InodeId> writtenFiles() {
@@ -292,7 +293,10 @@ class AcknowledgedDataTest {
     commit();
     clock.run(1);
 
-    await().atMost(LONG).untilAsserted(() -> TestClient.assertErrno(Errno.ENOSPC, () -> client.create("f" + clock.nanos())));
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () -> TestClient.assertErrno(Errno.ENOSPC, () -> client.create("f" + clock.nanos())));
     vfs.unlink(InodeId.ROOT, FileName.of("copy"), WHO);
   }
 

@@ -1,9 +1,5 @@
 package io.distfs.client.vfs;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.distfs.shared.fs.AttributeChange;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +7,7 @@ import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -18,6 +15,7 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +26,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A program that removes, renames or changes one old file after another seldom waits for the servers. */
+/**
+ * A program that removes, renames or changes one old file after another seldom waits for the
+ * servers.
+ */
 class ClaimsTest {
   private static final Credentials WHO = Credentials.ROOT;
   private static final int FOLDERS = 60;

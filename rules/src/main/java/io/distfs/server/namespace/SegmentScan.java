@@ -1,11 +1,11 @@
 package io.distfs.server.namespace;
 
-import java.util.EnumSet;
-import java.util.Set;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,9 @@ final class SegmentScan implements AutoCloseable {
     this(reader, inode, from, to, EnumSet.of(Table.EXTENT, Table.INLINE));
   }
 
-  /** Skips a table in which the inode's accounts show nothing: a seek costs most of a short scan. */
+  /**
+   * Skips a table in which the inode's accounts show nothing: a seek costs most of a short scan.
+   */
   SegmentScan(MetaReader reader, Inode inode, long from, long to) {
     this(reader, inode.id, from, to, tablesOf(inode));
   }
@@ -33,7 +35,9 @@ final class SegmentScan implements AutoCloseable {
     if (inode.inlineBytes == 0) {
       return EnumSet.of(Table.EXTENT);
     }
-    return inode.inlineBytes == inode.allocatedBytes ? EnumSet.of(Table.INLINE) : EnumSet.of(Table.EXTENT, Table.INLINE);
+    return inode.inlineBytes == inode.allocatedBytes
+        ? EnumSet.of(Table.INLINE)
+        : EnumSet.of(Table.EXTENT, Table.INLINE);
   }
 
   private SegmentScan(MetaReader reader, InodeId inode, long from, long to, Set<Table> tables) {
@@ -64,8 +68,12 @@ final class SegmentScan implements AutoCloseable {
 
   @Override
   public void close() {
-    if (extents != null) {extents.close();}
-    if (inlines != null) {inlines.close();}
+    if (extents != null) {
+      extents.close();
+    }
+    if (inlines != null) {
+      inlines.close();
+    }
   }
 
   private void stepExtents() {

@@ -1,7 +1,5 @@
 package io.distfs.integration.crash;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import static io.distfs.integration.syscall.Flags.O_APPEND;
 import static io.distfs.integration.syscall.Flags.O_CREAT;
 import static io.distfs.integration.syscall.Flags.O_EXCL;
@@ -14,6 +12,8 @@ import io.distfs.integration.syscall.Attributes;
 import io.distfs.integration.syscall.Data;
 import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.Names;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,8 @@ final class Recorder {
   /** Creates the files that {@link #includeOldFiles} expects. Use another mount, and unmount it. */
   static void createOldFiles(Path folder) throws IOException {
     for (int i = 0; i < OLD_FILES; i++) {
-      Attributes.chmod(Files.writeString(folder.resolve("old" + i), oldContent(i)).toString(), 0600);
+      Attributes.chmod(
+          Files.writeString(folder.resolve("old" + i), oldContent(i)).toString(), 0600);
     }
   }
 
@@ -81,7 +82,9 @@ final class Recorder {
     return ("old" + index).repeat(index % OLD_LARGE_ONE_IN == 0 ? 20_000 : 10);
   }
 
-  /** From now on some steps change old files one after another, so the mount claims their leases. */
+  /**
+   * From now on some steps change old files one after another, so the mount claims their leases.
+   */
   void includeOldFiles() {
     hasOldFiles = true;
     call(
