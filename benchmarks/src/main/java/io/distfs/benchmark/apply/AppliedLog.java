@@ -29,7 +29,7 @@ import java.util.UUID;
 final class AppliedLog {
   static final List<ServerId> SERVERS = List.of(new ServerId(1), new ServerId(2), new ServerId(3));
 
-private static final int INODES_PER_GRANT = 65_536;
+  private static final int INODES_PER_GRANT = 65_536;
   private static final int COMMANDS_OPEN = 100;
   private static final int ENTRIES_PER_SECOND = 1000;
   private static final int NANOS_PER_ENTRY = 1_000_000;
@@ -45,7 +45,10 @@ private static final int INODES_PER_GRANT = 65_536;
 
   AppliedLog(RocksDbMetaStore store) {
     HostPort address = new HostPort("127.0.0.1", HostPort.DEFAULT_PORT);
-    List<ServerInfo> servers = SERVERS.stream().map(id -> new ServerInfo(id, new UUID(7, id.value()), address, 100, "host" + id)).toList();
+    List<ServerInfo> servers =
+        SERVERS.stream()
+            .map(id -> new ServerInfo(id, new UUID(7, id.value()), address, 100, "host" + id))
+            .toList();
     ClusterId cluster = new ClusterId(new UUID(1, 2));
     Genesis.format(store, new ClusterMap(cluster, 1, BORN, servers.size(), servers));
     namespace = new Namespace(store);

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The metadata of many files of one size, without their blocks. Names, times, checksums and inline data are random, so that they
- * compress no better than real ones. Confined to one thread.
+ * The metadata of many files of one size, without their blocks. Names, times, checksums and inline
+ * data are random, so that they compress no better than real ones. Confined to one thread.
  */
 public final class StoredFiles {
   private static final int FILES_PER_DIRECTORY = 100;
@@ -35,7 +35,6 @@ public final class StoredFiles {
   /** In an empty store. */
   public StoredFiles(RocksDbMetaStore store) {
     this.log = new AppliedLog(store);
-    
   }
 
   /** Adds files of at most 1 GiB each. */
@@ -49,7 +48,11 @@ public final class StoredFiles {
         InodeId file = log.inode();
         log.apply(List.of(create(directory, file, FileType.REGULAR)));
         if (fileBytes > 0) {
-          log.apply(List.of(blocksPerFile == 0 ? inline(file, fileBytes) : inBlocks(file, fileBytes, blocksPerFile)));
+          log.apply(
+              List.of(
+                  blocksPerFile == 0
+                      ? inline(file, fileBytes)
+                      : inBlocks(file, fileBytes, blocksPerFile)));
         }
       }
     }
@@ -57,17 +60,21 @@ public final class StoredFiles {
 
   private Mutation create(InodeId parent, InodeId inode, FileType type) {
     FileName name = FileName.of(HexFormat.of().toHexDigits(random.nextLong()));
-    return new Mutation.MakeNode(parent, name, inode, type.modeBits() | 0755, 0, ByteString.EMPTY, Credentials.ROOT, true);
+    return new Mutation.MakeNode(
+        parent, name, inode, type.modeBits() | 0755, 0, ByteString.EMPTY, Credentials.ROOT, true);
   }
 
   private Mutation inline(InodeId file, int bytes) {
     byte[] data = new byte[bytes];
     random.nextBytes(data);
-    return new Mutation.WriteData(file, List.of(new InlineSegment(0, ByteString.wrap(data))), List.of(), time());
+    return new Mutation.WriteData(
+        file, List.of(new InlineSegment(0, ByteString.wrap(data))), List.of(), time());
   }
 
   private Mutation inBlocks(InodeId file, int bytes, int count) {
-    long first = ((Result.Granted) log.apply(List.of(new Mutation.GrantBlocks(count, nextBlock))).getFirst()).first();
+    long first =
+        ((Result.Granted) log.apply(List.of(new Mutation.GrantBlocks(count, nextBlock))).getFirst())
+            .first();
     nextBlock = first + count;
     List<Segment> extents = new ArrayList<>();
     List<BlockInfo> blocks = new ArrayList<>();
@@ -76,12 +83,15 @@ public final class StoredFiles {
       int offset = i * BLOCK_BYTES;
       int length = Math.min(BLOCK_BYTES, bytes - offset);
       extents.add(new Extent(offset, length, block, 0));
-      blocks.add(new BlockInfo(block, length, random.nextInt(), AppliedLog.SERVERS, AppliedLog.SERVERS.size()));
+      blocks.add(
+          new BlockInfo(
+              block, length, random.nextInt(), AppliedLog.SERVERS, AppliedLog.SERVERS.size()));
     }
     return new Mutation.WriteData(file, extents, blocks, time());
   }
 
   private Timestamp time() {
-    return new Timestamp(random.nextInt(1_600_000_000, 1_700_000_000), random.nextInt(1_000_000_000));
+    return new Timestamp(
+        random.nextInt(1_600_000_000, 1_700_000_000), random.nextInt(1_000_000_000));
   }
 }

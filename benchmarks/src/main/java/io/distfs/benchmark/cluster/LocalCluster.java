@@ -20,7 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Servers in this process, on loopback, with the metrics of their leader. Confined to one thread. */
+/**
+ * Servers in this process, on loopback, with the metrics of their leader. Confined to one thread.
+ */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration SETTLE_MAX = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(500);
@@ -32,7 +34,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /** So many servers on consecutive ports; none runs yet. */
   public LocalCluster(int size, int firstPort) {
-    addresses = IntStream.range(0, size).mapToObj(i -> new HostPort("127.0.0.1", firstPort + i)).toList();
+    addresses =
+        IntStream.range(0, size).mapToObj(i -> new HostPort("127.0.0.1", firstPort + i)).toList();
   }
 
   /** Formats and starts the servers, and waits until those beyond the voters are learners. */
@@ -42,7 +45,14 @@ public final class LocalCluster implements AutoCloseable {
       Path data = directory.resolve(server.id().toString());
       Formatter.format(data, map, server.id());
       ServerSettings settings =
-          new ServerSettings(data, server.address(), 64 << 20, 16 << 20, StoreSettings.DEFAULT, ServerSettings.SESSION_DEFAULT, OtherUsers.REFUSED);
+          new ServerSettings(
+              data,
+              server.address(),
+              64 << 20,
+              16 << 20,
+              StoreSettings.DEFAULT,
+              ServerSettings.SESSION_DEFAULT,
+              OtherUsers.REFUSED);
       servers.add(ServerAssembly.start(settings, failure::set));
     }
     long deadline = System.nanoTime() + SETTLE_MAX.toNanos();
@@ -58,7 +68,8 @@ public final class LocalCluster implements AutoCloseable {
   private boolean leadsAll(ServerAssembly server) {
     return server.isReady()
         && metric(server, "servers{state=\"up\"}").orElse(0) == servers.size()
-        && metric(server, "voters{state=\"up\"}").orElse(0) == Math.min(servers.size(), MemberChange.VOTERS_MAX);
+        && metric(server, "voters{state=\"up\"}").orElse(0)
+            == Math.min(servers.size(), MemberChange.VOTERS_MAX);
   }
 
   /** A new client. */
@@ -69,14 +80,18 @@ public final class LocalCluster implements AutoCloseable {
   /** The value of a series, named without the prefix {@code distfs_}. */
   public double leaderMetric(String series) {
     if (leader == null || !leader.isReady() || failure.get() != null) {
-      throw new IllegalStateException("a server failed or the leader changed; repeat on a quieter machine", failure.get());
+      throw new IllegalStateException(
+          "a server failed or the leader changed; repeat on a quieter machine", failure.get());
     }
     return metric(leader, series).orElseThrow();
   }
 
   private static OptionalDouble metric(ServerAssembly server, String series) {
     String prefix = "distfs_" + series + " ";
-    return server.metrics().scrape().lines()
+    return server
+        .metrics()
+        .scrape()
+        .lines()
         .filter(line -> line.startsWith(prefix))
         .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
         .findAny();

@@ -19,7 +19,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code sizing-bench}: the figures of {@code docs/operations/sizing.md}. */
-@Command(name = "sizing-bench", description = "Measure what files, data and servers cost.", mixinStandardHelpOptions = true, scope = CommandLine.ScopeType.INHERIT)
+@Command(
+    name = "sizing-bench",
+    description = "Measure what files, data and servers cost.",
+    mixinStandardHelpOptions = true,
+    scope = CommandLine.ScopeType.INHERIT)
 public final class SizingBench {
   private static final double MIB = 1 << 20;
   private static final int SMALL_BYTES = 4096;
@@ -32,16 +36,33 @@ public final class SizingBench {
   }
 
   @Command(description = "Metadata space of files of several sizes.")
-  void space(@Option(names = "--files", paramLabel = "N", defaultValue = "100000", description = "Files of each size (default: ${DEFAULT-VALUE}).") int files) throws IOException {
+  void space(
+      @Option(
+              names = "--files",
+              paramLabel = "N",
+              defaultValue = "100000",
+              description = "Files of each size (default: ${DEFAULT-VALUE}).")
+          int files)
+      throws IOException {
     for (int bytes : List.of(0, SMALL_BYTES, 1 << 20)) {
-      System.out.printf("%,d files of %,d bytes: %.0f MiB of metadata per million%n", files, bytes, metadataBytes(files, bytes) * 1e6 / files / MIB);
+      System.out.printf(
+          "%,d files of %,d bytes: %.0f MiB of metadata per million%n",
+          files, bytes, metadataBytes(files, bytes) * 1e6 / files / MIB);
     }
-    System.out.printf("1 TiB in files of 256 MiB: %.1f MiB of metadata%n", metadataBytes(4096, 256 << 20) / MIB);
-    
+    System.out.printf(
+        "1 TiB in files of 256 MiB: %.1f MiB of metadata%n", metadataBytes(4096, 256 << 20) / MIB);
   }
 
-  @Command(description = "Resident memory of a metadata store with the default settings, as it grows.")
-  void memory(@Option(names = "--millions", paramLabel = "N", defaultValue = "3", description = "Millions of empty files (default: ${DEFAULT-VALUE}).") int millions) throws IOException {
+  @Command(
+      description = "Resident memory of a metadata store with the default settings, as it grows.")
+  void memory(
+      @Option(
+              names = "--millions",
+              paramLabel = "N",
+              defaultValue = "3",
+              description = "Millions of empty files (default: ${DEFAULT-VALUE}).")
+          int millions)
+      throws IOException {
     Path directory = Files.createTempDirectory("sizing-bench");
     long before = residentBytes();
     try (RocksDbMetaStore store = RocksDbMetaStore.open(directory, StoreSettings.DEFAULT)) {
@@ -52,18 +73,39 @@ public final class SizingBench {
         System.gc();
         System.out.printf(
             "%d million files: %.0f MiB of heap, %.0f MiB outside it%n",
-            made, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB, (residentBytes() - before) / MIB);
+            made,
+            ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB,
+            (residentBytes() - before) / MIB);
       }
     } finally {
       DirectoryTree.delete(directory);
     }
   }
 
-  @Command(description = "The leader's traffic and commits, idle and while one client writes small files.")
+  @Command(
+      description =
+          "The leader's traffic and commits, idle and while one client writes small files.")
   void traffic(
-      @Option(names = "--servers", paramLabel = "N", split = ",", defaultValue = "3,7,12", description = "Cluster sizes (default: ${DEFAULT-VALUE}).") int[] sizes,
-      @Option(names = "--files", paramLabel = "N", defaultValue = "1000", description = "Files of 4 KiB, each durable before the next (default: ${DEFAULT-VALUE}).") int files,
-      @Option(names = "--port", paramLabel = "PORT", defaultValue = "17401", description = "First loopback port (default: ${DEFAULT-VALUE}).") int port)
+      @Option(
+              names = "--servers",
+              paramLabel = "N",
+              split = ",",
+              defaultValue = "3,7,12",
+              description = "Cluster sizes (default: ${DEFAULT-VALUE}).")
+          int[] sizes,
+      @Option(
+              names = "--files",
+              paramLabel = "N",
+              defaultValue = "1000",
+              description =
+                  "Files of 4 KiB, each durable before the next (default: ${DEFAULT-VALUE}).")
+          int files,
+      @Option(
+              names = "--port",
+              paramLabel = "PORT",
+              defaultValue = "17401",
+              description = "First loopback port (default: ${DEFAULT-VALUE}).")
+          int port)
       throws IOException, InterruptedException {
     for (int size : sizes) {
       Path directory = Files.createTempDirectory("sizing-bench");
@@ -73,7 +115,8 @@ public final class SizingBench {
         double before = cluster.leaderMetric(SENT);
         Thread.sleep(IDLE);
         double idle = (cluster.leaderMetric(SENT) - before) / IDLE.toSeconds();
-        System.out.printf("%d servers: idle %.1f KiB/s; %s%n", size, idle / 1024, underLoad(cluster, files));
+        System.out.printf(
+            "%d servers: idle %.1f KiB/s; %s%n", size, idle / 1024, underLoad(cluster, files));
       } finally {
         DirectoryTree.delete(directory);
       }
@@ -88,7 +131,8 @@ public final class SizingBench {
     sent += cluster.leaderMetric(SENT);
     commits += cluster.leaderMetric("commit_duration_seconds_count");
     seconds += cluster.leaderMetric("commit_duration_seconds_sum");
-    return "per file %.1f KiB sent and %.1f commits; %.2f ms per commit".formatted(sent / files / 1024, commits / files, 1e3 * seconds / commits);
+    return "per file %.1f KiB sent and %.1f commits; %.2f ms per commit"
+        .formatted(sent / files / 1024, commits / files, 1e3 * seconds / commits);
   }
 
   private static void write(LocalCluster cluster, String prefix, int files) {
@@ -122,7 +166,11 @@ public final class SizingBench {
 
   /** The launcher touches the whole heap at the start, so a difference is memory outside it. */
   private static long residentBytes() throws IOException {
-    String line = Files.readAllLines(Path.of("/proc/self/status")).stream().filter(each -> each.startsWith("RssAnon:")).findAny().orElseThrow();
+    String line =
+        Files.readAllLines(Path.of("/proc/self/status")).stream()
+            .filter(each -> each.startsWith("RssAnon:"))
+            .findAny()
+            .orElseThrow();
     return Long.parseLong(line.replaceAll("\\D", "")) << 10;
   }
 }

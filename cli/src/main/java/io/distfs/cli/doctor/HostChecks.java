@@ -56,7 +56,7 @@ record HostChecks(Path root, Findings findings) {
                 "MemTotal: +",
                 SERVER_MEMORY_KIB_MIN,
                 "the memory in KiB",
-                "add memory, or lower the caches: see docs/operations/deploy.md#sizing"));
+                "add memory, or lower the caches: see docs/operations/sizing.md#memory"));
   }
 
   private void fuse(boolean canMount) {
