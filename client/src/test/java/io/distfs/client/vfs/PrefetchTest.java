@@ -250,6 +250,7 @@ class PrefetchTest {
   }
 
   private byte[] read(InodeId inode) {
+    Attributes _ = mount.vfs.getAttributes(inode); // as a kernel does, which renews the lease
     Vfs.OpenFile file = mount.vfs.open(inode, 0, WHO);
     byte[] bytes = mount.read(file, 0, LARGE);
     mount.vfs.release(file);

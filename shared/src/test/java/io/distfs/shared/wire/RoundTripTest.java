@@ -67,7 +67,7 @@ class RoundTripTest {
                 io.distfs.shared.message.Result.class,
                 io.distfs.shared.message.Query.class,
                 io.distfs.shared.message.Answer.class)
-            .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+            .flatMap(RoundTripTest::recordsOf)
             .toList();
     List<Class<?>> sampled =
         Stream.<Object>of(
@@ -80,6 +80,12 @@ class RoundTripTest {
             .distinct()
             .toList();
     assertThat(sampled).containsExactlyInAnyOrderElementsOf(alternatives);
+  }
+
+  private static Stream<Class<?>> recordsOf(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(RoundTripTest::recordsOf)
+        : Stream.of(type);
   }
 
   private static boolean isRefused(Sample<?> sample, ByteBuffer bytes) {

@@ -39,6 +39,7 @@ final class PrefetchRacesTest {
 
       @Override
       int get(Vfs vfs, InodeId inode) {
+        var _ = vfs.getAttributes(inode); // as a kernel does, which renews the lease
         Vfs.OpenFile file = vfs.open(inode, 0, WHO);
         ByteBuffer first = ByteBuffer.allocate(1);
         int _ = vfs.read(file, 0, first);
