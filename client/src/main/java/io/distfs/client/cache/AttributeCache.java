@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class AttributeCache {
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private static final int ENTRY_BYTES = 336;
-  private static final int PLACES = 1 << 12;
+  private static final int INVALIDATIONS_MAX = 1 << 14;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;
@@ -37,11 +37,15 @@ public final class AttributeCache {
       new BoundedMap<>(HeapShare.ATTRIBUTES.bytes(), (_, _) -> ENTRY_BYTES);
 
   /**
-   * When an inode was last invalidated, by its hash: one not remembered can have an answer on its
-   * way too. Inodes that share a place ask once more than they need.
+   * When inodes were last invalidated, oldest first: one that is not cached can have a response in
+   * flight too. Exact, because committed atimes invalidate thousands at once during a walk.
    */
   @GuardedBy("lock")
-  private final long[] invalidatedNanos = new long[PLACES];
+  private final LinkedHashMap<InodeId, Long> invalidatedNanos = new LinkedHashMap<>();
+
+  /** No other inode was invalidated after this. */
+  @GuardedBy("lock")
+  private long othersInvalidatedNanos;
 
   /** Attributes as told; not believed any more once the inode has changed in a way not known. */
   private record Entry(Attributes attributes, long askedNanos, boolean isBelieved) {}
@@ -49,7 +53,7 @@ public final class AttributeCache {
   public AttributeCache(ClientClock clock, Validity validity) {
     this.clock = clock;
     this.validity = validity;
-    Arrays.fill(invalidatedNanos, clock.nanos());
+    this.othersInvalidatedNanos = clock.nanos();
   }
 
   /** Takes attributes from an answer to a question sent then; gives back the newest known. */
@@ -66,7 +70,8 @@ public final class AttributeCache {
       if (known != null && known.attributes.version() > attributes.version()) {
         return known.attributes;
       }
-      boolean believed = askedNanos - invalidatedNanos[place(inode)] >= 0;
+      boolean believed =
+          askedNanos - invalidatedNanos.getOrDefault(inode, othersInvalidatedNanos) >= 0;
       entries.put(inode, new Entry(attributes, askedNanos, believed), isPrefetched);
       return attributes;
     } finally {
@@ -111,7 +116,10 @@ public final class AttributeCache {
   public void invalidate(InodeId inode) {
     lock.lock();
     try {
-      invalidatedNanos[place(inode)] = clock.nanos();
+      Long _ = invalidatedNanos.putLast(inode, clock.nanos());
+      if (invalidatedNanos.size() > INVALIDATIONS_MAX) {
+        othersInvalidatedNanos = invalidatedNanos.pollFirstEntry().getValue();
+      }
       entries.update(inode, entry -> new Entry(entry.attributes, entry.askedNanos, false));
     } finally {
       lock.unlock();
@@ -138,9 +146,5 @@ public final class AttributeCache {
             && clock.nanos() - entry.askedNanos < AGE_NANOS_MAX
             && validity.holds(inode, entry.askedNanos);
     return isBelieved ? entry : null;
-  }
-
-  private static int place(InodeId inode) {
-    return (int) ((inode.value() * 0x9E3779B97F4A7C15L) >>> 52) & (PLACES - 1);
   }
 }

@@ -7,6 +7,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What is believed of attributes, and for how long. */
@@ -52,6 +53,29 @@ class AttributeCacheTest {
     cache.invalidate(INODE);
     Attributes _ = cache.put(attributes(1, false), asked);
     assertThat(cache.get(INODE)).isNull();
+  }
+
+  @Test
+  void invalidatingOtherInodesSparesAResponseInFlight() {
+    long sent = clock.nanos();
+    clock.advance(Duration.ofMillis(1));
+    invalidateOthers(10_000);
+    Attributes _ = cache.put(attributes(1, true), sent);
+    assertThat(cache.get(INODE)).isNotNull();
+  }
+
+  @Test
+  void invalidationOutlastsAnyNumberOfOthers() {
+    long sent = clock.nanos();
+    clock.advance(Duration.ofMillis(1));
+    cache.invalidate(INODE);
+    invalidateOthers(100_000);
+    Attributes _ = cache.put(attributes(1, true), sent);
+    assertThat(cache.get(INODE)).isNull();
+  }
+
+  private void invalidateOthers(int count) {
+    LongStream.range(2, 2L + count).mapToObj(InodeId::new).forEach(cache::invalidate);
   }
 
   @Test
