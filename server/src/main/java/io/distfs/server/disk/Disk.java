@@ -54,6 +54,7 @@ final class Disk {
   private volatile @Nullable OpenDisk open;
   private volatile String absence = "";
   private volatile boolean settled;
+  private volatile boolean returning;
   private volatile boolean stopped;
 
   /** Confined to the thread once that runs. */
@@ -97,7 +98,12 @@ final class Disk {
     return settled;
   }
 
-  /** Null before that, and where no disk is expected. */
+  /** Whether it is not open only because its tables have yet to be read. */
+  boolean isOpening() {
+    return open == null && (!settled || returning);
+  }
+
+  /** Null until it is settled, and where no disk is expected. */
   @Nullable DiskStatus status() {
     String name = Printable.of(context.absolute(path).toString());
     OpenDisk disk = open();
@@ -173,6 +179,7 @@ final class Disk {
       LOG.error("disk {} is missing: {}", context.absolute(path), why);
     }
     absence = why;
+    returning = false;
     settled = true;
   }
 
@@ -196,6 +203,7 @@ final class Disk {
   private void attach() throws IOException {
     OpenDisk disk = take();
     if (!absence.isEmpty()) {
+      returning = true;
       absence = "it is back, and its block tables are being read";
     }
     CompletableFuture<Void> opened = disk.store().opened();

@@ -25,8 +25,7 @@ record DiskAdmission(Path path, DiskContext context) {
     if (path.equals(DiskContext.BUILT_IN)) {
       if (list.exists() && !list.expects(path)) {
         list.put(
-            new DiskList.Entry(
-                path.toString(), context.parts.server(), DiskList.Use.ACTIVE, false));
+            new DiskList.Entry(path.toString(), context.parts.server(), DiskList.Use.ACTIVE, ""));
       }
       return context.parts.server();
     }
@@ -34,7 +33,10 @@ record DiskAdmission(Path path, DiskContext context) {
     if (!list.expects(path)) {
       list.put(
           new DiskList.Entry(
-              path.toString(), newDisk(directory), DiskList.Use.ACTIVE, isSeparate(directory)));
+              path.toString(),
+              newDisk(directory),
+              DiskList.Use.ACTIVE,
+              directory.mountPoint().toString()));
     }
     UUID disk = listedDisk(directory);
     directory.requireWritable();
@@ -91,7 +93,7 @@ record DiskAdmission(Path path, DiskContext context) {
       return label.disk();
     }
     if (forgotten != null
-        && (Files.notExists(path) || (forgotten.separateFilesystem() && !isSeparate(directory)))) {
+        && (Files.notExists(path) || !directory.mountPoint().startsWith(forgotten.mountPoint()))) {
       throw new FsException(Errno.ESTALE, "no replacement is mounted yet");
     }
     return directory.format(context.parts.server()).disk();
@@ -105,11 +107,6 @@ record DiskAdmission(Path path, DiskContext context) {
     if (!listed.equals(path)) {
       throw refusal("the disk there belongs at " + listed);
     }
-  }
-
-  private boolean isSeparate(DiskDirectory directory) throws IOException {
-    return !directory.sharesFilesystemWith(Path.of("/"))
-        && !directory.sharesFilesystemWith(context.parts.layout().root());
   }
 
   private static FsException refusal(String reason) {

@@ -112,10 +112,10 @@ public final class DiskCommands {
   }
 
   private JobProgress forget(Disk disk, String name) {
-    OpenDisk open = disk.open();
-    if (open == null && !disk.isSettled()) {
+    if (disk.isOpening()) {
       throw new FsException(Errno.EAGAIN, name + " is being opened");
     }
+    OpenDisk open = disk.open();
     if (open != null && open.isResponsive()) {
       if (open.acceptsBlocks() || !open.isEmpty()) {
         return JobProgress.failed(
@@ -125,12 +125,17 @@ public final class DiskCommands {
         open.run(BlockStore::removeEmptyFiles);
       }
     }
+    String warning =
+        open != null && open.isEmpty()
+            ? ""
+            : "\nIt was not drained: keep it until 'distfs heal --wait' succeeds. See docs/operations/disks.md#identity";
     disks.forget(disk);
     return JobProgress.done(
         name
             + " is forgotten"
             + (context.parts.configured().get().contains(disk.path())
                 ? "; mount an empty disk there, or remove it from 'disks' in server.yaml"
-                : ""));
+                : "")
+            + warning);
   }
 }

@@ -113,6 +113,17 @@ record DiskDirectory(Path root) {
     return Files.getAttribute(root, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
   }
 
+  /** The highest directory of its path that lies on the same filesystem. */
+  Path mountPoint() throws IOException {
+    Path top = root;
+    for (Path above = root.getParent();
+        above != null && sharesFilesystemWith(above);
+        above = above.getParent()) {
+      top = above;
+    }
+    return top;
+  }
+
   /** Moves the contents into a subdirectory, and returns that. EBUSY if a server uses them. */
   Path setAside() throws IOException {
     requireUnused();

@@ -38,10 +38,9 @@ final class DiskList {
    * One disk.
    *
    * @param disk the UUID in its identity file and block files
-   * @param separateFilesystem whether it lay on neither the root's nor the data directory's
-   *     filesystem
+   * @param mountPoint of its filesystem when it was added; a replacement must not lie further up
    */
-  record Entry(String path, UUID disk, Use use, boolean separateFilesystem) {}
+  record Entry(String path, UUID disk, Use use, String mountPoint) {}
 
   record Contents(int formatVersion, List<Entry> disks) {}
 
@@ -104,8 +103,7 @@ final class DiskList {
     change(
         next ->
             next.computeIfPresent(
-                path,
-                (_, old) -> new Entry(old.path(), old.disk(), use, old.separateFilesystem())));
+                path, (_, old) -> new Entry(old.path(), old.disk(), use, old.mountPoint())));
   }
 
   void dropForgottenExcept(List<Path> kept) {

@@ -163,8 +163,7 @@ public final class Disks implements AutoCloseable {
     }
     boolean isUnused = builtIn.isEmpty() && builtIn.store().statistics().ioErrors() == 0;
     DiskList.Use use = isUnused ? DiskList.Use.DRAINING : DiskList.Use.ACTIVE;
-    list.put(
-        new DiskList.Entry(DiskContext.BUILT_IN.toString(), context.parts.server(), use, false));
+    list.put(new DiskList.Entry(DiskContext.BUILT_IN.toString(), context.parts.server(), use, ""));
     if (isUnused && builtIn.isEmpty()) { // again, now that it refuses uploads
       builtIn.store().removeEmptyFiles();
       forget(disks.getFirst());

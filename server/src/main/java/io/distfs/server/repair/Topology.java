@@ -82,10 +82,16 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
     return !any(node -> node.incomingBytes() + node.outgoingBytes() > 0);
   }
 
-  /** The difference between the highest and the lowest fill level, in points. */
+  /**
+   * The difference between the highest and the lowest fill level, in points. A server without disks
+   * has none.
+   */
   double spreadPercent() {
     DoubleSummaryStatistics fills =
-        nodes.stream().filter(Node::isWritable).mapToDouble(Node::fillPercent).summaryStatistics();
+        nodes.stream()
+            .filter(node -> node.isWritable() && node.totalBytes() > 0)
+            .mapToDouble(Node::fillPercent)
+            .summaryStatistics();
     return fills.getCount() == 0 ? 0 : fills.getMax() - fills.getMin();
   }
 

@@ -149,6 +149,26 @@ class DisksTest {
   }
 
   @Test
+  void bareMountPointIsNotTakenForAReplacement() throws IOException {
+    fillFirst(1);
+    unmountFirst();
+    disks
+        .array
+        .disks()
+        .context()
+        .list
+        .put(
+            new DiskList.Entry(
+                one.toString(), UUID.randomUUID(), DiskList.Use.ACTIVE, one.toString()));
+    assertThat(disks.command(FORGET, one).detail())
+        .contains("is forgotten", "not drained: keep it");
+    disks.restart();
+
+    assertThat(disks.status(one)).isEmpty();
+    assertThat(one).isEmptyDirectory();
+  }
+
+  @Test
   void duplicateIsKeptWhereItVerifies() throws IOException {
     fillFirst(4);
     disks.damage(FIRST);
@@ -303,7 +323,7 @@ class DisksTest {
         folder.resolve("disks.json"),
         """
         {"formatVersion": 1, "disks": [{"path": "/mnt/d1", "disk": "00000000-0000-0000-0000-000000000002",
-         "use": "DRAINING", "separateFilesystem": true}]}
+         "use": "DRAINING", "mountPoint": "/mnt/d1"}]}
         """);
     Files.writeString(
         folder.resolve("disk.json"),
@@ -313,7 +333,7 @@ class DisksTest {
         """);
 
     assertThat(new DiskList(folder.resolve("disks.json")).get(Path.of("/mnt/d1")))
-        .isEqualTo(new DiskList.Entry("/mnt/d1", new UUID(0, 2), DiskList.Use.DRAINING, true));
+        .isEqualTo(new DiskList.Entry("/mnt/d1", new UUID(0, 2), DiskList.Use.DRAINING, "/mnt/d1"));
     assertThat(new DiskDirectory(folder).label())
         .isEqualTo(new DiskDirectory.Label(1, new UUID(0, 1), new UUID(0, 2)));
   }
