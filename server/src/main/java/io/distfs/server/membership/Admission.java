@@ -54,6 +54,7 @@ public final class Admission {
   private static final long LAG_ENTRIES_MAX = 1_000;
 
   private final Parts parts;
+  private final PromotionBackoff backoff = new PromotionBackoff();
 
   /** Whether a step has begun and not ended. */
   private final AtomicBoolean underWay = new AtomicBoolean();
@@ -251,7 +252,8 @@ public final class Admission {
             parts.state().members(),
             parts.board().members(),
             appliedIndex);
-    return new GroupPlanner.Contacts(responsive, ready, heard, caughtUp);
+    return new GroupPlanner.Contacts(
+        responsive, backoff.due(ready, System.nanoTime()), heard, caughtUp);
   }
 
   /** Those behind the one that failed last, then from the front on. */
@@ -294,6 +296,7 @@ public final class Admission {
           if (error == null) {
             LOG.info("done: {}", step);
           } else {
+            backoff.failed(step, System.nanoTime());
             LOG.info("membership step {} is pending: {}", step, error.getMessage());
           }
         });

@@ -44,6 +44,8 @@ class GroupPlannerTest {
     private int level = FeatureLevel.LEARNERS;
     private boolean catchesUp = true;
     private int newest;
+    private final PromotionBackoff backoff = new PromotionBackoff();
+    private final Set<ServerId> unpromotable = new TreeSet<>();
 
     Cluster(int seed, int servers) {
       random = new Random(seed);
@@ -117,12 +119,20 @@ class GroupPlannerTest {
                 group,
                 level,
                 new GroupPlanner.Contacts(
-                    alive, ready, answering, catchesUp ? group.servers() : Set.of()));
+                    alive,
+                    backoff.due(ready, 0),
+                    answering,
+                    catchesUp ? group.servers() : Set.of()));
         Membership.Step step = planner.next(LEADER);
         if (step == null) {
           return;
         }
-        take(step, planner);
+        if (step instanceof Membership.Step.MoveVote move && unpromotable.contains(move.to())) {
+          group = planner.stages(move).getFirst();
+          backoff.failed(step, 0);
+        } else {
+          take(step, planner);
+        }
       }
       throw new AssertionError("the steps do not end: " + group);
     }
@@ -223,6 +233,20 @@ class GroupPlannerTest {
     cluster.alive.remove(new ServerId(2));
     cluster.settle();
     assertThat(cluster.group).isEqualTo(before);
+  }
+
+  @Test
+  void voteGoesToAnotherLearnerAfterAFailedPromotion() {
+    Cluster cluster = new Cluster(0, 9);
+    cluster.settle();
+    Set<ServerId> stuck = Set.of(new ServerId(8));
+    cluster.unpromotable.addAll(stuck);
+    cluster.alive.remove(new ServerId(2));
+    cluster.states = cluster.states.with(new ServerId(2), ServerState.NORMAL.withOut(true));
+    cluster.settle();
+    assertThat(cluster.group.learners()).isEqualTo(stuck);
+    assertThat(cluster.group.voters()).hasSize(7).contains(new ServerId(9));
+    assertThat(cluster.backoff.due(stuck, PromotionBackoff.PAUSE.toNanos())).isEqualTo(stuck);
   }
 
   @Test
