@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
  * forward, as the servers want it: an atime that was set into the future stays there.
  */
 public final class AccessTimes {
-  /** Greatest number of inodes noted; about 100 bytes each. */
-  public static final int INODES_MAX = 1 << 16;
+  /** Greatest number of inodes noted, one per 4 KiB of heap; about 100 bytes each. */
+  public static final int INODES_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 4096, 1 << 16, 1 << 18);
 
   /** What is noted leaves after this time. */
   static final Duration AGE_MAX = Duration.ofSeconds(3);
@@ -145,6 +146,11 @@ public final class AccessTimes {
           }
         },
         outside.background());
+  }
+
+  /** Whether every read moves one. */
+  public boolean areStrict() {
+    return policy.mode() == AccessTimePolicy.Mode.STRICTATIME;
   }
 
   /** Whether any read moves one. */

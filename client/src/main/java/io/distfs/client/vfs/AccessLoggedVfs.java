@@ -328,6 +328,11 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public boolean hasStrictAccessTimes() {
+    return inner.hasStrictAccessTimes();
+  }
+
+  @Override
   public boolean awaitsReadsOfWritten() {
     return inner.awaitsReadsOfWritten();
   }

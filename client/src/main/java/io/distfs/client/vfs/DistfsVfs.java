@@ -302,6 +302,11 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
+  public boolean hasStrictAccessTimes() {
+    return access.areStrict();
+  }
+
+  @Override
   public boolean awaitsReadsOfWritten() {
     return access.areKept();
   }

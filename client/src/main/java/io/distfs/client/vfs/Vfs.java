@@ -244,6 +244,11 @@ public interface Vfs extends AutoCloseable {
     return false;
   }
 
+  /** Whether the mount has asked for exact atimes, with strictatime. */
+  default boolean hasStrictAccessTimes() {
+    return false;
+  }
+
   /** Whether that is so of a file after each write: not with noatime. */
   default boolean awaitsReadsOfWritten() {
     return false;

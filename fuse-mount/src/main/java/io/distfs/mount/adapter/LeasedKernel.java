@@ -106,12 +106,13 @@ public final class LeasedKernel implements AutoCloseable {
 
   /**
    * Whether an open of unchanged content may keep the cached pages. They need a lease, and a read
-   * that updates atime has to reach the mount: for that a large file loses its first and last page.
+   * that updates atime has to reach the mount: for that a large file loses its first and last page,
+   * or all with strictatime.
    */
   public boolean keepPages(Vfs.OpenFile file, long size, long sinceNanos) {
     InodeId inode = file.inode();
     if (vfs.awaitsRead(file)) {
-      if (size <= REREAD_BYTES_MAX) {
+      if (size <= REREAD_BYTES_MAX || vfs.hasStrictAccessTimes()) {
         return false;
       }
       try {

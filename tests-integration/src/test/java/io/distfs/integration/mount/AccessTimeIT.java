@@ -123,6 +123,12 @@ final class AccessTimeIT {
       readAll(mount);
       assertThat(atime(mount.path("f"))).isGreaterThan(first);
       assertThat(atime(mount.path("d"))).isEqualTo(OLD);
+
+      Path large = Files.write(mount.path("large"), new byte[32 << 20]);
+      Shell.bash("cat '%1$s' '%1$s' >/dev/null".formatted(large));
+      FileTime cached = atime(large);
+      Shell.bash("dd if='%s' of=/dev/null bs=4k skip=4000 count=1".formatted(large));
+      await().atMost(TOLD_MAX).untilAsserted(() -> assertThat(atime(large)).isGreaterThan(cached));
     }
   }
 }
