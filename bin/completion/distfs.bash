@@ -60,7 +60,7 @@ _distfs() {
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then
     _distfs_words "remove --servers --json --help"
   else
-    _distfs_words "--servers --json --all --now --wait --valid --uses --help"
+    _distfs_words "--servers --json --all --now --wait --valid --uses --read-only --help"
   fi
 }
 

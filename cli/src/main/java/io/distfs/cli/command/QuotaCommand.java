@@ -70,7 +70,7 @@ final class QuotaCommand {
         return ExitCodes.USAGE;
       }
       try (AdminSession session =
-          new AdminSession(options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
+          AdminSession.forChanges(options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
         UsageRequests requests = new UsageRequests(session, options);
         requests.change(change);
         requests.awaitEnforced(change.values());

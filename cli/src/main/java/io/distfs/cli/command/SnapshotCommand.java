@@ -80,7 +80,7 @@ final class SnapshotCommand {
       }
       MountedDirectory directory = MountedDirectory.of(path);
       try (AdminSession session =
-          new AdminSession(options.servers(directory.path()), SESSION_NAME)) {
+          AdminSession.forChanges(options.servers(directory.path()), SESSION_NAME)) {
         List<AwaitedMount> unflushed =
             new SnapshotClient(session).take(directory.inode(), name, this::indexing).unflushed();
         String created = pathOf(directory, name);
@@ -158,7 +158,7 @@ final class SnapshotCommand {
     public Integer call() throws IOException {
       MountedDirectory directory = MountedDirectory.of(path);
       try (AdminSession session =
-          new AdminSession(options.servers(directory.path()), SESSION_NAME)) {
+          AdminSession.forChanges(options.servers(directory.path()), SESSION_NAME)) {
         new SnapshotClient(session).delete(directory.inode(), name);
         options.print(() -> Map.of("deleted", pathOf(directory, name)), () -> "");
         return ExitCodes.OK;

@@ -65,7 +65,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
     MountedDirectory directory = MountedDirectory.of(path);
     try (AdminSession session =
-        new AdminSession(options.servers(directory.path()), "distfs snapshot restore")) {
+        AdminSession.forChanges(options.servers(directory.path()), "distfs snapshot restore")) {
       return restore(session, directory.inode(), names.stream().map(FileName::of).toList());
     } catch (FsException e) {
       throw new IOException(

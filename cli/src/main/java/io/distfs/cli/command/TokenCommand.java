@@ -78,19 +78,22 @@ final class TokenCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = {
         "Print a new token for clients.",
-        "Root on such a client has root access to all files."
+        "Root on such a client has root access to all files, or with --read-only can read them all."
       })
   static final class Mount implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
     @Mixin private Limits limits = new Limits();
 
+@Option(names = "--read-only", description = "The servers refuse every change from these clients.")
+private boolean readOnly;
+
     @Override
     public Integer call() throws IOException {
       return make(
           options,
-          limits.request(Token.Role.MOUNT),
+          limits.request(readOnly ? Token.Role.READ_ONLY_MOUNT : Token.Role.MOUNT),
           "Paste this token at the prompt of 'distfs-mount'. Root on that machine gets"
-              + " root access to all files.");
+              + (readOnly ? " read" : " root") + " access to all files.");
     }
   }
 

@@ -88,7 +88,7 @@ final class TrashCommand {
     }
 
     private static void request(List<HostPort> servers, Duration age) throws IOException {
-      try (AdminSession session = new AdminSession(servers, "distfs trash empty")) {
+      try (AdminSession session = AdminSession.forChanges(servers, "distfs trash empty")) {
         Result _ =
             session.metadata().mutate(new Mutation.Trash(new TrashChange.Empty(age.toSeconds())));
       } catch (FsException e) {

@@ -42,7 +42,7 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
     return switch (key.holder()) {
       case null -> "removed";
       case KeyHolder.Server server -> "server " + server.id();
-      case KeyHolder.Mount _ -> "mount";
+      case KeyHolder.Mount mount -> mount.readOnly() ? "read-only mount" : "mount";
     };
   }
 
@@ -67,6 +67,7 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
     json.put("machine", key.machine());
     json.put("sinceSeconds", key.since().seconds());
     json.put("sha256", key.key().toString());
-    return json;
+    json.put("readOnly", key.holder() != null && key.holder().readOnly());
+return json;
   }
 }

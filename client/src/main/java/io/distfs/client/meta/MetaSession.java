@@ -63,6 +63,9 @@ public final class MetaSession {
   private final AtomicInteger lockedFiles = new AtomicInteger();
   private volatile boolean leased;
 
+/** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
+final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
+
   /** Completes when the session is lost and the rest of the client has taken note. */
   final CompletableFuture<Void> lossHandled = new CompletableFuture<>();
 
@@ -217,7 +220,10 @@ public final class MetaSession {
       if (block.isPresent()) {
         return new BlockId(block.getAsLong());
       }
-      FsException reason = ended.get();
+      if (readOnly.getNow(false)) {
+throw new FsException(Errno.EROFS, "no block ids: this machine's key is read-only");
+}
+FsException reason = ended.get();
       if (reason != null) {
         throw new FsException(reason.errno(), "session " + id + " ended", reason);
       }
@@ -357,8 +363,11 @@ public final class MetaSession {
                 grants.refilled(granted);
               } else {
                 grants.failed();
-              }
-              pipeline.wake();
+}
+if (grants == blocks.ids()) {
+readOnly.complete(outcome != null && outcome.errno() == Errno.EROFS);
+}
+pipeline.wake();
             });
   }
 

@@ -71,6 +71,7 @@ public final class MetadataClient implements AutoCloseable {
   private final Background background;
   private final ScheduledExecutorService timer;
   private volatile boolean closing;
+private volatile boolean readOnly;
   private final SessionKeeper keeper;
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
@@ -164,10 +165,23 @@ public final class MetadataClient implements AutoCloseable {
       leader = leaders.await(silence, end);
     }
     LOG.info("connected; leader is {}", leader);
-    MetaSession _ = keeper.session(end);
+    MetaSession first = keeper.session(end);
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
-  }
+readOnly = Waiting.on(first.readOnly, deadline.plus(GRACE), "first grant of block ids");
+}
+
+/** Whether this client connected with a read-only key. */
+public boolean isReadOnly() {
+return readOnly;
+}
+
+/** EROFS if {@link #isReadOnly}: earlier and clearer than the servers' refusal. */
+public void requireWritable() {
+if (readOnly) {
+throw new FsException(Errno.EROFS, "this machine's key is read-only; use a machine that may write");
+}
+}
 
   /** Null if there is none at once, which the listener is told if there is time to wait for it. */
   private @Nullable HostPort leaderSoon(Deadline silence, Consumer<String> onWait) {

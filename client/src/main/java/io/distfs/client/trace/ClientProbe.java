@@ -19,6 +19,8 @@ public interface ClientProbe {
 
   boolean knowsLeader();
 
+boolean hasReadOnlyKey();
+
   /** Whether the client holds nothing that the servers lack. */
   boolean isClean();
 

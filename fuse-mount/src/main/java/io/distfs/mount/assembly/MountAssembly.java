@@ -72,7 +72,12 @@ public final class MountAssembly {
       List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
       DistfsClient.Monitored client =
           connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
-      return withServers(settings, point, servers, client, null);
+      if (client.probe().hasReadOnlyKey() && !settings.options().forFuse().contains("ro")) {
+LOG.info("this machine's key is read-only: mounting with -o ro");
+client.vfs().close(GIVE_UP_MAX); // it is set up to update atimes
+return start(settings.readOnly(), machine, onWait);
+}
+return withServers(settings, point, servers, client, null);
     }
     EmbeddedServer server =
         EmbeddedServer.start(

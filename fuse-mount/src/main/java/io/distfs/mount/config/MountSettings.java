@@ -40,4 +40,9 @@ public record MountSettings(
   public @Nullable HttpSettings http(Config values) {
     return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());
   }
+
+/** The same with {@code -o ro}. */
+public MountSettings readOnly() {
+return new MountSettings(mountPoint, config, options.readOnly(), source, embedded, pidFile, accessLog);
+}
 }

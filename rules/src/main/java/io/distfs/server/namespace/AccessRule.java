@@ -82,6 +82,8 @@ final class AccessRule {
   private static Result enroll(Transition transition, AccessChange.Enroll wish) {
     if (new AccessReader(transition.transaction()).key(wish.key()) == null) {
       use(transition, wish.token(), wish.secretSha256(), Token.Role.MOUNT);
+boolean readOnly = token(transition, wish.token()).token().role() == Token.Role.READ_ONLY_MOUNT;
+return add(transition, new KnownKey(nextNumber(transition), wish.key(), new KeyHolder.Mount(readOnly), null, wish.machine(), transition.now()));
     }
     return addMount(transition, wish.key(), wish.machine(), null);
   }
@@ -91,7 +93,7 @@ final class AccessRule {
     TokenRow token = token(transition, number);
     Errno refusal = token.refusal(secretSha256, transition.now());
     Refusal.when(refusal != Errno.OK, refusal);
-    Refusal.when(token.token().role() != role, Errno.EOPNOTSUPP);
+    Refusal.when(token.token().role().shown() != role, Errno.EOPNOTSUPP);
     store(transition, new TokenRow(token.token().used(), token.secretSha256()));
   }
 

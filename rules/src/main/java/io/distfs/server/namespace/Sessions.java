@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Sessions {
   private Sessions() {}
 
-  static Result open(Transition transition, Mutation.OpenSession wish) {
+  static Result open(Transition transition, Mutation.OpenSession wish, @Nullable KeyId key) {
     Refusal.when(wish.client().length() > Limits.CLIENT_BYTES_MAX, Errno.EINVAL);
     MetaTransaction transaction = transition.transaction();
     byte[] nonceKey = Keys.nonce(wish.nonce());
@@ -27,7 +28,7 @@ final class Sessions {
     counters.sessions++;
     transaction.put(Table.META, nonceKey, NumberCodec.encode(session.value()));
     SessionIdentity identity =
-        new SessionIdentity(session, wish.nonce(), transition.now(), wish.client());
+        new SessionIdentity(session, wish.nonce(), transition.now(), wish.client(), key);
     byte[] identityKey = Keys.session(Keys.SESSION_IDENTITY_TAG, session);
     transaction.put(Table.SESSION, identityKey, identity.encode());
     store(transition, new SessionState(session, 0, 1, 0, counters.orphanSequence, null));

@@ -214,6 +214,8 @@ public final class ReferenceModel {
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.Delegation _,
+Mutation.OpenBoundSession _,
+Mutation.ReadOnly _,
           Mutation.CountUsage _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,

@@ -1,5 +1,6 @@
 package io.distfs.server.metadata;
 
+import io.distfs.shared.key.KeyId;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
@@ -55,6 +56,7 @@ public final class MetadataService {
   private final ReadGate keepAlives;
   private final LeaseDesk leases;
   private final SessionWatch watch;
+private final SessionOwners owners;
   private final SessionExpiry expiry;
   private final CollectionPace collectionPace;
   private final ReportBoard board;
@@ -89,6 +91,7 @@ public final class MetadataService {
     this.keepAlives =
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
     this.watch = new SessionWatch();
+this.owners = new SessionOwners(parts);
     this.leases = new LeaseDesk(parts, batcher, watch);
     this.expiry =
         new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher, leases));
@@ -133,7 +136,11 @@ public final class MetadataService {
     return keepAlives;
   }
 
-  SessionWatch watch() {
+  SessionOwners owners() {
+return owners;
+}
+
+SessionWatch watch() {
     return watch;
   }
 
@@ -166,7 +173,8 @@ public final class MetadataService {
     try {
       Command command = CommandCodec.decode(request.header());
       MutationGuard.requireFromClient(command);
-      Mutation logged = asLogged(command);
+      owners.require(request, command);
+Mutation logged = asLogged(command, request);
       MutationGuard.requireLevel(logged, state.level());
       if (!logged.equals(command.mutation())) {
         bytes = CommandCodec.encode(with(command, logged));
@@ -192,13 +200,15 @@ public final class MetadataService {
    * What goes into the log: with what only the leader knows, or a refusal in place of the mutation.
    * Refused before the log, it would leave a gap that its session's next ones cannot pass.
    */
-  private Mutation asLogged(Command command) {
-    Mutation mutation = command.mutation();
+  private Mutation asLogged(Command command, Request request) {
+Mutation mutation = request.isReadOnly() ? ReadOnlyGuard.asLogged(command.mutation()) : command.mutation();
+KeyId key = request.key();
     if (room.isScarce() && Footprint.of(mutation).cost().grows()) {
       return new Mutation.NoRoom();
     }
     return switch (mutation) {
       case Mutation.Allocate allocate -> withSpare(allocate);
+case Mutation.OpenSession open when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS -> new Mutation.OpenBoundSession(open, key);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
       // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
       case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
@@ -235,7 +245,7 @@ public final class MetadataService {
   }
 
   private static Command with(Command command, Mutation mutation) {
-    return new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
+    return mutation instanceof Mutation.OpenBoundSession ? Command.system(mutation) : new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
   }
 
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
@@ -244,6 +254,7 @@ public final class MetadataService {
     Query query;
     try {
       query = QueryCodec.decode(request.header());
+ReadOnlyGuard.check(request, query);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
       return;
@@ -392,6 +403,7 @@ public final class MetadataService {
     SessionId session;
     try {
       session = KeepAliveCodec.decode(request.header()).session();
+owners.require(request, session);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
       return;

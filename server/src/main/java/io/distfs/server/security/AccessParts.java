@@ -1,5 +1,7 @@
 package io.distfs.server.security;
 
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.namespace.Level;
@@ -46,11 +48,13 @@ public record AccessParts(
    * @return what became of it, as of {@link SystemCommands#propose}
    */
   CompletableFuture<Outcome> propose(AccessChange change) {
-    if (state.level() < Level.KEYS) {
+    Mutation mutation = new Mutation.Access(change);
+MutationKind kind = Footprint.of(mutation).kind();
+if (state.level() < kind.level()) {
       throw new FsException(
-          Errno.EOPNOTSUPP, "keys need a higher feature level: run 'distfs upgrade --now'");
+          Errno.EOPNOTSUPP, kind.label() + " need a higher feature level: run 'distfs upgrade --now'");
     }
-    return commands.propose(new Mutation.Access(change));
+    return commands.propose(mutation);
   }
 
   /** As {@link #propose(AccessChange)}. */

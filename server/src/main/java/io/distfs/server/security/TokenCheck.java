@@ -30,7 +30,7 @@ final class TokenCheck {
         token == null
             ? Errno.ENOENT
             : token.refusal(Token.sha256(wish.secret()), parts.clock().get());
-    if (errno == Errno.OK && token != null && token.token().role() != wish.role()) {
+    if (errno == Errno.OK && token != null && token.token().role().shown() != wish.role()) {
       errno = Errno.EOPNOTSUPP;
     }
     if (errno != Errno.OK) {

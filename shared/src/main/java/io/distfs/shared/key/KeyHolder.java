@@ -7,6 +7,16 @@ public sealed interface KeyHolder {
   /** A server of the cluster, and no other one. */
   record Server(ServerId id) implements KeyHolder {}
 
-  /** A machine that mounts: it may do what a mount does, as root on all files. */
-  record Mount() implements KeyHolder {}
+  /** A machine that mounts: it reads all files and, unless read-only, changes them, as root. */
+record Mount(boolean readOnly) implements KeyHolder {
+/** With the right to write. */
+public Mount() {
+this(false);
+}
+}
+
+/** Whether the servers refuse every change from it. */
+default boolean readOnly() {
+return false;
+}
 }

@@ -37,7 +37,10 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
     /** It mounts, and is root on all files. */
     MOUNT(1, "mount"),
     /** It is one of the servers. */
-    SERVER(2, "server");
+    SERVER(2, "server"),
+
+/** It mounts, and changes nothing. Only the cluster knows: the token itself says MOUNT. */
+READ_ONLY_MOUNT(3, "read-only mount");
 
     private final int number;
     private final String word;
@@ -47,7 +50,12 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
       this.word = word;
     }
 
-    /** The number in formats. */
+    /** The role in the token's text, which clients of every version can read. */
+public Role shown() {
+return this == READ_ONLY_MOUNT ? MOUNT : this;
+}
+
+/** The number in formats. */
     public int number() {
       return number;
     }

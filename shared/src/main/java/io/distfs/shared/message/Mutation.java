@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.BlockInfo;
@@ -328,6 +329,9 @@ public sealed interface Mutation {
    */
   record OpenSession(UUID nonce, ByteString client) implements Mutation {}
 
+/** In the log in place of an opening that came with a key: no other key may use the session. */
+record OpenBoundSession(OpenSession open, KeyId key) implements Mutation {}
+
   /** Ends the session that sends it: its grants close, what it held open is let go. None. */
   record CloseSession() implements Mutation {}
 
@@ -398,6 +402,9 @@ public sealed interface Mutation {
    * again with another. The leader's to put there, as {@link NoRoom}.
    */
   record NotYet() implements Mutation {}
+
+/** As {@link NoRoom}, in place of a change that was sent with a read-only key: EROFS. */
+record ReadOnly() implements Mutation {}
 
   /**
    * From the next entry on the log is applied by the rules of this level. The leader's to send,

@@ -34,7 +34,12 @@ public record Request(
     this(kind, header, payload, key, holder, false);
   }
 
-  /**
+  /** Whether the sender's key is read-only. */
+public boolean isReadOnly() {
+return holder != null && holder.readOnly();
+}
+
+/**
    * For what a server says of itself.
    *
    * @throws FsException EACCES if it comes from another machine without that server's key

@@ -32,6 +32,7 @@ public final class AdminCodec {
   private static final int REMOVED = 0;
   private static final int SERVER = 1;
   private static final int MOUNT = 2;
+private static final int READ_ONLY_MOUNT = 3;
 
   /** Number, role, end, uses. */
   private static final int TOKEN_BYTES = 4 + 1 + 12 + 4;
@@ -212,7 +213,7 @@ public final class AdminCodec {
         IdCodec.write(writer, server.id());
         MemberCodec.write(writer, Objects.requireNonNull(known.address(), "address of a server"));
       }
-      case KeyHolder.Mount _ -> writer.u8(MOUNT);
+      case KeyHolder.Mount mount -> writer.u8(mount.readOnly() ? READ_ONLY_MOUNT : MOUNT);
     }
     writer.text("machine", known.machine());
     TimestampCodec.write(writer, known.since());
@@ -227,6 +228,7 @@ public final class AdminCodec {
           case REMOVED -> null;
           case SERVER -> new KeyHolder.Server(IdCodec.readServer(reader));
           case MOUNT -> new KeyHolder.Mount();
+case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
           default -> throw reader.unknown("holder of a key", kind);
         };
     HostPort address = kind == SERVER ? MemberCodec.readAddress(reader) : null;

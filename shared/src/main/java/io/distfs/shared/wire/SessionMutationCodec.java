@@ -18,7 +18,16 @@ final class SessionMutationCodec {
         reader.uuid(), BytesCodec.read(reader, "client", WireLimits.TEXT_BYTES_MAX));
   }
 
-  static void write(WireWriter writer, Mutation.GrantInodes grant) {
+  static void write(WireWriter writer, Mutation.OpenBoundSession bound) {
+write(writer, bound.open());
+AccessCodec.write(writer, bound.key());
+}
+
+static Mutation.OpenBoundSession readOpenBoundSession(WireReader reader) {
+return new Mutation.OpenBoundSession(readOpenSession(reader), AccessCodec.readKey(reader));
+}
+
+static void write(WireWriter writer, Mutation.GrantInodes grant) {
     writer.u31("grant", grant.count(), Mutation.GRANT_MAX);
   }
 
