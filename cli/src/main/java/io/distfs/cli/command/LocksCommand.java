@@ -66,10 +66,10 @@ final class LocksCommand implements Callable<Integer> {
   }
 
   private List<LockInfo> at(@Nullable LocalMount mount, Inspector inspector) throws IOException {
-    if (mount == null || mount.entries().isEmpty()) {
+    if (mount == null || (mount.base().equals(InodeId.ROOT) && mount.entries().isEmpty())) {
       return all(inspector);
     }
-    FileState file = inspector.file(InodeId.ROOT, mount.entries());
+    FileState file = inspector.file(mount.base(), mount.entries());
     if (file == null) {
       throw new IOException(path + ": no such file; symlinks on the mount are not followed");
     }

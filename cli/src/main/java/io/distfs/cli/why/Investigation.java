@@ -1,5 +1,6 @@
 package io.distfs.cli.why;
 
+import java.nio.file.Path;
 import io.distfs.cli.place.MountControl;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.HealthClient;
@@ -46,6 +47,7 @@ public final class Investigation {
   private final Map<InodeId, FileLocks> files = new ConcurrentHashMap<>();
   private volatile @Nullable List<SessionInfo> sessions;
   private volatile @Nullable FileState target;
+private volatile String basePath = "/";
 
   public Investigation(MountControl control, AdminClient admin) {
     this.control = control;
@@ -80,7 +82,7 @@ public final class Investigation {
               "Check the servers and the network: distfs status"));
     }
     return new Evidence(
-        control.mount().inside().toString(),
+        Path.of(basePath, control.mount().inside().toString()).toString(),
         seen,
         target,
         Map.copyOf(files),
@@ -90,7 +92,12 @@ public final class Investigation {
 
   private void askLeader(CompletableFuture<MountCalls> pending) {
     Inspector inspector = new InspectClient(admin).inspector();
-    target = inspector.file(InodeId.ROOT, control.mount().entries());
+    InodeId base = control.mount().base();
+FileState top = base.equals(InodeId.ROOT) ? null : inspector.file(base, List.of());
+if (top != null) {
+basePath = top.locks().label();
+}
+target = inspector.file(base, control.mount().entries());
     sessions = inspector.mounts();
     MountCalls calls = pending.join();
     for (InodeId inode :

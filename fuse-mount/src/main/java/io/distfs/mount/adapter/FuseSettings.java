@@ -15,6 +15,7 @@ import java.util.Set;
  * @param entryTimeout how long the kernel may answer from cached names
  * @param directIo whether every file is opened past the kernel's page cache
  * @param unshared whether no other mount uses these files
+ * @param nodes which directory is the root of the mount
  */
 public record FuseSettings(
     String mountPoint,
@@ -24,7 +25,7 @@ public record FuseSettings(
     Duration attributeTimeout,
     Duration entryTimeout,
     boolean directIo,
-    boolean unshared) {
+    boolean unshared, NodeIds nodes) {
   /** The type of the filesystem is {@code fuse.} and this. */
   public static final String SUBTYPE = "distfs";
 

@@ -1,5 +1,7 @@
 package io.distfs.mount.assembly;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.trace.ClientProbe;
@@ -171,8 +173,8 @@ return withServers(settings, point, servers, client, null);
       }
       monitoring = monitoring(settings, client.probe(), server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
-      FuseAdapter fuse =
-          open(fuseSettings(settings, servers, point), settings.config(), vfs, monitoring.calls());
+      InodeId root = Subdirectory.find(vfs, settings.config().get(MountKeys.SUBDIR));
+FuseAdapter fuse = open(fuseSettings(settings, servers, point, root), settings.config(), vfs, monitoring.calls());
       RunningMount mount =
           new RunningMount(
               point,
@@ -257,7 +259,7 @@ return withServers(settings, point, servers, client, null);
   }
 
   private static FuseSettings fuseSettings(
-      MountSettings settings, List<HostPort> servers, Path point) {
+      MountSettings settings, List<HostPort> servers, Path point, InodeId root) {
     Config config = settings.config();
     return new FuseSettings(
         point.toString(),
@@ -267,7 +269,7 @@ return withServers(settings, point, servers, client, null);
         MountKeys.timeout(config, MountKeys.ATTRIBUTE_TIMEOUT),
         MountKeys.timeout(config, MountKeys.ENTRY_TIMEOUT),
         settings.options().directIo(),
-        config.get(MountKeys.UNSHARED));
+        config.get(MountKeys.UNSHARED), new NodeIds(root));
   }
 
   /** The kernel shows the mount before the first request is answered; callers want it to work. */

@@ -56,7 +56,10 @@ public final class MountKeys {
           "This machine's key file; auto is /etc/distfs/key.p12 for root, otherwise"
               + " ~/.config/distfs/key.p12.");
 
-  /** Which FUSE adapter. */
+  /** The root of the mount. */
+public static final ConfigKey<String> SUBDIR = ConfigKey.of("subdir", ConfigType.TEXT, "/", "The directory of the filesystem to show as the root of the mount; not a security boundary.");
+
+/** Which FUSE adapter. */
   public static final ConfigKey<AdapterKind> ADAPTER =
       ConfigKey.of(
           "adapter",
@@ -229,8 +232,7 @@ public final class MountKeys {
       ConfigSchema.of(
           SERVERS,
           SERVER_USER,
-          KEY,
-          ADAPTER,
+          KEY, SUBDIR, ADAPTER,
           THREADS,
           ATTRIBUTE_TIMEOUT,
           ENTRY_TIMEOUT,

@@ -47,7 +47,7 @@ public final class DirectMount implements FuseAdapter {
             });
     this.waits = new LockWaits(shortReplies, killed);
 
-    this.notifications = new Notifications(device, negotiation.has(Feature.HAS_EXPIRE_ONLY));
+    this.notifications = new Notifications(device, settings.nodes(), negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
     this.mapped = new MappedIo(vfs, leased, killed);
     PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
@@ -71,7 +71,7 @@ public final class DirectMount implements FuseAdapter {
                 new RefusedCreates()));
     this.workers =
         new Workers(
-            device, exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
+            device, settings.nodes(), exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
   }
 
   private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {
@@ -121,7 +121,7 @@ public final class DirectMount implements FuseAdapter {
   /** INIT is the first request; nothing else comes before it is answered. */
   private static Negotiation negotiate(Device device, FuseSettings settings) {
     try (Arena arena = Arena.ofConfined()) {
-      Exchange exchange = new Exchange(device, arena);
+      Exchange exchange = new Exchange(device, settings.nodes(), arena);
       int received;
       do {
         received = exchange.receive();

@@ -64,7 +64,7 @@ final class Dispatcher implements Workers.Dispatch {
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
     Beliefs beliefs = parts.leased().beliefs(names);
-    Replies replies = new Replies(beliefs, parts.lookups());
+    Replies replies = new Replies(beliefs, parts.lookups(), settings.nodes());
     NamelessInodes nameless =
         new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);

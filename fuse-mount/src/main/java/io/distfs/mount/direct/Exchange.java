@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
@@ -59,6 +60,7 @@ final class Exchange {
   private static final long OUT_UNIQUE = at(OUT_HEADER, "unique");
 
   private final Device device;
+private final NodeIds nodes;
   private final MemorySegment state;
   private final Fields request;
   private final Fields answer;
@@ -72,7 +74,8 @@ final class Exchange {
   private boolean answered;
 
   /** Memory lives as long as the arena. */
-  Exchange(Device device, Arena arena) {
+  Exchange(Device device, NodeIds nodes, Arena arena) {
+this.nodes = nodes;
     this.device = device;
     this.state = LibC.state(arena);
     this.request = new Fields(arena.allocate(REQUEST_BYTES, PAGE_BYTES));
@@ -113,13 +116,17 @@ final class Exchange {
 
   /** As {@link #node}, but 0 for a request about none. */
   long nodeNumber() {
-    return request.longAt(NODE);
+    return node().value();
   }
 
   /** The inode the request is about. */
   InodeId node() {
-    return new InodeId(request.longAt(NODE));
-  }
+    return nodes.inode(request.longAt(NODE));
+}
+
+NodeIds nodes() {
+return nodes;
+}
 
   /**
    * Whether the kernel says who asks. With FUSE_ALLOW_IDMAP it does so only of who makes something,

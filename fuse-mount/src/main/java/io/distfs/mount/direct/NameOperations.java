@@ -125,7 +125,7 @@ final class NameOperations {
     FileName newName = exchange.nameAt(names + name.length + 1);
     FileName oldName = FileName.of(name);
     InodeId from = exchange.node();
-    InodeId to = new InodeId(newParent);
+    InodeId to = exchange.nodes().inode(newParent);
     removing(
         exchange,
         () ->
@@ -137,7 +137,7 @@ final class NameOperations {
   }
 
   void link(Exchange exchange) {
-    InodeId inode = new InodeId(exchange.longAt(LINK_INODE));
+    InodeId inode = exchange.nodes().inode(exchange.longAt(LINK_INODE));
     FileName name = exchange.nameAt(LINK_IN.byteSize());
     replies.entry(exchange, vfs.link(inode, exchange.node(), name, exchange.caller()));
   }

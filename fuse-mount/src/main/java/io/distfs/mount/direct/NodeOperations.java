@@ -91,7 +91,8 @@ final class NodeOperations {
     InodeId parent = exchange.node();
     byte[] bytes = exchange.stringAt(0);
     if (FileName.isDots(bytes)) {
-      replies.entry(exchange, bytes.length == 1 ? byNumber(parent) : vfs.parentOf(parent));
+      boolean isSelf = bytes.length == 1 || parent.equals(exchange.nodes().root());
+replies.entry(exchange, isSelf ? byNumber(parent) : vfs.parentOf(parent));
       return;
     }
     FileName name = FileName.of(bytes);
@@ -165,7 +166,7 @@ final class NodeOperations {
     long end = exchange.bodyBytes();
     for (int i = 0; i < count && offset + FORGET_ONE.byteSize() <= end; i++) {
       lookups.forgotten(exchange.longAt(offset + FORGET_ONE_COUNT));
-      nameless.forgotten(new InodeId(exchange.longAt(offset + FORGET_ONE_NODE)));
+      nameless.forgotten(exchange.nodes().inode(exchange.longAt(offset + FORGET_ONE_NODE)));
       offset += FORGET_ONE.byteSize();
     }
   }

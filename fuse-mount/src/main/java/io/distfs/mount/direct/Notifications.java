@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_ENTRY_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_INODE_OUT;
@@ -68,6 +69,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private static final long PRUNED = at(NOTIFY_PRUNE_OUT, "count");
 
   private final Device device;
+private final NodeIds nodes;
   private final boolean expires;
 
   private final ExecutorService threads = NotificationPool.create("fuse-notify");
@@ -77,8 +79,9 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
    *
    * @param expires whether the kernel can expire a name without dropping it
    */
-  Notifications(Device device, boolean expires) {
+  Notifications(Device device, NodeIds nodes, boolean expires) {
     this.device = device;
+this.nodes = nodes;
     this.expires = expires;
   }
 
@@ -113,7 +116,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
       message.set(JAVA_INT, OUT_HEADER.byteSize() + PRUNED, inodes.size());
       long at = first;
       for (InodeId inode : inodes) {
-        message.set(JAVA_LONG, at, inode.value());
+        message.set(JAVA_LONG, at, nodes.node(inode));
         at += Long.BYTES;
       }
       return device.write(LibC.state(arena), message, bytes) == 0;
@@ -194,7 +197,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);
       message.set(JAVA_INT, LENGTH, (int) bytes);
       message.set(JAVA_INT, ERROR, Opcodes.NOTIFY_INVAL_ENTRY);
-      message.set(JAVA_LONG, OUT_HEADER.byteSize() + PARENT, parent.value());
+      message.set(JAVA_LONG, OUT_HEADER.byteSize() + PARENT, nodes.node(parent));
       message.set(JAVA_INT, OUT_HEADER.byteSize() + NAME_BYTES, name.length);
       message.set(JAVA_INT, OUT_HEADER.byteSize() + FLAGS, EXPIRE_ONLY);
       MemorySegment.copy(name, 0, message, JAVA_BYTE, first, name.length);
@@ -212,7 +215,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);
       message.set(JAVA_INT, LENGTH, (int) bytes);
       message.set(JAVA_INT, ERROR, Opcodes.NOTIFY_INVAL_INODE);
-      message.set(JAVA_LONG, OUT_HEADER.byteSize() + INODE, inode.value());
+      message.set(JAVA_LONG, OUT_HEADER.byteSize() + INODE, nodes.node(inode));
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + OFFSET, offset);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + RANGE, length);
       int refused = device.write(LibC.state(arena), message, bytes);

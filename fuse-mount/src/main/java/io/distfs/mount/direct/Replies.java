@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.ATTR;
 import static io.distfs.mount.direct.KernelStructs.ATTR_OUT;
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
@@ -75,6 +76,7 @@ final class Replies {
   private static final long KSTATFS_FRSIZE = at(KSTATFS, "frsize");
 
   private final Beliefs beliefs;
+private final NodeIds nodes;
   private final HeldLookups lookups;
 
   /**
@@ -82,7 +84,8 @@ final class Replies {
    *
    * @param beliefs how long it may answer by itself
    */
-  Replies(Beliefs beliefs, HeldLookups lookups) {
+  Replies(Beliefs beliefs, HeldLookups lookups, NodeIds nodes) {
+this.nodes = nodes;
     this.beliefs = beliefs;
     this.lookups = lookups;
   }
@@ -161,7 +164,7 @@ final class Replies {
 
   private void writeEntry(
       Fields place, long base, Attributes attributes, long entryNanos, long believedNanos) {
-    place.putLong(base + ENTRY_NODE, attributes.inode().value());
+    place.putLong(base + ENTRY_NODE, nodes.node(attributes.inode()));
     place.putLong(base + ENTRY_GENERATION, 0);
     putNanos(place, base + ENTRY_VALID, base + ENTRY_VALID_NANOS, entryNanos);
     putNanos(

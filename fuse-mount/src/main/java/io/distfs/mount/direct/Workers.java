@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.KilledCallers;
@@ -34,6 +35,7 @@ final class Workers {
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final Device device;
+private final NodeIds nodes;
   private final Dispatch dispatch;
   private final KilledCallers killed;
   private final Leadership leadership = new Leadership(LEADERS);
@@ -50,8 +52,9 @@ final class Workers {
     void handle(Exchange exchange);
   }
 
-  Workers(Device device, Dispatch dispatch, KilledCallers killed, int threadCount) {
+  Workers(Device device, NodeIds nodes, Dispatch dispatch, KilledCallers killed, int threadCount) {
     this.device = device;
+this.nodes = nodes;
     this.dispatch = dispatch;
     this.killed = killed;
     this.threadCount = threadCount;
@@ -100,7 +103,7 @@ final class Workers {
   /** Memory for a worker's requests; null for one more than are wanted, where there is none. */
   private @Nullable Exchange exchange(Arena arena) {
     try {
-      return new Exchange(device, arena);
+      return new Exchange(device, nodes, arena);
     } catch (OutOfMemoryError e) {
       if (!isOneTooMany()) {
         throw e;

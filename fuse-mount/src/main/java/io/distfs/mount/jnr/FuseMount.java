@@ -51,7 +51,7 @@ public final class FuseMount implements FuseAdapter {
     mountPoint = Arguments.string(arena, settings.mountPoint());
     long arguments = Arguments.of(arena, options(settings));
     channel = mounted(fuse.fuse_mount(mountPoint, arguments), settings);
-    kernel = new KernelPages(fuse, channel);
+    kernel = new KernelPages(fuse, channel, settings.nodes());
     leased = new LeasedKernel(vfs, settings, kernel::send);
     KilledCallers killed = new KilledCallers(new InterruptedAnswer(fuse, channel)::send);
     mapped = new MappedIo(vfs, leased, killed);
@@ -69,7 +69,7 @@ public final class FuseMount implements FuseAdapter {
     fuse.fuse_session_add_chan(session, channel);
     loop =
         new SessionLoop(
-            new SessionLoop.Session(fuse, session, channel, List.of(arena, operations)),
+            new SessionLoop.Session(fuse, session, channel, settings.nodes(), List.of(arena, operations)),
             locks,
             killed,
             calls,

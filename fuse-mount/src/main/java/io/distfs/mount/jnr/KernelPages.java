@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 
 import io.distfs.mount.adapter.LockedPages;
@@ -18,10 +19,12 @@ final class KernelPages implements LockedPages.KernelCache {
 
   private final LibFuse fuse;
   private final long channel;
+private final NodeIds nodes;
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock();
   private boolean closed;
 
-  KernelPages(LibFuse fuse, long channel) {
+  KernelPages(LibFuse fuse, long channel, NodeIds nodes) {
+this.nodes = nodes;
     this.fuse = fuse;
     this.channel = channel;
   }
@@ -49,7 +52,7 @@ final class KernelPages implements LockedPages.KernelCache {
       result =
           closed
               ? 0
-              : fuse.fuse_lowlevel_notify_inval_inode(channel, inode.value(), offset, length);
+              : fuse.fuse_lowlevel_notify_inval_inode(channel, nodes.node(inode), offset, length);
     } finally {
       open.readLock().unlock();
     }

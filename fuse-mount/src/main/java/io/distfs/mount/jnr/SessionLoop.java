@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.KilledCallers;
@@ -57,7 +58,7 @@ final class SessionLoop {
    * @param channel address of libfuse's channel
    * @param keptAlive whose native memory libfuse points to
    */
-  record Session(LibFuse fuse, long address, long channel, List<Object> keptAlive) {}
+  record Session(LibFuse fuse, long address, long channel, NodeIds nodes, List<Object> keptAlive) {}
 
   SessionLoop(
       Session session,
@@ -174,7 +175,8 @@ final class SessionLoop {
       killed.interrupted(RequestHeader.interrupted(request));
       locks.interrupted(RequestHeader.interrupted(request));
     }
-    long unique = RequestHeader.unique(request);
+    RequestHeader.translateNodes(request, session.nodes());
+long unique = RequestHeader.unique(request);
     CurrentRequest.begin(unique);
     calls.begin(
         RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));

@@ -1,5 +1,7 @@
 package io.distfs.mount.point;
 
+import io.distfs.shared.libc.CachedStat;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.mount.MountTable;
@@ -72,7 +74,7 @@ public final class MountPoint {
     return path;
   }
 
-  /** Whether a mount of ours from that source is there, for writing, and works. */
+  /** Whether a mount of ours from that source is there, whole, for writing, and works. */
   public static boolean isServedFrom(Path point, String source) {
     try {
       return MountTable.read()
@@ -80,7 +82,8 @@ public final class MountPoint {
               .filter(mounted -> mounted.isOurs() && mounted.source().equals(source))
               .filter(mounted -> mounted.options().startsWith("rw"))
               .isPresent()
-          && DeadMount.answers(point);
+          && DeadMount.answers(point)
+&& CachedStat.inodeNumber(point).orElse(InodeId.ROOT.value()) == InodeId.ROOT.value();
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "the mount table cannot be read: " + reason(e), e);
     }

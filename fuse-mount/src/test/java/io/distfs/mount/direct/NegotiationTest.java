@@ -1,5 +1,7 @@
 package io.distfs.mount.direct;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.INIT_IN;
 import static io.distfs.mount.direct.KernelStructs.INIT_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
@@ -102,7 +104,7 @@ class NegotiationTest {
   private static Set<Feature> ruledOut(boolean unshared, String... options) {
     Duration second = Duration.ofSeconds(1);
     return Feature.ruledOutBy(
-        new FuseSettings("/m", "s", List.of(options), 1, second, second, false, unshared));
+        new FuseSettings("/m", "s", List.of(options), 1, second, second, false, unshared, new NodeIds(InodeId.ROOT)));
   }
 
   @Test

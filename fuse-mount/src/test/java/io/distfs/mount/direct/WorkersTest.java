@@ -1,5 +1,7 @@
 package io.distfs.mount.direct;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.mount.adapter.NodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.mount.adapter.KilledCallers;
@@ -12,7 +14,7 @@ class WorkersTest {
   @Test
   void anEndWithoutAnUnmountIsAFailure() throws InterruptedException {
     try (KilledCallers killed = new KilledCallers((_, _) -> {})) {
-      Workers workers = new Workers(new Device(NO_DESCRIPTOR), _ -> {}, killed, 2);
+      Workers workers = new Workers(new Device(NO_DESCRIPTOR), new NodeIds(InodeId.ROOT), _ -> {}, killed, 2);
       workers.start();
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
       assertThat(workers.hasFailed()).isTrue();

@@ -1,5 +1,7 @@
 package io.distfs.mount.mounted;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.AdapterKind;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
@@ -42,7 +44,7 @@ final class MountedMemory implements AutoCloseable {
             timeout,
             timeout,
             false,
-            false);
+            false, new NodeIds(InodeId.ROOT));
     mount =
         switch (adapter) {
           case DIRECT -> DirectMount.open(settings, vfs);

@@ -1,5 +1,8 @@
 package io.distfs.shared.mount;
 
+import io.distfs.shared.libc.CachedStat;
+import io.distfs.shared.id.InodeId;
+import java.util.OptionalLong;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
@@ -13,14 +16,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path on a DistFS mount of this machine, found without touching the mount. Immutable.
+ * A path on a DistFS mount of this machine, found without a request to its daemon. Immutable.
  *
  * @param device {@code major:minor}
  * @param source its servers, as the mount command named them
  * @param owner the user who mounted
- * @param inside the path from the root of the filesystem, which a bind mount may not show
+ * @param base the directory at the mount point; the filesystem's root if the kernel does not tell
+ * @param inside the path, with {@code base} as its root
  */
-public record LocalMount(String device, String source, int owner, Path inside) {
+public record LocalMount(String device, String source, int owner, InodeId base, Path inside) {
   private static final int SYMLINKS_MAX = 40;
 
   /** A line of /proc/self/mountinfo, see proc_pid_mountinfo(5). */
@@ -52,11 +56,11 @@ public record LocalMount(String device, String source, int owner, Path inside) {
       }
       at = next;
     }
-    LocalMount found = holding(at, mounts);
+    Matcher found = holding(at, mounts);
     if (found == null) {
       throw new IOException(path + " is not on a DistFS mount");
     }
-    return found;
+    return locate(at, found);
   }
 
   private static List<Path> names(Path path) {
@@ -65,7 +69,7 @@ public record LocalMount(String device, String source, int owner, Path inside) {
     return names;
   }
 
-  private static @Nullable LocalMount holding(Path path, List<Matcher> mounts) {
+  private static @Nullable Matcher holding(Path path, List<Matcher> mounts) {
     Matcher top = null;
     for (Matcher mount : mounts) {
       if (path.startsWith(field(mount, "point"))
@@ -73,15 +77,19 @@ public record LocalMount(String device, String source, int owner, Path inside) {
         top = mount;
       }
     }
-    if (top == null || !MountTable.isOurs(top.group("type"))) {
-      return null;
-    }
-    Path inside =
-        Path.of(field(top, "root")).resolve(Path.of(field(top, "point")).relativize(path));
+    return top != null && MountTable.isOurs(top.group("type")) ? top : null;
+}
+
+/** The mount table shows the root of a bind mount, but not that of {@code -o subdir}. */
+private static LocalMount locate(Path path, Matcher top) {
+Path point = Path.of(field(top, "point"));
+OptionalLong base = CachedStat.inodeNumber(point);
+Path inside = Path.of(base.isPresent() ? "/" : field(top, "root")).resolve(point.relativize(path));
     return new LocalMount(
         top.group("device"),
         field(top, "source"),
         Integer.parseUnsignedInt(top.group("owner")),
+new InodeId(base.orElse(InodeId.ROOT.value())),
         inside);
   }
 
@@ -89,7 +97,7 @@ public record LocalMount(String device, String source, int owner, Path inside) {
     return MountTable.unescaped(line.group(name));
   }
 
-  /** The entries that lead to the path from the root directory. */
+  /** The entries that lead to the path from {@link #base}. */
   public List<FileName> entries() {
     return names(inside).stream().map(name -> FileName.of(name.toString())).toList();
   }

@@ -1,5 +1,6 @@
 package io.distfs.shared.mount;
 
+import io.distfs.shared.id.InodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ class LocalMountTest {
   void pathsAreFoundThroughBindMountsAndSymlinks(@TempDir Path folder) throws IOException {
     Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("/no/a b/x"));
     assertThat(LocalMount.of(link.resolve("../y"), TABLE))
-        .isEqualTo(new LocalMount("0:51", "one:7400", 1000, Path.of("/y")));
+        .isEqualTo(new LocalMount("0:51", "one:7400", 1000, InodeId.ROOT, Path.of("/y")));
     assertThat(LocalMount.of(Path.of("/no/a b"), TABLE).entries()).isEmpty();
     assertThat(LocalMount.of(Path.of("/no/bind/f"), TABLE).inside()).hasToString("/sub/f");
   }

@@ -1,5 +1,7 @@
 package io.distfs.integration.fuzz;
 
+import io.distfs.shared.id.InodeId;
+import io.distfs.mount.adapter.NodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.access.AccessTimePolicy;
@@ -96,7 +98,7 @@ class MutantsIT {
             KERNEL_CACHE,
             KERNEL_CACHE,
             false,
-            false);
+            false, new NodeIds(InodeId.ROOT));
     try (FuseAdapter mount = DirectMount.open(settings, vfs);
         Unmounting _ = () -> unmount(mount, point)) {
       return OwnThread.run(() -> secondsUntilFound(name, limit));
