@@ -10,6 +10,9 @@
 # This machine's key file; auto is /etc/distfs/key.p12 for root, otherwise ~/.config/distfs/key.p12.
 #key: auto
 
+# The directory of the filesystem to show as the root of the mount; not a security boundary.
+#subdir: /
+
 # FUSE adapter: direct, or jnr, which needs libfuse 2 and supports fewer calls.
 #adapter: direct
 

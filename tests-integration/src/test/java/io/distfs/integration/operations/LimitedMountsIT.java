@@ -108,7 +108,7 @@ run(WRITER, point,
 
 @Test
 @Tag("full")
-void subdirectoryWorksWithLibfuseFstabAndEveryCommand() throws IOException {
+void subdirectoryWorksWithLibfuseTheMountHelperAndEveryCommand() throws IOException {
 Files.createDirectory(whole.resolve("home/b"));
 Path point = mount(WRITER, "--adapter=jnr", "-osubdir=home/b/");
 assertShows(point, "home/b");
@@ -119,15 +119,14 @@ run(WRITER, point,
         distfs du .; distfs info file; distfs clone below copy; test -d copy
         distfs why absent | grep 'no file /home/c d/absent'
         distfs snapshot create . first; rm file
-        distfs snapshot diff . first | grep file
+        distfs snapshot create . second; distfs snapshot diff . first second | grep file
         distfs snapshot restore . first; grep text file
         refused 'whole filesystem' distfs trash empty .
         cd "$scratch"; mkdir point
         refused 'does not exist' distfs-mount -f --servers $server -o subdir=/absent point
         refused 'not a directory' distfs-mount -f --servers $server -o subdir=/large point
-        echo "$server $PWD/point fuse.distfs subdir=/home/c\\040d/.snapshots/first,log-file=$PWD/log 0 0" > fstab
-        mount --fstab fstab "$PWD/point"
-        trap 'umount point' EXIT
+        mount.fuse.distfs $server "$PWD/point" -o "rw,subdir=/home/c d/.snapshots/first,log-file=$PWD/log"
+        trap 'umount -ci "$PWD/point"' EXIT
         grep text point/file
         """);
 }
