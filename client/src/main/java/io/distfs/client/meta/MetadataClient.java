@@ -71,7 +71,7 @@ public final class MetadataClient implements AutoCloseable {
   private final Background background;
   private final ScheduledExecutorService timer;
   private volatile boolean closing;
-private volatile boolean readOnly;
+private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.completedFuture(false);
   private final SessionKeeper keeper;
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
@@ -165,20 +165,19 @@ private volatile boolean readOnly;
       leader = leaders.await(silence, end);
     }
     LOG.info("connected; leader is {}", leader);
-    MetaSession first = keeper.session(end);
+    readOnly = keeper.session(end).readOnly;
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
-readOnly = Waiting.on(first.readOnly, deadline.plus(GRACE), "first grant of block ids");
 }
 
-/** Whether this client connected with a read-only key. */
+/** Whether this client connected with a read-only key. Right after that, waits for a commit. */
 public boolean isReadOnly() {
-return readOnly;
+return readOnly.isDone() ? readOnly.join() : Waiting.on(readOnly, deadline.plus(GRACE), "first grant of block ids");
 }
 
 /** EROFS if {@link #isReadOnly}: earlier and clearer than the servers' refusal. */
 public void requireWritable() {
-if (readOnly) {
+if (isReadOnly()) {
 throw new FsException(Errno.EROFS, "this machine's key is read-only; use a machine that may write");
 }
 }

@@ -129,7 +129,7 @@ public final class AdminService {
             outcome -> {
               require(outcome, "too many tokens: revoke some");
               int number = (int) ((Result.Granted) outcome.result()).first();
-              return new AdminAnswer.NewToken(new Token(wish.role().shown(), number, kept, servers));
+              return new AdminAnswer.NewToken(new Token(wish.role(), number, kept, servers));
             });
   }
 

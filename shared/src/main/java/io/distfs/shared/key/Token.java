@@ -25,6 +25,7 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
   public static final int SERVERS_MAX = 3;
 
   public Token {
+role = role.shown();
     servers = List.copyOf(servers);
     if (secret.length() != SECRET_BYTES || servers.size() > SERVERS_MAX) {
       throw new IllegalArgumentException(

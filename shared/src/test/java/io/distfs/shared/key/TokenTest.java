@@ -39,7 +39,7 @@ class TokenTest {
       Token token = token(role, servers);
       assertThat(Token.parse(token.text())).isEqualTo(token);
       assertThat(token.text())
-          .startsWith("distfs-" + role.word() + "-")
+          .startsWith("distfs-" + role.shown().word() + "-")
           .matches("[a-z-]+[A-Za-z0-9_-]+")
           .hasSizeLessThan(170);
     }
