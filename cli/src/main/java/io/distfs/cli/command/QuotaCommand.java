@@ -70,7 +70,8 @@ final class QuotaCommand {
         return ExitCodes.USAGE;
       }
       try (AdminSession session =
-          AdminSession.forChanges(options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
+          AdminSession.forChanges(
+              options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
         UsageRequests requests = new UsageRequests(session, options);
         requests.change(change);
         requests.awaitEnforced(change.values());

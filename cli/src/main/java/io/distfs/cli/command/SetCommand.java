@@ -56,7 +56,8 @@ final class SetCommand implements Callable<Integer> {
     MountedDirectory directory = MountedDirectory.of(path);
     SettingsView view;
     long changedNanos;
-    try (AdminSession session = AdminSession.forChanges(options.servers(directory.path()), "distfs set")) {
+    try (AdminSession session =
+        AdminSession.forChanges(options.servers(directory.path()), "distfs set")) {
       change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
       changedNanos = System.nanoTime();
       new UsageRequests(session, options).awaitEnforced(values);

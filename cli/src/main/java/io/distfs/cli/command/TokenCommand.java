@@ -84,8 +84,10 @@ final class TokenCommand implements Runnable {
     @Mixin private ClusterOptions options = new ClusterOptions();
     @Mixin private Limits limits = new Limits();
 
-@Option(names = "--read-only", description = "The servers refuse every change from these clients.")
-private boolean readOnly;
+    @Option(
+        names = "--read-only",
+        description = "The servers refuse every change from these clients.")
+    private boolean readOnly;
 
     @Override
     public Integer call() throws IOException {
@@ -93,7 +95,8 @@ private boolean readOnly;
           options,
           limits.request(readOnly ? Token.Role.READ_ONLY_MOUNT : Token.Role.MOUNT),
           "Paste this token at the prompt of 'distfs-mount'. Root on that machine gets"
-              + (readOnly ? " read" : " root") + " access to all files.");
+              + (readOnly ? " read" : " root")
+              + " access to all files.");
     }
   }
 

@@ -69,7 +69,8 @@ final class TrashCommand {
       if (!root.inode()
           .equals(InodeId.ROOT)) { // it would look as if only that directory's files went
         throw new IOException(
-            path + " is not the mount point of the whole filesystem, which has one trash, for all directories");
+            path
+                + " is not the mount point of the whole filesystem, which has one trash, for all directories");
       }
       List<HostPort> servers = options.servers(root.path());
       request(servers, age);

@@ -68,6 +68,6 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
     json.put("sinceSeconds", key.since().seconds());
     json.put("sha256", key.key().toString());
     json.put("readOnly", key.holder() != null && key.holder().readOnly());
-return json;
+    return json;
   }
 }

@@ -1,7 +1,7 @@
 package io.distfs.cli.view;
 
-import io.distfs.shared.key.Token;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.IssuedToken;
 import java.time.ZoneId;
@@ -48,7 +48,7 @@ public record TokenView(AdminAnswer.Tokens answer, ZoneId zone) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("number", token.number());
     json.put("role", token.role().shown().word());
-json.put("readOnly", token.role() == Token.Role.READ_ONLY_MOUNT);
+    json.put("readOnly", token.role() == Token.Role.READ_ONLY_MOUNT);
     json.put("endSeconds", token.end().seconds());
     json.put("ended", token.hasEnded(answer.now()));
     json.put("usesLeft", token.usesLeft() == IssuedToken.ANY_NUMBER ? null : token.usesLeft());

@@ -1,6 +1,5 @@
 package io.distfs.cli.why;
 
-import java.nio.file.Path;
 import io.distfs.cli.place.MountControl;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.HealthClient;
@@ -17,6 +16,7 @@ import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.MountCalls;
 import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.SlowCall;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Investigation {
   private final Map<InodeId, FileLocks> files = new ConcurrentHashMap<>();
   private volatile @Nullable List<SessionInfo> sessions;
   private volatile @Nullable FileState target;
-private volatile String basePath = "/";
+  private volatile String basePath = "/";
 
   public Investigation(MountControl control, AdminClient admin) {
     this.control = control;
@@ -93,11 +93,11 @@ private volatile String basePath = "/";
   private void askLeader(CompletableFuture<MountCalls> pending) {
     Inspector inspector = new InspectClient(admin).inspector();
     InodeId base = control.mount().base();
-FileState top = base.equals(InodeId.ROOT) ? null : inspector.file(base, List.of());
-if (top != null) {
-basePath = top.locks().label();
-}
-target = inspector.file(base, control.mount().entries());
+    FileState top = base.equals(InodeId.ROOT) ? null : inspector.file(base, List.of());
+    if (top != null) {
+      basePath = top.locks().label();
+    }
+    target = inspector.file(base, control.mount().entries());
     sessions = inspector.mounts();
     MountCalls calls = pending.join();
     for (InodeId inode :

@@ -61,18 +61,18 @@ public final class AdminSession implements AutoCloseable {
   }
 
   /** A session for a command that changes the filesystem; EROFS with a read-only key. */
-public static AdminSession forChanges(List<HostPort> servers, String name) {
-AdminSession session = new AdminSession(servers, name);
-try {
-session.metadata.requireWritable();
-} catch (FsException e) {
-session.close();
-throw e;
-}
-return session;
-}
+  public static AdminSession forChanges(List<HostPort> servers, String name) {
+    AdminSession session = new AdminSession(servers, name);
+    try {
+      session.metadata.requireWritable();
+    } catch (FsException e) {
+      session.close();
+      throw e;
+    }
+    return session;
+  }
 
-/** Sends queries and mutations, with retries across failovers. */
+  /** Sends queries and mutations, with retries across failovers. */
   public MetadataClient metadata() {
     return metadata;
   }

@@ -63,8 +63,8 @@ public final class MetaSession {
   private final AtomicInteger lockedFiles = new AtomicInteger();
   private volatile boolean leased;
 
-/** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
-final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
+  /** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
+  final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
 
   /** Completes when the session is lost and the rest of the client has taken note. */
   final CompletableFuture<Void> lossHandled = new CompletableFuture<>();
@@ -221,9 +221,9 @@ final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
         return new BlockId(block.getAsLong());
       }
       if (readOnly.getNow(false)) {
-throw new FsException(Errno.EROFS, "no block ids: this machine's key is read-only");
-}
-FsException reason = ended.get();
+        throw new FsException(Errno.EROFS, "no block ids: this machine's key is read-only");
+      }
+      FsException reason = ended.get();
       if (reason != null) {
         throw new FsException(reason.errno(), "session " + id + " ended", reason);
       }
@@ -363,11 +363,11 @@ FsException reason = ended.get();
                 grants.refilled(granted);
               } else {
                 grants.failed();
-}
-if (grants == blocks.ids()) {
-readOnly.complete(outcome != null && outcome.errno() == Errno.EROFS);
-}
-pipeline.wake();
+              }
+              if (grants == blocks.ids()) {
+                readOnly.complete(outcome != null && outcome.errno() == Errno.EROFS);
+              }
+              pipeline.wake();
             });
   }
 

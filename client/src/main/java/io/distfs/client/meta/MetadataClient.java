@@ -71,7 +71,7 @@ public final class MetadataClient implements AutoCloseable {
   private final Background background;
   private final ScheduledExecutorService timer;
   private volatile boolean closing;
-private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.completedFuture(false);
+  private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.completedFuture(false);
   private final SessionKeeper keeper;
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
@@ -168,19 +168,22 @@ private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.complet
     readOnly = keeper.session(end).readOnly;
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
-}
+  }
 
-/** Whether this client connected with a read-only key. Right after that, waits for a commit. */
-public boolean isReadOnly() {
-return readOnly.isDone() ? readOnly.join() : Waiting.on(readOnly, deadline.plus(GRACE), "first grant of block ids");
-}
+  /** Whether this client connected with a read-only key. Right after that, waits for a commit. */
+  public boolean isReadOnly() {
+    return readOnly.isDone()
+        ? readOnly.join()
+        : Waiting.on(readOnly, deadline.plus(GRACE), "first grant of block ids");
+  }
 
-/** EROFS if {@link #isReadOnly}: earlier and clearer than the servers' refusal. */
-public void requireWritable() {
-if (isReadOnly()) {
-throw new FsException(Errno.EROFS, "this machine's key is read-only; use a machine that may write");
-}
-}
+  /** EROFS if {@link #isReadOnly}: earlier and clearer than the servers' refusal. */
+  public void requireWritable() {
+    if (isReadOnly()) {
+      throw new FsException(
+          Errno.EROFS, "this machine's key is read-only; use a machine that may write");
+    }
+  }
 
   /** Null if there is none at once, which the listener is told if there is time to wait for it. */
   private @Nullable HostPort leaderSoon(Deadline silence, Consumer<String> onWait) {

@@ -19,7 +19,7 @@ public interface ClientProbe {
 
   boolean knowsLeader();
 
-boolean hasReadOnlyKey();
+  boolean hasReadOnlyKey();
 
   /** Whether the client holds nothing that the servers lack. */
   boolean isClean();

@@ -49,11 +49,11 @@ record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, Lon
   }
 
   @Override
-public boolean hasReadOnlyKey() {
-return metadata.isReadOnly();
-}
+  public boolean hasReadOnlyKey() {
+    return metadata.isReadOnly();
+  }
 
-@Override
+  @Override
   public boolean knowsLeader() {
     return metadata.leader() != null;
   }

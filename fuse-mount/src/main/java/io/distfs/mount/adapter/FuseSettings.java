@@ -25,7 +25,8 @@ public record FuseSettings(
     Duration attributeTimeout,
     Duration entryTimeout,
     boolean directIo,
-    boolean unshared, NodeIds nodes) {
+    boolean unshared,
+    NodeIds nodes) {
   /** The type of the filesystem is {@code fuse.} and this. */
   public static final String SUBTYPE = "distfs";
 

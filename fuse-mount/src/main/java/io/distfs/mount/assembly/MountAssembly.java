@@ -1,7 +1,5 @@
 package io.distfs.mount.assembly;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.trace.ClientProbe;
@@ -12,6 +10,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.AdapterKind;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.SecurityLabels;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
@@ -30,6 +29,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.HttpSettings;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.RpcMetrics;
 import java.io.IOException;
@@ -75,11 +75,11 @@ public final class MountAssembly {
       DistfsClient.Monitored client =
           connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
       if (client.probe().hasReadOnlyKey() && !settings.options().forFuse().contains("ro")) {
-LOG.info("this machine's key is read-only: mounting with -o ro");
-client.vfs().close(GIVE_UP_MAX); // it is set up to update atimes
-return start(settings.readOnly(), machine, onWait);
-}
-return withServers(settings, point, servers, client, null);
+        LOG.info("this machine's key is read-only: mounting with -o ro");
+        client.vfs().close(GIVE_UP_MAX); // it is set up to update atimes
+        return start(settings.readOnly(), machine, onWait);
+      }
+      return withServers(settings, point, servers, client, null);
     }
     EmbeddedServer server =
         EmbeddedServer.start(
@@ -174,7 +174,12 @@ return withServers(settings, point, servers, client, null);
       monitoring = monitoring(settings, client.probe(), server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
       InodeId root = Subdirectory.find(vfs, settings.config().get(MountKeys.SUBDIR));
-FuseAdapter fuse = open(fuseSettings(settings, servers, point, root), settings.config(), vfs, monitoring.calls());
+      FuseAdapter fuse =
+          open(
+              fuseSettings(settings, servers, point, root),
+              settings.config(),
+              vfs,
+              monitoring.calls());
       RunningMount mount =
           new RunningMount(
               point,
@@ -269,7 +274,8 @@ FuseAdapter fuse = open(fuseSettings(settings, servers, point, root), settings.c
         MountKeys.timeout(config, MountKeys.ATTRIBUTE_TIMEOUT),
         MountKeys.timeout(config, MountKeys.ENTRY_TIMEOUT),
         settings.options().directIo(),
-        config.get(MountKeys.UNSHARED), new NodeIds(root));
+        config.get(MountKeys.UNSHARED),
+        new NodeIds(root));
   }
 
   /** The kernel shows the mount before the first request is answered; callers want it to work. */

@@ -166,7 +166,7 @@ final class MountCommand implements Callable<Integer> {
     boolean wantsProcess = foreground || pidFile != null;
     return isPlain
         && !wantsProcess
-&& !settings.config().isGiven(MountKeys.SUBDIR)
+        && !settings.config().isGiven(MountKeys.SUBDIR)
         && MountPoint.isServedFrom(
             settings.mountPoint(), MountAssembly.names(settings.config().get(MountKeys.SERVERS)));
   }
@@ -179,13 +179,17 @@ final class MountCommand implements Callable<Integer> {
             .map(server -> server.replaceFirst(":" + HostPort.DEFAULT_PORT + "$", ""))
             .collect(Collectors.joining(","));
     String key = settings.config().get(MountKeys.KEY).map(file -> ",key=" + file).orElse("");
-    String subdir = settings.config().isGiven(MountKeys.SUBDIR) ? ",subdir=" + settings.config().get(MountKeys.SUBDIR).replace(" ", "\\040") : "";
-return ("%s is mounted. To mount it at boot, add to /etc/fstab:  %s %s fuse.distfs"
+    String subdir =
+        settings.config().isGiven(MountKeys.SUBDIR)
+            ? ",subdir=" + settings.config().get(MountKeys.SUBDIR).replace(" ", "\\040")
+            : "";
+    return ("%s is mounted. To mount it at boot, add to /etc/fstab:  %s %s fuse.distfs"
             + " _netdev,nofail%s 0 0")
         .formatted(
             settings.mountPoint(),
             hosts,
-            settings.mountPoint().toString().replace(" ", "\\040"), key + subdir);
+            settings.mountPoint().toString().replace(" ", "\\040"),
+            key + subdir);
   }
 
   private Path tokenPath(String file) {

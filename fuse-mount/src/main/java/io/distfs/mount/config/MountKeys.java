@@ -57,9 +57,14 @@ public final class MountKeys {
               + " ~/.config/distfs/key.p12.");
 
   /** The root of the mount. */
-public static final ConfigKey<String> SUBDIR = ConfigKey.of("subdir", ConfigType.TEXT, "/", "The directory of the filesystem to show as the root of the mount; not a security boundary.");
+  public static final ConfigKey<String> SUBDIR =
+      ConfigKey.of(
+          "subdir",
+          ConfigType.TEXT,
+          "/",
+          "The directory of the filesystem to show as the root of the mount; not a security boundary.");
 
-/** Which FUSE adapter. */
+  /** Which FUSE adapter. */
   public static final ConfigKey<AdapterKind> ADAPTER =
       ConfigKey.of(
           "adapter",
@@ -232,7 +237,9 @@ public static final ConfigKey<String> SUBDIR = ConfigKey.of("subdir", ConfigType
       ConfigSchema.of(
           SERVERS,
           SERVER_USER,
-          KEY, SUBDIR, ADAPTER,
+          KEY,
+          SUBDIR,
+          ADAPTER,
           THREADS,
           ATTRIBUTE_TIMEOUT,
           ENTRY_TIMEOUT,

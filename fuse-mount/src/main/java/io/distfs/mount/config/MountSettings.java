@@ -41,8 +41,9 @@ public record MountSettings(
     return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());
   }
 
-/** The same with {@code -o ro}. */
-public MountSettings readOnly() {
-return new MountSettings(mountPoint, config, options.readOnly(), source, embedded, pidFile, accessLog);
-}
+  /** The same with {@code -o ro}. */
+  public MountSettings readOnly() {
+    return new MountSettings(
+        mountPoint, config, options.readOnly(), source, embedded, pidFile, accessLog);
+  }
 }

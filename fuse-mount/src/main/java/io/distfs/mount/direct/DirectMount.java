@@ -47,7 +47,8 @@ public final class DirectMount implements FuseAdapter {
             });
     this.waits = new LockWaits(shortReplies, killed);
 
-    this.notifications = new Notifications(device, settings.nodes(), negotiation.has(Feature.HAS_EXPIRE_ONLY));
+    this.notifications =
+        new Notifications(device, settings.nodes(), negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
     this.mapped = new MappedIo(vfs, leased, killed);
     PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
@@ -71,7 +72,11 @@ public final class DirectMount implements FuseAdapter {
                 new RefusedCreates()));
     this.workers =
         new Workers(
-            device, settings.nodes(), exchange -> serve(exchange, dispatcher, calls), killed, settings.threads());
+            device,
+            settings.nodes(),
+            exchange -> serve(exchange, dispatcher, calls),
+            killed,
+            settings.threads());
   }
 
   private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {

@@ -1,6 +1,5 @@
 package io.distfs.mount.direct;
 
-import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
@@ -8,6 +7,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.MappedIo;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -60,7 +60,7 @@ final class Exchange {
   private static final long OUT_UNIQUE = at(OUT_HEADER, "unique");
 
   private final Device device;
-private final NodeIds nodes;
+  private final NodeIds nodes;
   private final MemorySegment state;
   private final Fields request;
   private final Fields answer;
@@ -75,7 +75,7 @@ private final NodeIds nodes;
 
   /** Memory lives as long as the arena. */
   Exchange(Device device, NodeIds nodes, Arena arena) {
-this.nodes = nodes;
+    this.nodes = nodes;
     this.device = device;
     this.state = LibC.state(arena);
     this.request = new Fields(arena.allocate(REQUEST_BYTES, PAGE_BYTES));
@@ -122,11 +122,11 @@ this.nodes = nodes;
   /** The inode the request is about. */
   InodeId node() {
     return nodes.inode(request.longAt(NODE));
-}
+  }
 
-NodeIds nodes() {
-return nodes;
-}
+  NodeIds nodes() {
+    return nodes;
+  }
 
   /**
    * Whether the kernel says who asks. With FUSE_ALLOW_IDMAP it does so only of who makes something,

@@ -92,7 +92,7 @@ final class NodeOperations {
     byte[] bytes = exchange.stringAt(0);
     if (FileName.isDots(bytes)) {
       boolean isSelf = bytes.length == 1 || parent.equals(exchange.nodes().root());
-replies.entry(exchange, isSelf ? byNumber(parent) : vfs.parentOf(parent));
+      replies.entry(exchange, isSelf ? byNumber(parent) : vfs.parentOf(parent));
       return;
     }
     FileName name = FileName.of(bytes);

@@ -1,6 +1,5 @@
 package io.distfs.mount.direct;
 
-import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_ENTRY_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_INODE_OUT;
@@ -13,6 +12,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
@@ -69,7 +69,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private static final long PRUNED = at(NOTIFY_PRUNE_OUT, "count");
 
   private final Device device;
-private final NodeIds nodes;
+  private final NodeIds nodes;
   private final boolean expires;
 
   private final ExecutorService threads = NotificationPool.create("fuse-notify");
@@ -81,7 +81,7 @@ private final NodeIds nodes;
    */
   Notifications(Device device, NodeIds nodes, boolean expires) {
     this.device = device;
-this.nodes = nodes;
+    this.nodes = nodes;
     this.expires = expires;
   }
 

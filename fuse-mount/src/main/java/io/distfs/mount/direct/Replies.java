@@ -1,6 +1,5 @@
 package io.distfs.mount.direct;
 
-import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.ATTR;
 import static io.distfs.mount.direct.KernelStructs.ATTR_OUT;
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
@@ -9,6 +8,7 @@ import static io.distfs.mount.direct.KernelStructs.OPEN_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.mount.adapter.Beliefs;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
@@ -76,7 +76,7 @@ final class Replies {
   private static final long KSTATFS_FRSIZE = at(KSTATFS, "frsize");
 
   private final Beliefs beliefs;
-private final NodeIds nodes;
+  private final NodeIds nodes;
   private final HeldLookups lookups;
 
   /**
@@ -85,7 +85,7 @@ private final NodeIds nodes;
    * @param beliefs how long it may answer by itself
    */
   Replies(Beliefs beliefs, HeldLookups lookups, NodeIds nodes) {
-this.nodes = nodes;
+    this.nodes = nodes;
     this.beliefs = beliefs;
     this.lookups = lookups;
   }

@@ -1,9 +1,9 @@
 package io.distfs.mount.direct;
 
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
@@ -35,7 +35,7 @@ final class Workers {
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final Device device;
-private final NodeIds nodes;
+  private final NodeIds nodes;
   private final Dispatch dispatch;
   private final KilledCallers killed;
   private final Leadership leadership = new Leadership(LEADERS);
@@ -54,7 +54,7 @@ private final NodeIds nodes;
 
   Workers(Device device, NodeIds nodes, Dispatch dispatch, KilledCallers killed, int threadCount) {
     this.device = device;
-this.nodes = nodes;
+    this.nodes = nodes;
     this.dispatch = dispatch;
     this.killed = killed;
     this.threadCount = threadCount;

@@ -69,7 +69,8 @@ public final class FuseMount implements FuseAdapter {
     fuse.fuse_session_add_chan(session, channel);
     loop =
         new SessionLoop(
-            new SessionLoop.Session(fuse, session, channel, settings.nodes(), List.of(arena, operations)),
+            new SessionLoop.Session(
+                fuse, session, channel, settings.nodes(), List.of(arena, operations)),
             locks,
             killed,
             calls,

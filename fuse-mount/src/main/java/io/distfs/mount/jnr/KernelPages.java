@@ -1,9 +1,9 @@
 package io.distfs.mount.jnr;
 
-import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 
 import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -19,12 +19,12 @@ final class KernelPages implements LockedPages.KernelCache {
 
   private final LibFuse fuse;
   private final long channel;
-private final NodeIds nodes;
+  private final NodeIds nodes;
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock();
   private boolean closed;
 
   KernelPages(LibFuse fuse, long channel, NodeIds nodes) {
-this.nodes = nodes;
+    this.nodes = nodes;
     this.fuse = fuse;
     this.channel = channel;
   }

@@ -1,7 +1,7 @@
 package io.distfs.mount.jnr;
 
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.NodeIds;
 
 /**
  * {@code struct fuse_in_header} and what is read of the bodies behind it ({@code linux/fuse.h}).
@@ -13,7 +13,7 @@ import io.distfs.mount.adapter.KilledCallers;
  */
 final class RequestHeader {
   private static final int LOOKUP = 1;
-private static final int RENAME = 12;
+  private static final int RENAME = 12;
   private static final int FLUSH = 25;
   private static final int INTERRUPT = 36;
   private static final long OPCODE = 4;
@@ -28,15 +28,17 @@ private static final int RENAME = 12;
     return Memory.getInt(request + OPCODE);
   }
 
-  /** Replaces the node IDs that can name the mount's root by inode numbers, for libfuse to pass on. */
-static void translateNodes(long request, NodeIds nodes) {
-Memory.putLong(request + NODE, nodes.inode(node(request)).value());
-if (opcode(request) == RENAME) { // its body begins with the new parent
-Memory.putLong(request + BODY, nodes.inode(Memory.getLong(request + BODY)).value());
-}
-}
+  /**
+   * Replaces the node IDs that can name the mount's root by inode numbers, for libfuse to pass on.
+   */
+  static void translateNodes(long request, NodeIds nodes) {
+    Memory.putLong(request + NODE, nodes.inode(node(request)).value());
+    if (opcode(request) == RENAME) { // its body begins with the new parent
+      Memory.putLong(request + BODY, nodes.inode(Memory.getLong(request + BODY)).value());
+    }
+  }
 
-static long node(long request) {
+  static long node(long request) {
     return Memory.getLong(request + NODE);
   }
 

@@ -1,9 +1,9 @@
 package io.distfs.mount.jnr;
 
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.shared.error.Errno;
@@ -176,7 +176,7 @@ final class SessionLoop {
       locks.interrupted(RequestHeader.interrupted(request));
     }
     RequestHeader.translateNodes(request, session.nodes());
-long unique = RequestHeader.unique(request);
+    long unique = RequestHeader.unique(request);
     CurrentRequest.begin(unique);
     calls.begin(
         RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));

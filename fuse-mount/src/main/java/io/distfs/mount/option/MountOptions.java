@@ -125,14 +125,14 @@ public record MountOptions(
   }
 
   /** The same with {@code ro}, also in place of the {@code rw} that mount(8) always passes. */
-public MountOptions readOnly() {
-List<String> options = new ArrayList<>(forFuse);
-options.removeAll(List.of("rw", "ro"));
-options.add("ro");
-return new MountOptions(options, settings, directIo, nonEmpty);
-}
+  public MountOptions readOnly() {
+    List<String> options = new ArrayList<>(forFuse);
+    options.removeAll(List.of("rw", "ro"));
+    options.add("ro");
+    return new MountOptions(options, settings, directIo, nonEmpty);
+  }
 
-/** Collects options one by one. Confined to one thread. */
+  /** Collects options one by one. Confined to one thread. */
   private static final class Reader {
     private final Set<String> keys;
     private final Set<String> forFuse = new LinkedHashSet<>();

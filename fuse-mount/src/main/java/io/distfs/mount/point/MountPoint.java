@@ -1,9 +1,9 @@
 package io.distfs.mount.point;
 
-import io.distfs.shared.libc.CachedStat;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.CachedStat;
 import io.distfs.shared.mount.MountTable;
 import io.distfs.shared.mount.MountTable.Mounted;
 import java.io.IOException;
@@ -83,7 +83,7 @@ public final class MountPoint {
               .filter(mounted -> mounted.options().startsWith("rw"))
               .isPresent()
           && DeadMount.answers(point)
-&& CachedStat.inodeNumber(point).orElse(InodeId.ROOT.value()) == InodeId.ROOT.value();
+          && CachedStat.inodeNumber(point).orElse(InodeId.ROOT.value()) == InodeId.ROOT.value();
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "the mount table cannot be read: " + reason(e), e);
     }

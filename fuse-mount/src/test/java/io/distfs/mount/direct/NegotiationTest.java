@@ -1,7 +1,5 @@
 package io.distfs.mount.direct;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.mount.adapter.NodeIds;
 import static io.distfs.mount.direct.KernelStructs.INIT_IN;
 import static io.distfs.mount.direct.KernelStructs.INIT_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
@@ -11,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -104,7 +104,16 @@ class NegotiationTest {
   private static Set<Feature> ruledOut(boolean unshared, String... options) {
     Duration second = Duration.ofSeconds(1);
     return Feature.ruledOutBy(
-        new FuseSettings("/m", "s", List.of(options), 1, second, second, false, unshared, new NodeIds(InodeId.ROOT)));
+        new FuseSettings(
+            "/m",
+            "s",
+            List.of(options),
+            1,
+            second,
+            second,
+            false,
+            unshared,
+            new NodeIds(InodeId.ROOT)));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.distfs.mount.direct;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.mount.adapter.NodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.mount.adapter.KilledCallers;
+import io.distfs.mount.adapter.NodeIds;
+import io.distfs.shared.id.InodeId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,8 @@ class WorkersTest {
   @Test
   void anEndWithoutAnUnmountIsAFailure() throws InterruptedException {
     try (KilledCallers killed = new KilledCallers((_, _) -> {})) {
-      Workers workers = new Workers(new Device(NO_DESCRIPTOR), new NodeIds(InodeId.ROOT), _ -> {}, killed, 2);
+      Workers workers =
+          new Workers(new Device(NO_DESCRIPTOR), new NodeIds(InodeId.ROOT), _ -> {}, killed, 2);
       workers.start();
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
       assertThat(workers.hasFailed()).isTrue();

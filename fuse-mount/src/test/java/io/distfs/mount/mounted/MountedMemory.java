@@ -1,13 +1,13 @@
 package io.distfs.mount.mounted;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.AdapterKind;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.jnr.FuseMount;
 import io.distfs.mount.memory.MemoryVfs;
+import io.distfs.shared.id.InodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,8 @@ final class MountedMemory implements AutoCloseable {
             timeout,
             timeout,
             false,
-            false, new NodeIds(InodeId.ROOT));
+            false,
+            new NodeIds(InodeId.ROOT));
     mount =
         switch (adapter) {
           case DIRECT -> DirectMount.open(settings, vfs);

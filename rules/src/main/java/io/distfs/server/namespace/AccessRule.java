@@ -82,8 +82,17 @@ final class AccessRule {
   private static Result enroll(Transition transition, AccessChange.Enroll wish) {
     if (new AccessReader(transition.transaction()).key(wish.key()) == null) {
       use(transition, wish.token(), wish.secretSha256(), Token.Role.MOUNT);
-boolean readOnly = token(transition, wish.token()).token().role() == Token.Role.READ_ONLY_MOUNT;
-return add(transition, new KnownKey(nextNumber(transition), wish.key(), new KeyHolder.Mount(readOnly), null, wish.machine(), transition.now()));
+      boolean readOnly =
+          token(transition, wish.token()).token().role() == Token.Role.READ_ONLY_MOUNT;
+      return add(
+          transition,
+          new KnownKey(
+              nextNumber(transition),
+              wish.key(),
+              new KeyHolder.Mount(readOnly),
+              null,
+              wish.machine(),
+              transition.now()));
     }
     return addMount(transition, wish.key(), wish.machine(), null);
   }

@@ -21,7 +21,7 @@ final class KeyCodec {
   private static final int SERVER = 1;
   private static final int MOUNT = 2;
   private static final int SPONSORED_MOUNT = 3;
-private static final int READ_ONLY_MOUNT = 4;
+  private static final int READ_ONLY_MOUNT = 4;
 
   private KeyCodec() {}
 
@@ -35,7 +35,7 @@ private static final int READ_ONLY_MOUNT = 4;
         out.bytes(ByteString.of(address.host())).u16(address.port());
       }
       case KeyHolder.Mount mount when mount.readOnly() -> out.u8(READ_ONLY_MOUNT);
-case KeyHolder.Mount _ -> {
+      case KeyHolder.Mount _ -> {
         ServerId sponsor = known.sponsor();
         if (sponsor == null) {
           out.u8(MOUNT);
@@ -71,7 +71,7 @@ case KeyHolder.Mount _ -> {
       case REMOVED -> null;
       case SERVER -> new KeyHolder.Server(new ServerId(in.u16()));
       case MOUNT, SPONSORED_MOUNT -> new KeyHolder.Mount();
-case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
+      case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
       default -> throw new CorruptStateException("key of an unknown kind of holder: " + kind);
     };
   }

@@ -50,7 +50,7 @@ final class Rules {
       case Mutation.RelocateData wish -> ContentRule.relocate(transition, wish);
       case Mutation.PunchHole wish -> ContentRule.punch(transition, wish);
       case Mutation.OpenSession wish -> Sessions.open(transition, wish, null);
-case Mutation.OpenBoundSession wish -> Sessions.open(transition, wish.open(), wish.key());
+      case Mutation.OpenBoundSession wish -> Sessions.open(transition, wish.open(), wish.key());
       case Mutation.CloseSession _ -> Sessions.close(transition, command.session());
       case Mutation.ExpireSession wish -> Sessions.close(transition, wish.expired());
       case Mutation.GrantInodes wish -> GrantRule.grantInodes(transition, wish);
@@ -63,7 +63,7 @@ case Mutation.OpenBoundSession wish -> Sessions.open(transition, wish.open(), wi
       case Mutation.Delegation wish -> DelegationRule.change(transition, wish.change());
       case Mutation.NoRoom _ -> throw new Refusal(Errno.ENOSPC);
       case Mutation.NotYet _ -> throw new Refusal(Errno.EAGAIN);
-case Mutation.ReadOnly _ -> throw new Refusal(Errno.EROFS);
+      case Mutation.ReadOnly _ -> throw new Refusal(Errno.EROFS);
       case Mutation.RaiseLevel wish -> LevelRule.raise(transition, wish);
       case Mutation.Trash wish -> TrashRule.change(transition, wish.change());
       case Mutation.Heal wish -> HealingRule.change(transition, wish.change());

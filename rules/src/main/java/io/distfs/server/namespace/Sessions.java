@@ -1,8 +1,8 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.key.KeyId;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;

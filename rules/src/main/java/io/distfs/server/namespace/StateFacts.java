@@ -146,11 +146,11 @@ public final class StateFacts {
   }
 
   /** Whether this ID has been given to a session, which may have ended since. */
-public boolean wasOpened(SessionId session) {
-return session.value() < records.counters().nextSession;
-}
+  public boolean wasOpened(SessionId session) {
+    return session.value() < records.counters().nextSession;
+  }
 
-/** The stale sessions, each with the time at which it was marked. */
+  /** The stale sessions, each with the time at which it was marked. */
   public Map<SessionId, Timestamp> staleSessions() {
     Map<SessionId, Timestamp> stale = new LinkedHashMap<>();
     for (SessionState state : Sessions.all(records.reader())) {

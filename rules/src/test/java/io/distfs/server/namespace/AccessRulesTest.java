@@ -1,8 +1,5 @@
 package io.distfs.server.namespace;
 
-import java.util.HexFormat;
-import io.distfs.shared.key.KeyHolder;
-import io.distfs.shared.id.SessionId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.cluster.HostPort;
@@ -10,6 +7,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
@@ -19,6 +18,7 @@ import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -197,43 +197,55 @@ class AccessRulesTest {
         .isEqualTo(Errno.EOPNOTSUPP);
   }
 
+  private Outcome system(Mutation mutation) {
+    return namespace.apply(++index, now, List.of(Command.system(mutation))).getFirst();
+  }
 
-private Outcome system(Mutation mutation) {
-return namespace.apply(++index, now, List.of(Command.system(mutation))).getFirst();
-}
+  @Test
+  void readOnlyKeyNeedsItsLevelAndNoTokenWidensIt() {
+    ByteString secret = key(9).sha256();
+    var readOnly = new AccessChange.MakeToken(secret, Token.Role.READ_ONLY_MOUNT, 60, 5);
+    assertThat(change(readOnly).errno()).isEqualTo(Errno.EOPNOTSUPP);
+    system(new Mutation.RaiseLevel(Level.READ_ONLY_KEYS));
 
-@Test
-void readOnlyKeyNeedsItsLevelAndNoTokenWidensIt() {
-ByteString secret = key(9).sha256();
-var readOnly = new AccessChange.MakeToken(secret, Token.Role.READ_ONLY_MOUNT, 60, 5);
-assertThat(change(readOnly).errno()).isEqualTo(Errno.EOPNOTSUPP);
-system(new Mutation.RaiseLevel(Level.READ_ONLY_KEYS));
+    number(new AccessChange.Enroll(number(readOnly), secret, key(1), "x"));
+    int full = number(new AccessChange.MakeToken(secret, Token.Role.MOUNT, 60, 5));
+    number(new AccessChange.Enroll(full, secret, key(1), "x"));
+    number(new AccessChange.SponsorMount(key(1), "x", TWO));
 
-number(new AccessChange.Enroll(number(readOnly), secret, key(1), "x"));
-int full = number(new AccessChange.MakeToken(secret, Token.Role.MOUNT, 60, 5));
-number(new AccessChange.Enroll(full, secret, key(1), "x"));
-number(new AccessChange.SponsorMount(key(1), "x", TWO));
+    assertThat(access.keys())
+        .extracting(KnownKey::holder)
+        .containsExactly(new KeyHolder.Mount(true));
+    assertThat(store.get(Table.META, Keys.key(key(1)))).startsWith(1, 0, 0, 0, 1, 4);
+  }
 
-assertThat(access.keys()).extracting(KnownKey::holder).containsExactly(new KeyHolder.Mount(true));
-assertThat(store.get(Table.META, Keys.key(key(1)))).startsWith(1, 0, 0, 0, 1, 4);
-}
+  @Test
+  void sessionKeepsTheKeyThatOpenedIt() {
+    system(new Mutation.RaiseLevel(Level.READ_ONLY_KEYS));
+    var open = new Mutation.OpenSession(new UUID(1, 2), ByteString.of("c"));
+    system(new Mutation.OpenBoundSession(open, key(1)));
+    system(new Mutation.OpenBoundSession(open, key(2)));
 
-@Test
-void sessionKeepsTheKeyThatOpenedIt() {
-system(new Mutation.RaiseLevel(Level.READ_ONLY_KEYS));
-var open = new Mutation.OpenSession(new UUID(1, 2), ByteString.of("c"));
-system(new Mutation.OpenBoundSession(open, key(1)));
-system(new Mutation.OpenBoundSession(open, key(2)));
+    assertThat(new StateFacts(store).sessions())
+        .extracting(SessionIdentity::key)
+        .containsExactly(key(1));
+  }
 
-assertThat(new StateFacts(store).sessions()).extracting(SessionIdentity::key).containsExactly(key(1));
-}
-
-@Test
-void boundSessionKeepsItsFormat() {
-KeyId key = new KeyId(ByteString.of("k".repeat(KeyId.BYTES)));
-var identity = new SessionIdentity(new SessionId(1), new UUID(1, 2), new Timestamp(3, 4), ByteString.of("c"), key);
-byte[] golden = HexFormat.of().parseHex("0200000020" + "6b".repeat(KeyId.BYTES) + "00000000000000010000000000000002" + "000000000000000300000004" + "63");
-assertThat(identity.encode()).isEqualTo(golden);
-assertThat(SessionIdentity.decode(identity.session(), golden)).isEqualTo(identity);
-}
+  @Test
+  void boundSessionKeepsItsFormat() {
+    KeyId key = new KeyId(ByteString.of("k".repeat(KeyId.BYTES)));
+    var identity =
+        new SessionIdentity(
+            new SessionId(1), new UUID(1, 2), new Timestamp(3, 4), ByteString.of("c"), key);
+    byte[] golden =
+        HexFormat.of()
+            .parseHex(
+                "0200000020"
+                    + "6b".repeat(KeyId.BYTES)
+                    + "00000000000000010000000000000002"
+                    + "000000000000000300000004"
+                    + "63");
+    assertThat(identity.encode()).isEqualTo(golden);
+    assertThat(SessionIdentity.decode(identity.session(), golden)).isEqualTo(identity);
+  }
 }

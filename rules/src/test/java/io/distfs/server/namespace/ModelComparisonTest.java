@@ -64,7 +64,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.TakeLeases.class);
       kinds.remove(Mutation.MarkStale.class);
       kinds.remove(Mutation.Delegation.class);
-kinds.removeAll(List.of(Mutation.OpenBoundSession.class, Mutation.ReadOnly.class));
+      kinds.removeAll(List.of(Mutation.OpenBoundSession.class, Mutation.ReadOnly.class));
       kinds.remove(Mutation.CountUsage.class);
       kinds.remove(Mutation.Together.class);
       kinds.removeAll( // see SnapshotModelTest

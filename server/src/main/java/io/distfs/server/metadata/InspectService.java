@@ -42,7 +42,7 @@ public final class InspectService {
   private final MetadataService.Parts parts;
   private final LockService locks;
   private final SessionWatch watch;
-private final SessionOwners owners;
+  private final SessionOwners owners;
   private final Leases leases;
   private final DelegationRecalls delegations;
   private final ReadGate gate;
@@ -54,7 +54,7 @@ private final SessionOwners owners;
     this.locks = locks;
     this.delegations = metadata.leases().delegations();
     this.watch = metadata.watch();
-this.owners = metadata.owners();
+    this.owners = metadata.owners();
     this.leases = metadata.leases().leases();
     this.gate =
         new ReadGate(parts.raft(), parts.state()::snapshot, parts.readers(), parts.nanoClock());
@@ -133,7 +133,7 @@ this.owners = metadata.owners();
   public void report(Request request, Responder responder) {
     request.payload().close();
     MountReport report = InspectCodec.decodeReport(request.header());
-owners.require(request, report.session());
+    owners.require(request, report.session());
     if (!parts.raft().isLeader()) {
       responder.redirect(parts.raft().leader());
       return;

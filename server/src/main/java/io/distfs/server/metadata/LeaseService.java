@@ -102,7 +102,7 @@ public final class LeaseService {
   private void keepAlive(Request request, Responder responder) {
     request.payload().close();
     LeasedKeepAlive sign = LeaseCodec.decodeKeepAlive(request.header());
-metadata.owners().require(request, sign.session());
+    metadata.owners().require(request, sign.session());
     if (isServed(responder)) {
       metadata.keepAlives().enter((snapshot, to) -> keep(sign, snapshot, to), responder);
     }
@@ -163,8 +163,8 @@ metadata.owners().require(request, sign.session());
   private void query(Request request, Responder responder) {
     request.payload().close();
     LeasedQuery query = LeaseCodec.decodeQuery(request.header());
-metadata.owners().require(request, query.session());
-ReadOnlyGuard.check(request, query.query());
+    metadata.owners().require(request, query.session());
+    ReadOnlyGuard.check(request, query.query());
     if (!isServed(responder)) {
       return;
     }
@@ -202,7 +202,7 @@ ReadOnlyGuard.check(request, query.query());
   private void awaitRecall(Request request, Responder responder) {
     request.payload().close();
     AwaitRecall wish = RecallCodec.decodeAwait(request.header());
-metadata.owners().require(request, wish.session());
+    metadata.owners().require(request, wish.session());
     if (isServed(responder)) {
       desk.line().listen(wish.session(), responder, nanoClock.getAsLong());
       desk.lookSoon();
@@ -213,7 +213,7 @@ metadata.owners().require(request, wish.session());
   private void recalled(Request request, Responder responder) {
     request.payload().close();
     Recalled recalled = RecallCodec.decodeDone(request.header());
-metadata.owners().require(request, recalled.session());
+    metadata.owners().require(request, recalled.session());
     if (isServed(responder)) {
       Boolean wasAwaited =
           desk.leases()
@@ -234,7 +234,7 @@ metadata.owners().require(request, recalled.session());
   private void awaitLease(Request request, Responder responder) {
     request.payload().close();
     AwaitLease wish = RecallCodec.decodeWish(request.header());
-metadata.owners().require(request, wish.session());
+    metadata.owners().require(request, wish.session());
     if (wish.wanted().equals(DelegationRecalls.PENDING)) {
       responder.afterWhile(
           DELEGATION_POLL_NANOS, () -> responder.reply(ByteBuffer.allocate(0), Payload.empty()));

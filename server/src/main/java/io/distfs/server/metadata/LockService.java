@@ -51,7 +51,7 @@ public final class LockService {
   private final RaftEngine raft;
   private final MetadataState state;
   private final SessionWatch watch;
-private final SessionOwners owners;
+  private final SessionOwners owners;
   private final DelegationRecalls delegations;
   private final Executor readers;
   private final LongSupplier nanoClock;
@@ -77,7 +77,7 @@ private final SessionOwners owners;
     this.raft = parts.raft();
     this.state = parts.state();
     this.watch = metadata.watch();
-this.owners = metadata.owners();
+    this.owners = metadata.owners();
     this.delegations = metadata.leases().delegations();
     this.readers = parts.readers();
     this.nanoClock = parts.nanoClock();
@@ -100,8 +100,8 @@ this.owners = metadata.owners();
   public void await(Request request, Responder responder) {
     request.payload().close();
     AwaitLock wish = LockCodec.decodeAwait(request.header());
-owners.require(request, wish.session());
-ReadOnlyGuard.check(request, wish);
+    owners.require(request, wish.session());
+    ReadOnlyGuard.check(request, wish);
     if (wish.lock().mode() == FileLock.Mode.UNLOCK || wish.number() < 1) {
       throw new FsException(Errno.EINVAL, "nothing to wait for: " + wish);
     }
@@ -130,7 +130,7 @@ ReadOnlyGuard.check(request, wish);
   public void withdraw(Request request, Responder responder) {
     request.payload().close();
     WithdrawLock wish = LockCodec.decodeWithdraw(request.header());
-owners.require(request, wish.session());
+    owners.require(request, wish.session());
     List<Told<Responder>> told = new ArrayList<>();
     lock.lock();
     try {

@@ -1,6 +1,5 @@
 package io.distfs.server.metadata;
 
-import io.distfs.shared.key.KeyId;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
@@ -17,6 +16,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.FeatureLevel;
@@ -56,7 +56,7 @@ public final class MetadataService {
   private final ReadGate keepAlives;
   private final LeaseDesk leases;
   private final SessionWatch watch;
-private final SessionOwners owners;
+  private final SessionOwners owners;
   private final SessionExpiry expiry;
   private final CollectionPace collectionPace;
   private final ReportBoard board;
@@ -91,7 +91,7 @@ private final SessionOwners owners;
     this.keepAlives =
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
     this.watch = new SessionWatch();
-this.owners = new SessionOwners(parts);
+    this.owners = new SessionOwners(parts);
     this.leases = new LeaseDesk(parts, batcher, watch);
     this.expiry =
         new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher, leases));
@@ -137,10 +137,10 @@ this.owners = new SessionOwners(parts);
   }
 
   SessionOwners owners() {
-return owners;
-}
+    return owners;
+  }
 
-SessionWatch watch() {
+  SessionWatch watch() {
     return watch;
   }
 
@@ -174,7 +174,7 @@ SessionWatch watch() {
       Command command = CommandCodec.decode(request.header());
       MutationGuard.requireFromClient(command);
       owners.require(request, command);
-Mutation logged = asLogged(command, request);
+      Mutation logged = asLogged(command, request);
       MutationGuard.requireLevel(logged, state.level());
       if (!logged.equals(command.mutation())) {
         bytes = CommandCodec.encode(with(command, logged));
@@ -201,14 +201,17 @@ Mutation logged = asLogged(command, request);
    * Refused before the log, it would leave a gap that its session's next ones cannot pass.
    */
   private Mutation asLogged(Command command, Request request) {
-Mutation mutation = request.isReadOnly() ? ReadOnlyGuard.asLogged(command.mutation()) : command.mutation();
-KeyId key = request.key();
+    Mutation mutation =
+        request.isReadOnly() ? ReadOnlyGuard.asLogged(command.mutation()) : command.mutation();
+    KeyId key = request.key();
     if (room.isScarce() && Footprint.of(mutation).cost().grows()) {
       return new Mutation.NoRoom();
     }
     return switch (mutation) {
       case Mutation.Allocate allocate -> withSpare(allocate);
-case Mutation.OpenSession open when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS -> new Mutation.OpenBoundSession(open, key);
+      case Mutation.OpenSession open
+          when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS ->
+          new Mutation.OpenBoundSession(open, key);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
       // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
       case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
@@ -245,7 +248,9 @@ case Mutation.OpenSession open when key != null && state.level() >= FeatureLevel
   }
 
   private static Command with(Command command, Mutation mutation) {
-    return mutation instanceof Mutation.OpenBoundSession ? Command.system(mutation) : new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
+    return mutation instanceof Mutation.OpenBoundSession
+        ? Command.system(mutation)
+        : new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
   }
 
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
@@ -254,7 +259,7 @@ case Mutation.OpenSession open when key != null && state.level() >= FeatureLevel
     Query query;
     try {
       query = QueryCodec.decode(request.header());
-ReadOnlyGuard.check(request, query);
+      ReadOnlyGuard.check(request, query);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
       return;
@@ -403,7 +408,7 @@ ReadOnlyGuard.check(request, query);
     SessionId session;
     try {
       session = KeepAliveCodec.decode(request.header()).session();
-owners.require(request, session);
+      owners.require(request, session);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
       return;

@@ -1,89 +1,91 @@
 package io.distfs.server.metadata;
 
-import io.distfs.shared.message.Command;
-import java.util.concurrent.ConcurrentHashMap;
-import io.distfs.shared.message.DelegationChange;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.key.KeyId;
-import java.util.Map;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.server.namespace.MetaStore;
-import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.NotLeaderException;
-import org.jspecify.annotations.Nullable;
-import io.distfs.server.raft.RaftEngine;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.id.SessionId;
 import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.raft.RaftEngine;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.Request;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Lets only the key that opened a session use it. A session that was opened without a key, on the
  * leader's machine or below the feature level, is open to every key that may write: its mount needs
  * one after a failover. Local connections have no key and all rights. Thread-safe.
  */
 final class SessionOwners {
-/** Twice the number of sessions that can exist. */
-private static final int CACHED_MAX = 8192;
+  /** Twice the number of sessions that can exist. */
+  private static final int CACHED_MAX = 8192;
 
-private final RaftEngine raft;
-private final MetadataState state;
+  private final RaftEngine raft;
+  private final MetadataState state;
 
-/** An identity never changes, and an ID is never reused. */
-private final Map<SessionId, SessionIdentity> cached = new ConcurrentHashMap<>();
+  /** An identity never changes, and an ID is never reused. */
+  private final Map<SessionId, SessionIdentity> cached = new ConcurrentHashMap<>();
 
-SessionOwners(MetadataService.Parts parts) {
-this.raft = parts.raft();
-this.state = parts.state();
-}
+  SessionOwners(MetadataService.Parts parts) {
+    this.raft = parts.raft();
+    this.state = parts.state();
+  }
 
-/** Checks every session that a command acts for. */
-void require(Request request, Command command) {
-require(request, command.session());
-if (command.mutation() instanceof Mutation.Delegation(DelegationChange.Surrender surrender)) {
-require(request, surrender.session());
-}
-}
+  /** Checks every session that a command acts for. */
+  void require(Request request, Command command) {
+    require(request, command.session());
+    if (command.mutation() instanceof Mutation.Delegation(DelegationChange.Surrender surrender)) {
+      require(request, surrender.session());
+    }
+  }
 
-/**
- * Checks a request. One for a session that has ended passes, and gets its handler's response.
- *
- * @throws FsException ESTALE, on which a client opens a session of its own
- */
-void require(Request request, SessionId session) {
-KeyId key = request.key();
-if (key == null || session.equals(SessionId.SYSTEM)) {
-return;
-}
-if (!raft.isLeader()) {
-throw new NotLeaderException(raft.leader());
-}
-SessionIdentity identity = identity(session, request.kind());
-if (identity != null && (identity.key() == null ? request.isReadOnly() : !key.equals(identity.key()))) {
-throw new FsException(Errno.ESTALE, "session " + session + " was not opened with this key");
-}
-}
+  /**
+   * Checks a request. One for a session that has ended passes, and gets its handler's response.
+   *
+   * @throws FsException ESTALE, on which a client opens a session of its own
+   */
+  void require(Request request, SessionId session) {
+    KeyId key = request.key();
+    if (key == null || session.equals(SessionId.SYSTEM)) {
+      return;
+    }
+    if (!raft.isLeader()) {
+      throw new NotLeaderException(raft.leader());
+    }
+    SessionIdentity identity = identity(session, request.kind());
+    if (identity != null
+        && (identity.key() == null ? request.isReadOnly() : !key.equals(identity.key()))) {
+      throw new FsException(Errno.ESTALE, "session " + session + " was not opened with this key");
+    }
+  }
 
-private @Nullable SessionIdentity identity(SessionId session, MessageKind kind) {
-SessionIdentity identity = cached.get(session);
-if (identity != null) {
-return identity;
-}
-try (MetaStore.Snapshot snapshot = state.snapshot()) {
-StateFacts facts = new StateFacts(snapshot);
-// Another key's opening may be in flight, or this leader may be deposed. The read barrier of
-// a keep-alive tells whether the session exists.
-if (!facts.wasOpened(session) && kind != MessageKind.KEEP_ALIVE) {
-throw new FsException(Errno.EAGAIN, "session " + session + " is not open yet; try again");
-}
-identity = facts.session(session);
-}
-if (identity != null) {
-if (cached.size() >= CACHED_MAX) {
-cached.clear();
-}
-cached.put(session, identity);
-}
-return identity;
-}
+  private @Nullable SessionIdentity identity(SessionId session, MessageKind kind) {
+    SessionIdentity identity = cached.get(session);
+    if (identity != null) {
+      return identity;
+    }
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      StateFacts facts = new StateFacts(snapshot);
+      // Another key's opening may be in flight, or this leader may be deposed. The read barrier of
+      // a keep-alive tells whether the session exists.
+      if (!facts.wasOpened(session) && kind != MessageKind.KEEP_ALIVE) {
+        throw new FsException(Errno.EAGAIN, "session " + session + " is not open yet; try again");
+      }
+      identity = facts.session(session);
+    }
+    if (identity != null) {
+      if (cached.size() >= CACHED_MAX) {
+        cached.clear();
+      }
+      cached.put(session, identity);
+    }
+    return identity;
+  }
 }

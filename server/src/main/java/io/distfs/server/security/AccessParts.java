@@ -1,7 +1,5 @@
 package io.distfs.server.security;
 
-import io.distfs.shared.message.Footprint;
-import io.distfs.shared.message.MutationKind;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.namespace.Level;
@@ -13,8 +11,10 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.EnrolReply;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
@@ -49,10 +49,11 @@ public record AccessParts(
    */
   CompletableFuture<Outcome> propose(AccessChange change) {
     Mutation mutation = new Mutation.Access(change);
-MutationKind kind = Footprint.of(mutation).kind();
-if (state.level() < kind.level()) {
+    MutationKind kind = Footprint.of(mutation).kind();
+    if (state.level() < kind.level()) {
       throw new FsException(
-          Errno.EOPNOTSUPP, kind.label() + " need a higher feature level: run 'distfs upgrade --now'");
+          Errno.EOPNOTSUPP,
+          kind.label() + " need a higher feature level: run 'distfs upgrade --now'");
     }
     return commands.propose(mutation);
   }

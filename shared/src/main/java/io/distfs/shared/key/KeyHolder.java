@@ -8,15 +8,15 @@ public sealed interface KeyHolder {
   record Server(ServerId id) implements KeyHolder {}
 
   /** A machine that mounts: it reads all files and, unless read-only, changes them, as root. */
-record Mount(boolean readOnly) implements KeyHolder {
-/** With the right to write. */
-public Mount() {
-this(false);
-}
-}
+  record Mount(boolean readOnly) implements KeyHolder {
+    /** With the right to write. */
+    public Mount() {
+      this(false);
+    }
+  }
 
-/** Whether the servers refuse every change from it. */
-default boolean readOnly() {
-return false;
-}
+  /** Whether the servers refuse every change from it. */
+  default boolean readOnly() {
+    return false;
+  }
 }

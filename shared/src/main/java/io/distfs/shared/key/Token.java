@@ -25,7 +25,7 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
   public static final int SERVERS_MAX = 3;
 
   public Token {
-role = role.shown();
+    role = role.shown();
     servers = List.copyOf(servers);
     if (secret.length() != SECRET_BYTES || servers.size() > SERVERS_MAX) {
       throw new IllegalArgumentException(
@@ -40,8 +40,8 @@ role = role.shown();
     /** It is one of the servers. */
     SERVER(2, "server"),
 
-/** It mounts, and changes nothing. Only the cluster knows: the token itself says MOUNT. */
-READ_ONLY_MOUNT(3, "read-only mount");
+    /** It mounts, and changes nothing. Only the cluster knows: the token itself says MOUNT. */
+    READ_ONLY_MOUNT(3, "read-only mount");
 
     private final int number;
     private final String word;
@@ -52,11 +52,11 @@ READ_ONLY_MOUNT(3, "read-only mount");
     }
 
     /** The role in the token's text, which clients of every version can read. */
-public Role shown() {
-return this == READ_ONLY_MOUNT ? MOUNT : this;
-}
+    public Role shown() {
+      return this == READ_ONLY_MOUNT ? MOUNT : this;
+    }
 
-/** The number in formats. */
+    /** The number in formats. */
     public int number() {
       return number;
     }

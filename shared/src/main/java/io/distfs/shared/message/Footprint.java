@@ -1,11 +1,11 @@
 package io.distfs.shared.message;
 
-import io.distfs.shared.key.Token;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.key.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -166,7 +166,7 @@ public record Footprint(
       case Mutation.SetLock _ -> noInodes(MutationKind.LOCK);
       case Mutation.Delegation delegation -> noInodes(kindOf(delegation.change()));
       case Mutation.OpenSession _ -> noInodes(MutationKind.OPEN_SESSION);
-case Mutation.OpenBoundSession _ -> noInodes(MutationKind.BIND_SESSION);
+      case Mutation.OpenBoundSession _ -> noInodes(MutationKind.BIND_SESSION);
       case Mutation.CloseSession _,
           Mutation.GrantInodes _,
           Mutation.GrantBlocks _,
@@ -174,7 +174,7 @@ case Mutation.OpenBoundSession _ -> noInodes(MutationKind.BIND_SESSION);
           noInodes(MutationKind.UPDATE_SESSION);
       case Mutation.ReportHeld _ -> noInodes(MutationKind.REPORT_HELD);
       case Mutation.NoRoom _, Mutation.NotYet _ -> noInodes(MutationKind.REFUSAL);
-case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);
+      case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);
       case Mutation.ExpireSession _,
           Mutation.CollectOrphans _,
           Mutation.ReclaimDone _,
@@ -240,8 +240,9 @@ case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);
 
   private static MutationKind kindOf(AccessChange change) {
     return switch (change) {
-      case AccessChange.MakeToken make when make.role() == Token.Role.READ_ONLY_MOUNT -> MutationKind.READ_ONLY_TOKEN;
-case AccessChange.MakeToken _,
+      case AccessChange.MakeToken make when make.role() == Token.Role.READ_ONLY_MOUNT ->
+          MutationKind.READ_ONLY_TOKEN;
+      case AccessChange.MakeToken _,
           AccessChange.RevokeToken _,
           AccessChange.Enroll _,
           AccessChange.AddServer _,

@@ -1,6 +1,5 @@
 package io.distfs.shared.message;
 
-import io.distfs.shared.key.KeyId;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.BlockInfo;
@@ -17,6 +16,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.Collections;
@@ -329,8 +329,8 @@ public sealed interface Mutation {
    */
   record OpenSession(UUID nonce, ByteString client) implements Mutation {}
 
-/** In the log in place of an opening that came with a key: no other key may use the session. */
-record OpenBoundSession(OpenSession open, KeyId key) implements Mutation {}
+  /** In the log in place of an opening that came with a key: no other key may use the session. */
+  record OpenBoundSession(OpenSession open, KeyId key) implements Mutation {}
 
   /** Ends the session that sends it: its grants close, what it held open is let go. None. */
   record CloseSession() implements Mutation {}
@@ -403,8 +403,8 @@ record OpenBoundSession(OpenSession open, KeyId key) implements Mutation {}
    */
   record NotYet() implements Mutation {}
 
-/** As {@link NoRoom}, in place of a change that was sent with a read-only key: EROFS. */
-record ReadOnly() implements Mutation {}
+  /** As {@link NoRoom}, in place of a change that was sent with a read-only key: EROFS. */
+  record ReadOnly() implements Mutation {}
 
   /**
    * From the next entry on the log is applied by the rules of this level. The leader's to send,

@@ -1,16 +1,16 @@
 package io.distfs.shared.mount;
 
-import io.distfs.shared.libc.CachedStat;
-import io.distfs.shared.id.InodeId;
-import java.util.OptionalLong;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.libc.CachedStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -78,18 +78,19 @@ public record LocalMount(String device, String source, int owner, InodeId base, 
       }
     }
     return top != null && MountTable.isOurs(top.group("type")) ? top : null;
-}
+  }
 
-/** The mount table shows the root of a bind mount, but not that of {@code -o subdir}. */
-private static LocalMount locate(Path path, Matcher top) {
-Path point = Path.of(field(top, "point"));
-OptionalLong base = CachedStat.inodeNumber(point);
-Path inside = Path.of(base.isPresent() ? "/" : field(top, "root")).resolve(point.relativize(path));
+  /** The mount table shows the root of a bind mount, but not that of {@code -o subdir}. */
+  private static LocalMount locate(Path path, Matcher top) {
+    Path point = Path.of(field(top, "point"));
+    OptionalLong base = CachedStat.inodeNumber(point);
+    Path inside =
+        Path.of(base.isPresent() ? "/" : field(top, "root")).resolve(point.relativize(path));
     return new LocalMount(
         top.group("device"),
         field(top, "source"),
         Integer.parseUnsignedInt(top.group("owner")),
-new InodeId(base.orElse(InodeId.ROOT.value())),
+        new InodeId(base.orElse(InodeId.ROOT.value())),
         inside);
   }
 

@@ -35,11 +35,11 @@ public record Request(
   }
 
   /** Whether the sender's key is read-only. */
-public boolean isReadOnly() {
-return holder != null && holder.readOnly();
-}
+  public boolean isReadOnly() {
+    return holder != null && holder.readOnly();
+  }
 
-/**
+  /**
    * For what a server says of itself.
    *
    * @throws FsException EACCES if it comes from another machine without that server's key

@@ -137,19 +137,20 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
       responder.fail(Errno.EOPNOTSUPP, "message kind " + frame.kind() + " is not served here");
       return;
     }
-    Request request = new Request(
+    Request request =
+        new Request(
             kind,
             frame.header(),
             payload,
             remote == null ? null : remote.key(),
             remote == null ? null : remote.holder(),
             peer != null && peer.identity().role() == Identity.Role.SERVER);
-if (request.isReadOnly() && !ReadOnlyRequests.permits(kind)) {
-payload.close();
-responder.fail(Errno.EROFS, kind + " is refused: this machine's key is read-only");
-return;
-}
-handle(handler, request, responder);
+    if (request.isReadOnly() && !ReadOnlyRequests.permits(kind)) {
+      payload.close();
+      responder.fail(Errno.EROFS, kind + " is refused: this machine's key is read-only");
+      return;
+    }
+    handle(handler, request, responder);
   }
 
   static void handle(RequestHandler handler, Request request, Responder responder) {

@@ -32,7 +32,7 @@ public final class AdminCodec {
   private static final int REMOVED = 0;
   private static final int SERVER = 1;
   private static final int MOUNT = 2;
-private static final int READ_ONLY_MOUNT = 3;
+  private static final int READ_ONLY_MOUNT = 3;
 
   /** Number, role, end, uses. */
   private static final int TOKEN_BYTES = 4 + 1 + 12 + 4;
@@ -228,7 +228,7 @@ private static final int READ_ONLY_MOUNT = 3;
           case REMOVED -> null;
           case SERVER -> new KeyHolder.Server(IdCodec.readServer(reader));
           case MOUNT -> new KeyHolder.Mount();
-case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
+          case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
           default -> throw reader.unknown("holder of a key", kind);
         };
     HostPort address = kind == SERVER ? MemberCodec.readAddress(reader) : null;

@@ -30,8 +30,8 @@ public final class MutationCodec {
   private static final int SET_LOCK = 40;
   private static final int UNLOCK_OWNER = 41;
   private static final int DELEGATION = 42;
-private static final int OPEN_BOUND_SESSION = 48;
-private static final int READ_ONLY = 49;
+  private static final int OPEN_BOUND_SESSION = 48;
+  private static final int READ_ONLY = 49;
   private static final int RENAME_WITH_WHITEOUT = 20;
   private static final int MAKE_UNNAMED = 21;
   private static final int DROP_PRIVILEGES = 22;
@@ -114,7 +114,7 @@ private static final int READ_ONLY = 49;
       case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ -> {}
       case Mutation.NoteReads note -> InodeMutationCodec.write(writer, note);
       case Mutation.NoRoom _, Mutation.NotYet _, Mutation.ReadOnly _ -> {}
-case Mutation.OpenBoundSession bound -> SessionMutationCodec.write(writer, bound);
+      case Mutation.OpenBoundSession bound -> SessionMutationCodec.write(writer, bound);
       case Mutation.RaiseLevel raise -> writer.u8(raise.level());
       case Mutation.Trash trash -> TrashCodec.write(writer, trash.change());
       case Mutation.Heal heal -> HealingCodec.write(writer, heal.change());
@@ -188,8 +188,8 @@ case Mutation.OpenBoundSession bound -> SessionMutationCodec.write(writer, bound
       case PURGE_SNAPSHOTS -> new Mutation.PurgeSnapshots();
       case INDEX_LINKS -> new Mutation.IndexLinks();
       case NOT_YET -> new Mutation.NotYet();
-case READ_ONLY -> new Mutation.ReadOnly();
-case OPEN_BOUND_SESSION -> SessionMutationCodec.readOpenBoundSession(reader);
+      case READ_ONLY -> new Mutation.ReadOnly();
+      case OPEN_BOUND_SESSION -> SessionMutationCodec.readOpenBoundSession(reader);
       case GRANT_INODES_CLOSING -> SessionMutationCodec.readGrantInodes(reader, true);
       case MERGE_BLOCKS -> DataMutationCodec.readMerges(reader);
       case CHANGE_SETTINGS -> SettingsCodec.readChange(reader);
@@ -256,8 +256,8 @@ case OPEN_BOUND_SESSION -> SessionMutationCodec.readOpenBoundSession(reader);
       case Mutation.NoteReads _ -> NOTE_READS;
       case Mutation.NoRoom _ -> NO_ROOM;
       case Mutation.NotYet _ -> NOT_YET;
-case Mutation.ReadOnly _ -> READ_ONLY;
-case Mutation.OpenBoundSession _ -> OPEN_BOUND_SESSION;
+      case Mutation.ReadOnly _ -> READ_ONLY;
+      case Mutation.OpenBoundSession _ -> OPEN_BOUND_SESSION;
       case Mutation.RaiseLevel _ -> RAISE_LEVEL;
       case Mutation.Trash _ -> TRASH;
       case Mutation.Heal _ -> HEAL;

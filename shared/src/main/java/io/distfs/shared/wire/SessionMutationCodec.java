@@ -19,15 +19,15 @@ final class SessionMutationCodec {
   }
 
   static void write(WireWriter writer, Mutation.OpenBoundSession bound) {
-write(writer, bound.open());
-AccessCodec.write(writer, bound.key());
-}
+    write(writer, bound.open());
+    AccessCodec.write(writer, bound.key());
+  }
 
-static Mutation.OpenBoundSession readOpenBoundSession(WireReader reader) {
-return new Mutation.OpenBoundSession(readOpenSession(reader), AccessCodec.readKey(reader));
-}
+  static Mutation.OpenBoundSession readOpenBoundSession(WireReader reader) {
+    return new Mutation.OpenBoundSession(readOpenSession(reader), AccessCodec.readKey(reader));
+  }
 
-static void write(WireWriter writer, Mutation.GrantInodes grant) {
+  static void write(WireWriter writer, Mutation.GrantInodes grant) {
     writer.u31("grant", grant.count(), Mutation.GRANT_MAX);
   }
 

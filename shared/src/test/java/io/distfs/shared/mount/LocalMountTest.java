@@ -1,9 +1,9 @@
 package io.distfs.shared.mount;
 
-import io.distfs.shared.id.InodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.shared.id.InodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

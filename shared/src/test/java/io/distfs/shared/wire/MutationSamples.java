@@ -1,6 +1,5 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.key.KeyId;
 import static io.distfs.shared.wire.Values.BLOCK;
 import static io.distfs.shared.wire.Values.DIRECTORY_ID;
 import static io.distfs.shared.wire.Values.EXTENT;
@@ -29,6 +28,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.BlockMerge;
@@ -164,8 +164,12 @@ final class MutationSamples {
     all.put("purge-snapshots", new Mutation.PurgeSnapshots());
     all.put("index-links", new Mutation.IndexLinks());
     all.put("not-yet", new Mutation.NotYet());
-all.put("read-only", new Mutation.ReadOnly());
-all.put("open-bound-session", new Mutation.OpenBoundSession(new Mutation.OpenSession(new UUID(0, 0), ByteString.of("c")), new KeyId(ByteString.of("k".repeat(KeyId.BYTES)))));
+    all.put("read-only", new Mutation.ReadOnly());
+    all.put(
+        "open-bound-session",
+        new Mutation.OpenBoundSession(
+            new Mutation.OpenSession(new UUID(0, 0), ByteString.of("c")),
+            new KeyId(ByteString.of("k".repeat(KeyId.BYTES)))));
     HealingSamples.changes().forEach((name, change) -> all.put(name, new Mutation.Heal(change)));
     all.put(
         "change-settings",

@@ -1,7 +1,5 @@
 package io.distfs.integration.fuzz;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.mount.adapter.NodeIds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.access.AccessTimePolicy;
@@ -14,9 +12,11 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.integration.syscall.Names;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.id.InodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +98,8 @@ class MutantsIT {
             KERNEL_CACHE,
             KERNEL_CACHE,
             false,
-            false, new NodeIds(InodeId.ROOT));
+            false,
+            new NodeIds(InodeId.ROOT));
     try (FuseAdapter mount = DirectMount.open(settings, vfs);
         Unmounting _ = () -> unmount(mount, point)) {
       return OwnThread.run(() -> secondsUntilFound(name, limit));
