@@ -13,6 +13,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.ServerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,6 +55,9 @@ final class LeaderFinder {
   private volatile @Nullable ClusterMap map;
   private volatile @Nullable HostPort lastLost;
   private volatile String lastFailure = "not asked yet";
+
+  /** As a leader last listed them. Votes may have moved since, so this only decides how long calls wait. */
+  private volatile List<ServerId> nonVoters = List.of();
 
   /** What a server said that is of another cluster now, made of this one: none will lead again. */
   private volatile @Nullable String successor;
@@ -247,7 +251,11 @@ final class LeaderFinder {
 
   private boolean isMajority(Set<ServerId> answered) {
     ClusterMap known = map;
-    return known != null && 2 * answered.size() > known.servers().size();
+    if (known == null) {
+      return false;
+    }
+    List<ServerId> voters = known.servers().stream().map(ServerInfo::id).filter(id -> !nonVoters.contains(id)).toList();
+    return 2 * voters.stream().filter(answered::contains).count() > voters.size();
   }
 
   private void heard(@Nullable ClusterState state, @Nullable Throwable thrown, Round round) {
@@ -267,6 +275,7 @@ final class LeaderFinder {
       lastFailure = "server " + state.answering() + " knows no leader";
     } else if (leads.equals(state.answering())) {
       lastLost = null;
+ nonVoters = state.local().servers().stream().filter(each -> !each.voter()).map(ServerStatus::server).toList();
       round.found().complete(Optional.ofNullable(address(leads)));
     } else {
       round.named().add(leads);

@@ -10,14 +10,22 @@ import io.distfs.client.fake.HoldsNothing;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.ServerStatus;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client that starts while servers are absent, or have no leader yet. */
 class ConnectTest {
@@ -145,6 +153,35 @@ class ConnectTest {
     goesOnAfter(Duration.ofSeconds(29), connected);
     failsAfter(
         Duration.ofSeconds(1), connected, "servers responded, but no leader was found: none of");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2 3 4 5, true", "5 6 7 8 9, false"})
+  void onlyVotersCountTowardsAnElection(String running, boolean canElect) {
+    List<ServerStatus> roles = IntStream.rangeClosed(1, 9).mapToObj(id -> new ServerStatus(new ServerId(id), ServerStatus.State.UP, id <= 7)).toList();
+    ClusterState.Local ofLeader = new ClusterState.Local(FeatureLevel.LEARNERS, null, "", null, List.of(), List.of(), List.of(), roles);
+    FakeCluster nine =
+        new FakeCluster(9) {
+          @Override
+          public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
+            return super.cluster(to, deadline)
+                .thenApply(
+                    state -> {
+                      if (state.leader() == null && !running.contains(state.answering().toString())) {
+                        throw new FsException(Errno.ESTALE, "recovered");
+                      }
+                      return state.answering().equals(state.leader())
+                          ? new ClusterState(state.map(), state.answering(), state.leader(), List.of(), ofLeader)
+                          : state;
+                    });
+          }
+        };
+    LeaderFinder finder = new LeaderFinder(nine, nine.addresses(), new Outage(clock, DEADLINE));
+    finder.refresh();
+    nine.elect();
+    finder.lost(Objects.requireNonNull(finder.known()));
+    finder.refresh();
+    assertThat(finder.isHopeful()).isEqualTo(canElect);
   }
 
   @Test
