@@ -11,6 +11,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.json.JsonFile;
+import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,9 @@ public final class Formatter {
    * @throws FsException EINVAL
    */
   public static ClusterMap newCluster(List<HostPort> addresses, int replicas, Instant now) {
+    if (addresses.size() > MemberChange.SERVERS_WITH_LEARNERS_MAX) {
+      throw new FsException(Errno.EINVAL, "%d servers: a cluster has at most %d".formatted(addresses.size(), MemberChange.SERVERS_WITH_LEARNERS_MAX));
+    }
     int wanted = replicas == 0 ? Math.min(REPLICAS_DEFAULT, addresses.size()) : replicas;
     if (wanted < 1 || wanted > Math.min(BlockInfo.REPLICAS_MAX, addresses.size())) {
       throw new FsException(

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,13 @@ class FormatTest {
     assertThatThrownBy(() -> DataFolder.open(folder.resolve("a")))
         .isInstanceOf(FsException.class)
         .hasMessageContaining("another cluster");
+  }
+
+  @Test
+  void moreThanThirtyTwoServersAreRefused() {
+    List<HostPort> many = IntStream.range(0, 33).mapToObj(i -> new HostPort("127.0.0.1", 7401 + i)).toList();
+    assertThat(Formatter.newCluster(many.subList(0, 32), 0, Instant.EPOCH).servers()).hasSize(32);
+    assertThatThrownBy(() -> Formatter.newCluster(many, 0, Instant.EPOCH)).hasMessageContaining("33 servers: a cluster has at most 32");
   }
 
   @Test
