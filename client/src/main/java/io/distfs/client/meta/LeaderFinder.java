@@ -56,7 +56,10 @@ final class LeaderFinder {
   private volatile @Nullable HostPort lastLost;
   private volatile String lastFailure = "not asked yet";
 
-  /** As a leader last listed them. Votes may have moved since, so this only decides how long calls wait. */
+  /**
+   * As a leader last listed them. Votes may have moved since, so this only decides how long calls
+   * wait.
+   */
   private volatile List<ServerId> nonVoters = List.of();
 
   /** What a server said that is of another cluster now, made of this one: none will lead again. */
@@ -254,7 +257,8 @@ final class LeaderFinder {
     if (known == null) {
       return false;
     }
-    List<ServerId> voters = known.servers().stream().map(ServerInfo::id).filter(id -> !nonVoters.contains(id)).toList();
+    List<ServerId> voters =
+        known.servers().stream().map(ServerInfo::id).filter(id -> !nonVoters.contains(id)).toList();
     return 2 * voters.stream().filter(answered::contains).count() > voters.size();
   }
 
@@ -275,7 +279,11 @@ final class LeaderFinder {
       lastFailure = "server " + state.answering() + " knows no leader";
     } else if (leads.equals(state.answering())) {
       lastLost = null;
- nonVoters = state.local().servers().stream().filter(each -> !each.voter()).map(ServerStatus::server).toList();
+      nonVoters =
+          state.local().servers().stream()
+              .filter(each -> !each.voter())
+              .map(ServerStatus::server)
+              .toList();
       round.found().complete(Optional.ofNullable(address(leads)));
     } else {
       round.named().add(leads);

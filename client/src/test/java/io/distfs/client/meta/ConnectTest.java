@@ -158,8 +158,13 @@ class ConnectTest {
   @ParameterizedTest
   @CsvSource({"2 3 4 5, true", "5 6 7 8 9, false"})
   void onlyVotersCountTowardsAnElection(String running, boolean canElect) {
-    List<ServerStatus> roles = IntStream.rangeClosed(1, 9).mapToObj(id -> new ServerStatus(new ServerId(id), ServerStatus.State.UP, id <= 7)).toList();
-    ClusterState.Local ofLeader = new ClusterState.Local(FeatureLevel.LEARNERS, null, "", null, List.of(), List.of(), List.of(), roles);
+    List<ServerStatus> roles =
+        IntStream.rangeClosed(1, 9)
+            .mapToObj(id -> new ServerStatus(new ServerId(id), ServerStatus.State.UP, id <= 7))
+            .toList();
+    ClusterState.Local ofLeader =
+        new ClusterState.Local(
+            FeatureLevel.LEARNERS, null, "", null, List.of(), List.of(), List.of(), roles);
     FakeCluster nine =
         new FakeCluster(9) {
           @Override
@@ -167,11 +172,13 @@ class ConnectTest {
             return super.cluster(to, deadline)
                 .thenApply(
                     state -> {
-                      if (state.leader() == null && !running.contains(state.answering().toString())) {
+                      if (state.leader() == null
+                          && !running.contains(state.answering().toString())) {
                         throw new FsException(Errno.ESTALE, "recovered");
                       }
                       return state.answering().equals(state.leader())
-                          ? new ClusterState(state.map(), state.answering(), state.leader(), List.of(), ofLeader)
+                          ? new ClusterState(
+                              state.map(), state.answering(), state.leader(), List.of(), ofLeader)
                           : state;
                     });
           }

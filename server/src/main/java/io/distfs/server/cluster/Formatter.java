@@ -40,7 +40,10 @@ public final class Formatter {
    */
   public static ClusterMap newCluster(List<HostPort> addresses, int replicas, Instant now) {
     if (addresses.size() > MemberChange.SERVERS_WITH_LEARNERS_MAX) {
-      throw new FsException(Errno.EINVAL, "%d servers: a cluster has at most %d".formatted(addresses.size(), MemberChange.SERVERS_WITH_LEARNERS_MAX));
+      throw new FsException(
+          Errno.EINVAL,
+          "%d servers: a cluster has at most %d"
+              .formatted(addresses.size(), MemberChange.SERVERS_WITH_LEARNERS_MAX));
     }
     int wanted = replicas == 0 ? Math.min(REPLICAS_DEFAULT, addresses.size()) : replicas;
     if (wanted < 1 || wanted > Math.min(BlockInfo.REPLICAS_MAX, addresses.size())) {

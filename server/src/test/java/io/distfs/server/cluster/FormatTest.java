@@ -111,9 +111,11 @@ class FormatTest {
 
   @Test
   void moreThanThirtyTwoServersAreRefused() {
-    List<HostPort> many = IntStream.range(0, 33).mapToObj(i -> new HostPort("127.0.0.1", 7401 + i)).toList();
+    List<HostPort> many =
+        IntStream.range(0, 33).mapToObj(i -> new HostPort("127.0.0.1", 7401 + i)).toList();
     assertThat(Formatter.newCluster(many.subList(0, 32), 0, Instant.EPOCH).servers()).hasSize(32);
-    assertThatThrownBy(() -> Formatter.newCluster(many, 0, Instant.EPOCH)).hasMessageContaining("33 servers: a cluster has at most 32");
+    assertThatThrownBy(() -> Formatter.newCluster(many, 0, Instant.EPOCH))
+        .hasMessageContaining("33 servers: a cluster has at most 32");
   }
 
   @Test
