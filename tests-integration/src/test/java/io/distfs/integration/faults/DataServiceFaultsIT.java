@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots, quotas and the trash with a killed leader, a paused mount and an older mount. */
+/** Snapshots, quotas and the trash with lost servers, a paused mount and an older mount. */
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DataServiceFaultsIT {
@@ -92,8 +92,12 @@ final class DataServiceFaultsIT {
 
   /** The leader, once the cluster can do without it. */
   private ServerProcess dispensableLeader() {
-    sh("distfs status --wait --servers " + cluster.addresses());
+    awaitHealthy();
     return cluster.leader();
+  }
+
+  private void awaitHealthy() {
+    sh("distfs status --wait --servers " + cluster.addresses());
   }
 
   @Test
@@ -211,6 +215,35 @@ final class DataServiceFaultsIT {
     assertThat(sh("! chown 54321 $one/both/b")).contains(OVER_QUOTA);
     assertThat(sh("! mv $one/.trash/*/both/a $one/both")).contains(OVER_QUOTA);
     sh("cmp noise $one/.trash/*/both/a; rm $one/.trash/*/both/a; chown 54321 $one/both/b");
+  }
+
+  @Test
+  void encodedBlocksThatOnlyASnapshotHoldsOutliveEveryDisk() {
+    sh(
+        """
+        mkdir $one/packed; distfs set $one/packed compression=zstd dedup=on trash=off
+        seq 500000 | tee $one/packed/a >$one/packed/b
+        distfs snapshot create $one/packed s; rm $one/packed/{a,b}; sync $one
+        """);
+    eventually("cd $one; distfs stat --json | grep 'dedupSavedBytes. : [1-9]'");
+    for (ServerProcess server : cluster.servers()) {
+      awaitHealthy();
+      server.kill();
+      sh(
+          """
+          cp '%1$s/cluster.json' .; rm -r '%1$s'
+          distfs-server format --config '%2$s' --cluster cluster.json --id %3$d
+          """
+              .formatted(server.data(), server.config(), cluster.servers().indexOf(server) + 1));
+      server.start();
+      awaitReplacement(server);
+    }
+    sh("for name in a b; do seq 500000 | cmp - $other/packed/.snapshots/s/$name; done");
+  }
+
+  /** Until then, status may still count the dead server as alive. */
+  private void awaitReplacement(ServerProcess server) {
+    eventually("grep 'is replaced by this one' '%s'".formatted(server.log()));
   }
 
   @Test

@@ -109,6 +109,10 @@ final class SnapshotToolsIT {
             "M was-dir",
             "M was-file/",
             "+ was-file/sub/");
+    assertThat(bash("distfs snapshot diff --json work good $(ls work/.snapshots | grep before)"))
+        .startsWith("{\"changes\": [")
+        .contains("{\"change\": \"+\", \"path\": \"line\\nbreak\"},")
+        .endsWith("}\n]}\n");
   }
 
   @Test
