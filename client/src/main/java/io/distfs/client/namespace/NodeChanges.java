@@ -217,10 +217,34 @@ public final class NodeChanges {
   public void rename(Mutation.Rename rename) {
     flushBefore(rename);
     claims.taking(rename.parent(), rename.name());
+    refreshDirectories(rename);
     Effect _ =
         (rename.flags() & Mutation.Rename.WHITEOUT) == 0
             ? mutator.change(rename)
             : mutator.create(inode -> withWhiteout(rename, inode), _ -> {});
+  }
+
+  /**
+   * A synchronous rename brings the leases of its directories but not their attributes. Without
+   * those the next rename could not be predicted either, and so on.
+   */
+  private void refreshDirectories(Mutation.Rename rename) {
+    Attributes moved = resolver.cache().target(rename.parent(), rename.name());
+    if (moved != null
+        && behind.isOn()
+        && (rename.flags() & ~Mutation.Rename.NO_REPLACE) == 0
+        && behind.leases().mayTakeName(moved.inode())
+        && behind.leases().mayChange(rename.parent())
+        && behind.leases().mayChange(rename.newParent())) {
+      try {
+        Attributes _ = resolver.getAttributes(rename.parent());
+        Attributes _ = resolver.getAttributes(rename.newParent());
+      } catch (FsException e) {
+        if (e.errno() != Errno.ESTALE) { // the rename reports a removed directory itself
+          throw e;
+        }
+      }
+    }
   }
 
   private static Mutation withWhiteout(Mutation.Rename rename, InodeId whiteout) {

@@ -205,6 +205,18 @@ class ClaimsTest {
   }
 
   @Test
+  void renamesOfLeasedFilesAreWrittenBehindAfterASynchronousOne() {
+    oldFiles().forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
+
+    for (String name : client.names(InodeId.ROOT)) {
+      TestClient.assertErrno(Errno.ENOENT, () -> client.lookup("r" + name));
+      vfs.rename(InodeId.ROOT, FileName.of(name), InodeId.ROOT, FileName.of("r" + name), 0, WHO);
+    }
+
+    assertThat(waitedFor).filteredOn(Mutation.Rename.class::isInstance).hasSize(1);
+  }
+
+  @Test
   void claimsThatBringNoLeaseAreNotRepeated() {
     List<InodeId> files = oldFiles();
     cluster.letsWrite = false;
