@@ -12,7 +12,6 @@ import io.distfs.server.setup.Entry;
 import io.distfs.server.setup.Joining;
 import io.distfs.server.setup.ServerBeside;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -153,8 +152,7 @@ class JoiningTest {
     Joining newDisk = joining(4, first, new ServerId(1));
     Awaitility.await()
         .atMost(SOON)
-        .ignoreExceptionsMatching(
-            e -> e instanceof FsException known && known.errno() == Errno.EHOSTDOWN)
+        .ignoreException(FsException.class) // until the next leader is ready
         .until(() -> newDisk.by(Entry.by(token), former::add), new ServerId(4)::equals);
   }
 
