@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How much a writer may leave dirty. The clock stands still, so that no age limit interferes. */
@@ -75,7 +76,9 @@ class WriteThrottleTest {
     assertWriterBlocksAfter(12);
   }
 
+  /** A pause of this JVM during the probe looks like a dead link, so it needs a quiet machine. */
   @Test
+  @Tag("full")
   void stalledUploadKeepsTheInitialWindowWhileTheLeaderResponds() {
     cluster.link.connectedRemotely();
     drop(BlockPiece.class);
