@@ -36,6 +36,15 @@ public interface BlockStorage {
   /** Verifies a replica on the device; null if it is intact. ENOENT if it is not here. */
   @Nullable FsException damageOnDisk(BlockInfo row);
 
+  /** As {@link #damageOnDisk}, but reports the damage and throws it (EIO). */
+  default void verifyOnDisk(BlockInfo row) {
+    FsException damage = damageOnDisk(row);
+    if (damage != null) {
+      reportDamage(row.block());
+      throw damage;
+    }
+  }
+
   /** Stores a block durably in place of the replica that is here, if any. */
   void replace(BlockInfo row, ByteBuffer data);
 

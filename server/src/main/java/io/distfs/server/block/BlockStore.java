@@ -279,23 +279,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     read(block, 0, describe(block).length()).close();
   }
 
-  /**
-   * Checks slot, checksums and data against a row of the block table, bypassing the page cache.
-   *
-   * @throws FsException ENOENT when the block is not here; EIO when it is damaged, which is
-   *     reported
-   */
-  public void verifyOnDisk(BlockInfo row) {
-    FsException damage = damageOnDisk(row);
-    if (damage != null) {
-      reportDamage(row.block());
-      throw damage;
-    }
-  }
-
-  /**
-   * As {@link #verifyOnDisk}, but returns the damage without reporting it; null if there is none.
-   */
+  /** Checks slot, checksums and data against a row of the block table, bypassing the page cache. */
   @Override
   public @Nullable FsException damageOnDisk(BlockInfo row) {
     requireOpen();

@@ -173,15 +173,6 @@ public final class DiskArray implements BlockStorage {
         .orElse(null);
   }
 
-  /** See {@link BlockStore#verifyOnDisk}. */
-  public void verifyOnDisk(BlockInfo row) {
-    FsException damage = damageOnDisk(row);
-    if (damage != null) {
-      reportDamage(row.block());
-      throw damage;
-    }
-  }
-
   /** Where a new block goes. Does not block. EEXIST if it is here, or being written. */
   public DiskChoice choose(BlockId block) {
     List<OpenDisk> open = open();

@@ -105,6 +105,7 @@ class DisksTest {
   void allDisksFillUpBeforeEnospcAndPagesListEveryBlockOnce() throws IOException {
     disks.configure(one, two);
     assertThat(disks.array.disks().status()).hasSize(2);
+    disks.tickUntil(() -> disks.array.disks().open().stream().noneMatch(OpenDisk::isStalled));
     disks.write(1, 100);
     assertThat(disks.blocksOn(one)).isBetween(15L, 85L);
 
@@ -234,12 +235,14 @@ class DisksTest {
   @Test
   void hungDiskReleasesItsCallersAndDoesNotCountUntilItResponds() throws IOException {
     fillFirst(5);
-    disks.hanging.put(one, new CompletableFuture<>());
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    disks.hanging.put(one, gate);
     CompletableFuture<Boolean> deletion =
         CompletableFuture.supplyAsync(() -> disks.array.delete(new BlockId(5)));
-    disks.tickUntil(() -> disks.array.holders(FIRST).getFirst().isStalled());
+    disks.tickUntil(() -> gate.getNumberOfDependents() > 0);
     LongStream.range(0, Disk.HUNG_TICKS).forEach(_ -> disks.array.disks().tick());
     disks.awaitState(one, "failing");
+    disks.awaitState(two, "ok"); // the burst of ticks may have caught its probe in flight
     assertThat(deletion.join()).isTrue();
 
     assertThat(disks.array.contains(FIRST)).isFalse();

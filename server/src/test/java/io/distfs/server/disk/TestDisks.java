@@ -132,7 +132,7 @@ final class TestDisks implements AutoCloseable {
     await()
         .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(50))
+        .pollInterval(Disks.TICK)
         .pollInSameThread()
         .until(
             () -> {
