@@ -140,7 +140,7 @@ class PrefetchTest {
   @Test
   void writeElsewhereOutdatesAPrefetchedMap() {
     InodeId file = prefetchedFile().inode();
-    other.takeLeases(_ -> {});
+    takeLeases(other);
     Vfs.OpenFile open = other.vfs.open(file, 2, WHO);
     other.write(open, 0, new byte[SMALL]);
     other.vfs.sync(open, false);
@@ -167,7 +167,7 @@ class PrefetchTest {
     for (int i = 0; i < 3000; i++) {
       assertThat(mount.vfs.isKnownAbsent(ROOT, FileName.of("f" + i))).isFalse();
     }
-    other.takeLeases(_ -> {});
+    takeLeases(other);
     other.vfs.release(other.create("foreign"));
     assertThat(mount.lookup("foreign").nlink()).isOne();
   }
@@ -182,10 +182,14 @@ class PrefetchTest {
     return files.get(2);
   }
 
+  private static void takeLeases(TestClient client) {
+    client.takeLeases(_ -> {});
+    await().until(() -> client.vfs.believedNanos(client.vfs.getAttributes(ROOT)) > 0);
+  }
+
   private void begin() {
     cluster.letsWrite = true;
-    mount.takeLeases(_ -> {});
-    await().until(() -> mount.vfs.believedNanos(mount.vfs.getAttributes(ROOT)) > 0);
+    takeLeases(mount);
     cluster.faults =
         message -> {
           if (message instanceof Query query && !(query instanceof Query.OrphansAfter)) {
