@@ -91,6 +91,7 @@ final class DistfsVfs implements Vfs {
     this.refusedOpens = new RefusedOpens(resolver, files, clock);
     this.opener =
         new FileOpener(
+            metadata,
             files,
             locks,
             changes,

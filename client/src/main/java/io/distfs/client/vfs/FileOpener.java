@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.NodeChanges;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens regular files, made or found. Thread-safe; blocks its callers. */
 final class FileOpener {
+  private final MetadataClient metadata;
   private final Files files;
   private final Locks locks;
   private final NodeChanges changes;
@@ -30,11 +32,13 @@ final class FileOpener {
    * @param believed attributes on which an open may rely, or null
    */
   FileOpener(
+      MetadataClient metadata,
       Files files,
       Locks locks,
       NodeChanges changes,
       RefusedOpens refusedOpens,
       Function<InodeId, @Nullable Attributes> believed) {
+    this.metadata = metadata;
     this.files = files;
     this.locks = locks;
     this.changes = changes;
@@ -95,9 +99,12 @@ final class FileOpener {
   }
 
   /** Writes are buffered, so the server's refusal would come too late. */
-  private static void requirePermitted(InodeId inode, int openFlags) {
-    if (SnapshotIds.isVirtual(inode)
-        && OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
+  private void requirePermitted(InodeId inode, int openFlags) {
+    if (!OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
+      return;
+    }
+    metadata.requireWritable();
+    if (SnapshotIds.isVirtual(inode)) {
       throw new FsException(Errno.EROFS, "inode " + inode + " is in a snapshot");
     }
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.client.DistfsFilesystem;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.ClientSettings;
+import io.distfs.client.vfs.DistfsClient;
+import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -51,6 +53,7 @@ import java.util.UUID;
 /** A program of {@link LimitedMountsIT}, on the host with the read-only key. */
 public final class ReadOnlyClient {
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final int O_RDWR = 2;
   private static final FileLock SHARED =
       new FileLock(FileLock.Kind.RECORD, FileLock.Mode.SHARED, 0, 9, 1, 1);
   private static final FileLock EXCLUSIVE =
@@ -73,6 +76,7 @@ public final class ReadOnlyClient {
   public static void main(String[] arguments) {
     HostPort server = HostPort.parse(arguments[0]);
     InodeId file = useLibrary(arguments[0]);
+    openForWritingIsRefused(server, file);
     try (NettyRpcClient readOnly = connect(server, Machine.usualKey());
         NettyRpcClient writable = connect(server, Path.of(arguments[1]))) {
       ReadOnlyClient reader = new ReadOnlyClient(server, readOnly);
@@ -86,8 +90,20 @@ public final class ReadOnlyClient {
     }
   }
 
+  private static void openForWritingIsRefused(HostPort server, InodeId file) {
+    ClientSettings settings = ClientSettings.defaults(List.of(server), "reader");
+    try (Vfs vfs =
+        DistfsClient.connect(settings.withMachine(machine(server, Machine.usualKey())))) {
+      refused(Errno.EROFS, () -> vfs.open(file, O_RDWR, Credentials.ROOT));
+    }
+  }
+
+  private static Machine machine(HostPort server, Path key) {
+    return new Machine(key, List.of(server), ClientSettings.SERVER_USER_DEFAULT);
+  }
+
   private static NettyRpcClient connect(HostPort server, Path key) {
-    Machine machine = new Machine(key, List.of(server), ClientSettings.SERVER_USER_DEFAULT);
+    Machine machine = machine(server, key);
     return new NettyRpcClient(Identity.client(), ServerTrust.own(), machine::tls);
   }
 
