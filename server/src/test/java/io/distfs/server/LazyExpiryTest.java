@@ -19,10 +19,12 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
@@ -170,7 +172,6 @@ class LazyExpiryTest {
     format(Level.LEASES);
     start(Level.LEASES, TIMEOUT);
     Holder holder = locker("locked");
-    assertThat(delegate(holder)).as("nor are locks delegated").isEqualTo(Errno.EAGAIN);
     LeasingClient other = mount();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
@@ -197,6 +198,28 @@ class LazyExpiryTest {
               old.await(reply.inTheWay());
               return false;
             });
+  }
+
+  @Test
+  void delegationIsDeclinedBeforeItsFeatureLevel() {
+    format(Level.DATA_SERVICES);
+    start(Level.DATA_SERVICES, ServerSettings.SESSION_DEFAULT);
+    assertThat(delegate(locker("locked"))).isEqualTo(Errno.EAGAIN);
+  }
+
+  /** A client that is told to wait retries under a new number, which would leave a gap. */
+  @Test
+  void commandThatIsOutOfOrderIsNotToldToWaitForALease() {
+    format(Level.HIGHEST);
+    start(Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
+    Mutation change = chmod(writer("leased").file());
+    LeasingClient other = mount();
+    Command lost = other.plain().next(change);
+
+    LeasedOutcome reply = other.mutate(change);
+
+    assertThat(reply.outcome().result()).isEqualTo(new Result.OutOfOrder(lost.sequence()));
+    assertThat(reply.inTheWay()).isEmpty();
   }
 
   private static Errno delegate(Holder holder) {
