@@ -77,6 +77,8 @@
         <configuration>
           <jvm>${distfs.root}/scripts/test-jvm/bin/java</jvm>
           <environmentVariables>
+            <!-- Failsafe would derive it from the wrapper. -->
+            <JAVA_HOME>${java.home}</JAVA_HOME>
             <DISTFS_JAVA_OPTS>${distfs.launcherOptions}</DISTFS_JAVA_OPTS>
           </environmentVariables>
           <systemPropertyVariables>
@@ -165,7 +167,9 @@
                 <configuration>
                   <groups>full</groups>
                   <excludedGroups>none</excludedGroups>
-                  <environmentVariables combine.self="override" />
+                  <environmentVariables combine.self="override">
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                  </environmentVariables>
                   <forkCount>2</forkCount>
                   <runOrder>reversealphabetical</runOrder>
                   <reportsDirectory>${project.build.directory}/long-failsafe-reports</reportsDirectory>
