@@ -58,7 +58,7 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
       CommittedBlock built =
           store.write(
               order.block(),
-              encoded.length(),
+              data.remaining(),
               hint,
               writer -> {
                 writer.write(0, data.duplicate());
