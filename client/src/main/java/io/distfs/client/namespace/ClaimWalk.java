@@ -84,12 +84,12 @@ final class ClaimWalk {
     this.countMax = countMax;
   }
 
-  /** Begins with an entry of this directory, and returns when that is answered. ETIMEDOUT. */
-  void begin(Attributes victim, Answer.Listing listing) {
-    add(victim);
+  /** Begins with this directory or an entry of it, and waits for that claim. ETIMEDOUT. */
+  void begin(Attributes first, Answer.Listing listing) {
+    add(first);
     gathering().isAwaited = true;
     Thread.startVirtualThread(() -> run(listing));
-    await(victim.inode());
+    await(first.inode());
   }
 
   /** Returns when the claim of an inode is answered, or the walk is over. ETIMEDOUT. */

@@ -88,22 +88,28 @@ final class Claims {
       walked.add(parent);
     }
     ClaimWalk newest = walk;
-    if (newest != null && !isHeld(victim)) {
-      newest.await(victim.inode());
+    InodeId unleased = unleased(parent, victim);
+    if (newest != null && unleased != null) {
+      newest.await(unleased);
+      unleased = unleased(parent, victim);
     }
     long count = row.incrementAndGet();
-    if (!isHeld(victim) && now - restUntilNanos >= 0 && (count >= ROW_MIN || behind.isInBurst())) {
+    if (unleased != null && now - restUntilNanos >= 0 && (count >= ROW_MIN || behind.isInBurst())) {
       double growth = Math.min(GROWTH, (double) AHEAD_NANOS / Math.max(1, now - rowSinceNanos));
       claim(parent, victim, (int) Math.min(count * growth, COUNT_MAX));
-      if (!isHeld(victim)) {
+      if (!behind.leases().isHeld(unleased)) {
         restUntilNanos = clock.nanos() + REST_NANOS;
       }
     }
     lastNanos = clock.nanos();
   }
 
-  private boolean isHeld(Attributes known) {
-    return behind.leases().isHeld(known.inode());
+  /** The first of the two whose write lease is missing, or null. */
+  private @Nullable InodeId unleased(InodeId parent, Attributes victim) {
+    if (!behind.leases().isHeld(victim.inode())) {
+      return victim.inode();
+    }
+    return behind.leases().isHeld(parent) ? null : parent;
   }
 
   private void claim(InodeId parent, Attributes victim, int countMax) {
@@ -117,7 +123,7 @@ final class Claims {
     }
     lastClaimed = place;
     ClaimWalk begun = new ClaimWalk(metadata, behind.leases(), resolver, walked, countMax);
-    begun.begin(victim, listing);
+    begun.begin(behind.leases().isHeld(victim.inode()) ? listing.directory() : victim, listing);
     walk = begun;
   }
 }

@@ -207,6 +207,7 @@ class ClaimsTest {
   @Test
   void renamesOfLeasedFilesAreWrittenBehindAfterASynchronousOne() {
     oldFiles().forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
+    vfs.syncAll(); // in a burst the directory would be claimed
 
     for (String name : client.names(InodeId.ROOT)) {
       TestClient.assertErrno(Errno.ENOENT, () -> client.lookup("r" + name));
@@ -214,6 +215,32 @@ class ClaimsTest {
     }
 
     assertThat(waitedFor).filteredOn(Mutation.Rename.class::isInstance).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void directoriesOfLeasedFilesAreClaimedTogether(boolean renames) {
+    InodeId top = oldTree(FILES);
+    clock.run(0);
+    List<InodeId> directories = client.names(top).stream().map(name -> lookup(top, name)).toList();
+    for (InodeId directory : directories) {
+      for (String name : client.names(directory)) {
+        vfs.setAttributes(lookup(directory, name), AttributeChange.ofMode(0700), WHO);
+      }
+    }
+    waitedFor.clear();
+
+    for (InodeId directory : directories) {
+      for (String name : client.names(directory)) {
+        if (renames) {
+          vfs.rename(directory, FileName.of(name), directory, FileName.of("r" + name), 0, WHO);
+        } else {
+          vfs.unlink(directory, FileName.of(name), WHO);
+        }
+      }
+    }
+
+    assertThat(waitedFor).hasSizeLessThan(FOLDERS / 6);
   }
 
   @Test
