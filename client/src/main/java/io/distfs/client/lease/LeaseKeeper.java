@@ -17,6 +17,7 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedKeepAlive;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +67,9 @@ public final class LeaseKeeper {
   private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
   private volatile boolean wanted;
 
+  /** The leader whose last response offered content leases. Another may be too old for them. */
+  private volatile @Nullable HostPort offeringLeader;
+
   /** Whoever has caches of its own over this client's. Thread-safe. */
   public interface FrontEnd {
 
@@ -75,6 +79,14 @@ public final class LeaseKeeper {
      * @return for how many nanoseconds it may still believe a name of it
      */
     long forget(InodeId inode);
+
+    /**
+     * As {@link #forget}, but keeps the content of an open file. Empty, with nothing done, if there
+     * is none to keep.
+     */
+    default OptionalLong forgetAttributes(InodeId inode) {
+      return OptionalLong.empty();
+    }
 
     /**
      * As {@link #forget}.
@@ -218,12 +230,14 @@ public final class LeaseKeeper {
     long sent = clock.nanos();
     long sentBoot = clock.bootNanos();
     long clean = writes.clean(of.lowestOpen(), ahead::isBuffered);
-    var message = new LeasedKeepAlive(session, held.entered(session), clean);
+    var message =
+        new LeasedKeepAlive(session, held.entered(session), clean, leader.equals(offeringLeader));
     CompletableFuture<LeasedKeepAlive.Reply> _ =
         calls
             .keepAlive(leader, message, ALIVE_LIMIT)
             .whenComplete(
                 (reply, thrown) -> {
+                  offeringLeader = thrown == null && reply.offersContentLeases() ? leader : null;
                   if (thrown != null) {
                     failed(leader, Waiting.failure(thrown));
                   } else if (of.alive()) {

@@ -10,6 +10,7 @@ import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -170,7 +171,12 @@ final class RecallLoop {
     }
     parts.frontEnd().awaitUsers(recall.inode());
     parts.held().drop(recall.inode());
-    long namedNanos = parts.frontEnd().forget(recall.inode());
-    return new Recalled.Done(recall.number(), (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI));
+    OptionalLong kept =
+        recall.kind() == AwaitRecall.Kind.DROP_ATTRIBUTES
+            ? parts.frontEnd().forgetAttributes(recall.inode())
+            : OptionalLong.empty();
+    long namedNanos = kept.orElseGet(() -> parts.frontEnd().forget(recall.inode()));
+    return new Recalled.Done(
+        recall.number(), (int) Math.ceilDiv(namedNanos, NANOS_PER_MILLI), kept.isPresent());
   }
 }

@@ -56,7 +56,7 @@ final class Turns {
   boolean isOwn(AwaitRecall.Recall recall) {
     int place = recall.inode().hashCode() & (PLACES - 1);
     boolean isContested = clock.nanos() - wantedNanos.get(place) < CONTESTED_NANOS;
-    if (recall.kind() == AwaitRecall.Kind.DROP) {
+    if (recall.kind() != AwaitRecall.Kind.SHARE) {
       wantedNanos.set(place, clock.nanos());
     }
     return isContested

@@ -6,6 +6,7 @@ import io.distfs.client.namespace.MetadataCache;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,11 @@ final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   @Override
   public long forget(InodeId inode) {
     return invalidations.recalled(inode);
+  }
+
+  @Override
+  public OptionalLong forgetAttributes(InodeId inode) {
+    return invalidations.attributesRecalled(inode);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.util.OptionalLong;
 
 /**
  * Hears what a front end must not answer out of caches of its own any more, such as the kernel's
@@ -35,6 +36,16 @@ public interface InvalidationListener {
    */
   default long recalled(InodeId inode) {
     return 0;
+  }
+
+  /**
+   * As {@link #recalled}, for a change that leaves the content alone. The content of an open file
+   * may stay cached until the next {@link #recalled}.
+   *
+   * @return empty if there is no such content; {@link #recalled} is then called instead
+   */
+  default OptionalLong attributesRecalled(InodeId inode) {
+    return OptionalLong.empty();
   }
 
   /**

@@ -63,6 +63,12 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** What the leader says its clock shows, if anything. */
   public volatile @Nullable Timestamp time;
 
+  /** Whether it offers content leases. If not, it refuses keep-alives that take them. */
+  public volatile boolean offersContentLeases;
+
+  /** Whether the last keep-alive took content leases. */
+  public volatile boolean contentLeasesTaken;
+
   /** How often the leases of a session have lapsed. */
   public volatile int lapses;
 
@@ -105,13 +111,22 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   @Override
   public CompletableFuture<LeasedKeepAlive.Reply> keepAlive(
       HostPort to, LeasedKeepAlive message, Duration deadline) {
+    contentLeasesTaken = message.takesContentLeases();
+    if (message.takesContentLeases() && !offersContentLeases) {
+      return CompletableFuture.failedFuture(new FsException(Errno.EBADMSG, "trailing bytes"));
+    }
     return known(
         () ->
             keepAlive(to, new KeepAlive(message.session()), deadline)
                 .thenApply(
                     alive ->
                         new LeasedKeepAlive.Reply(
-                            alive, generation(), BELIEVED_MILLIS, hasRoom, time)));
+                            alive,
+                            generation(),
+                            BELIEVED_MILLIS,
+                            hasRoom,
+                            time,
+                            offersContentLeases)));
   }
 
   @Override

@@ -66,6 +66,18 @@ class LeasesTest {
   }
 
   @Test
+  void contentLeasesAreTakenOnlyWhileTheLeaderOffersThem() {
+    cluster.offersContentLeases = true;
+    one.takeLeases(_ -> {});
+    await().until(() -> cluster.contentLeasesTaken);
+
+    cluster.offersContentLeases = false; // its upgrade is rolled back
+
+    await().until(() -> !cluster.contentLeasesTaken);
+    assertThat(one.vfs.hasLeases()).isTrue();
+  }
+
+  @Test
   void negativeEntriesEndWhenAnotherClientCreatesTheName() {
     takeLeases();
     for (int round = 0; round < 30; round++) {

@@ -7,6 +7,7 @@ import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -133,12 +134,7 @@ public final class LeasedKernel implements AutoCloseable {
   long recalled(InodeId inode) {
     if (!openHandles.containsKey(inode)) {
       // The pages are unreachable until the next open, which compares the content version.
-      var _ =
-          Waiting.on(
-              dropSoon(inode, Invalidation.ATTRIBUTES_ONLY, 0),
-              INVALIDATION_MAX,
-              "invalidating attributes");
-      return told.waitNanos(inode);
+      return invalidateAttributes(inode);
     }
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
@@ -149,6 +145,23 @@ public final class LeasedKernel implements AutoCloseable {
         vfs.flushWriteBack(inode, WRITE_BACK_MAX);
       }
     }
+    return told.waitNanos(inode);
+  }
+
+  /** As {@link io.distfs.client.vfs.InvalidationListener#attributesRecalled}. ETIMEDOUT. */
+  OptionalLong attributesRecalled(InodeId inode) {
+    return openHandles.containsKey(inode)
+        ? OptionalLong.of(invalidateAttributes(inode))
+        : OptionalLong.empty();
+  }
+
+  /** Returns for how many nanoseconds the kernel may still cache a dentry of the inode. */
+  private long invalidateAttributes(InodeId inode) {
+    var _ =
+        Waiting.on(
+            dropSoon(inode, Invalidation.ATTRIBUTES_ONLY, 0),
+            INVALIDATION_MAX,
+            "invalidating attributes");
     return told.waitNanos(inode);
   }
 

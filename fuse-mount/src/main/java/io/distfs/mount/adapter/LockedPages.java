@@ -5,6 +5,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.util.OptionalLong;
 
 /**
  * A lock brings what others wrote under it: what the kernel has cached of its file is dropped when
@@ -62,6 +63,11 @@ public final class LockedPages implements InvalidationListener {
   @Override
   public long recalled(InodeId inode) {
     return leased.recalled(inode);
+  }
+
+  @Override
+  public OptionalLong attributesRecalled(InodeId inode) {
+    return leased.attributesRecalled(inode);
   }
 
   @Override

@@ -10,6 +10,11 @@ final class LeaseSession {
   /** By which its leases are noted; another one after they have lapsed. */
   int holder;
 
+  /** As {@link #holder} for its content leases, which cover a file's bytes but no attributes. */
+  int contentHolder;
+
+  boolean takesContentLeases;
+
   int lapses;
   long heardNanos;
 

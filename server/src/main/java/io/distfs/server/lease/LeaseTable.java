@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Who may believe what of the namespace without asking, as one leader knows it, in one term. Two
  * rules are kept here. Who looks at an inode gets a lease of it, unless something has overtaken the
  * answer. Who changes one is let in only when nobody else has a lease of it, so that nobody
- * believes anything of it while it changes.
+ * believes anything of it while it changes. Only a content lease may outlast a change, if that
+ * leaves the content alone.
  *
  * <p>Not thread-safe; no clock, no I/O.
  */
@@ -140,6 +141,11 @@ public final class LeaseTable {
     return now;
   }
 
+  /** A session that was {@link #heard} understands {@link AwaitRecall.Kind#DROP_ATTRIBUTES}. */
+  public void enableContentLeases(SessionId id) {
+    Objects.requireNonNull(sessions.get(id)).takesContentLeases = true;
+  }
+
   /** A command of a session touched inodes that it may go on changing without another one. */
   public void written(SessionId by, long sequence, List<InodeId> inodes) {
     writers.touched(by, sequence, inodes);
@@ -249,7 +255,9 @@ public final class LeaseTable {
 
   private void register(LeaseSession session) {
     session.holder = ++lastHolder;
+    session.contentHolder = ++lastHolder;
     byHolder.put(session.holder, session);
+    byHolder.put(session.contentHolder, session);
   }
 
   /** In which leases given to the session now count. */
@@ -287,7 +295,7 @@ public final class LeaseTable {
     return blockers.of(waiter);
   }
 
-  /** The sessions with a read or write lease of an inode. */
+  /** The sessions with any lease of an inode. */
   public List<SessionId> holdersOf(InodeId inode) {
     Set<SessionId> found = new TreeSet<>();
     holders.forEach(inode, holder -> found.add(Objects.requireNonNull(byHolder.get(holder)).id));
@@ -357,6 +365,7 @@ public final class LeaseTable {
 
   private void dropAll(LeaseSession session) {
     byHolder.remove(session.holder);
+    byHolder.remove(session.contentHolder);
     holders.retain(byHolder::containsKey);
     outbox.cancel(session);
   }
@@ -413,7 +422,9 @@ public final class LeaseTable {
     List<InodeId> writable = new ArrayList<>();
     for (Lease lease : given) {
       InodeId inode = lease.inode();
-      if (remembered.contains(inode) && others(by, inode) == 0 && !askers.isOthers(inode, by)) {
+      if (remembered.contains(inode)
+          && conflicting(by, inode, true).isEmpty()
+          && !askers.isOthers(inode, by)) {
         long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
         leases.add(new Lease(inode, Lease.Kind.WRITE, Math.toIntExact(namedMillis)));
         writable.add(inode);
@@ -446,10 +457,14 @@ public final class LeaseTable {
                     || askers.isOthers(inode, by));
   }
 
-  /** Whether nobody else believes anything of these inodes. */
-  public boolean isFree(SessionId by, List<Wanted> wanted, long nowNanos) {
+  /**
+   * Whether no other session caches what a change of these inodes would make stale.
+   *
+   * @param contents those whose content changes
+   */
+  public boolean isFree(SessionId by, List<Wanted> wanted, List<InodeId> contents, long nowNanos) {
     for (Wanted one : wanted) {
-      if (others(by, one.inode()) != 0
+      if (!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()
           || writers.other(by, one.inode()) != null
           || (one.losesName() && believed.leftNanos(by, one.inode(), nowNanos) > 0)) {
         return false;
@@ -462,38 +477,41 @@ public final class LeaseTable {
     return unconfirmed.size() > (unconfirmed.contains(but) ? 1 : 0);
   }
 
-  private int others(SessionId by, InodeId inode) {
-    int[] count = new int[1];
-    holders.forEach(inode, holder -> count[0] += isOf(holder, by) ? 0 : 1);
-    return count[0];
+  /**
+   * Other sessions whose leases conflict with a change. A content lease that is being recalled
+   * always does: AWAIT_LEASE does not say whether the content changes, and must wait for it.
+   */
+  private List<LeaseSession> conflicting(SessionId by, InodeId inode, boolean changesContent) {
+    List<LeaseSession> found = new ArrayList<>();
+    holders.forEach(
+        inode,
+        holder -> {
+          LeaseSession session = Objects.requireNonNull(byHolder.get(holder));
+          if (!session.id.equals(by)
+              && (changesContent || holder == session.holder || session.recalls.isAsked(inode))) {
+            found.add(session);
+          }
+        });
+    return found;
   }
 
-  private boolean isOf(int holder, SessionId session) {
-    LeaseSession known = byHolder.get(holder);
-    return known != null && known.id.equals(session);
-  }
-
-  /** Has all others give back their leases of these inodes; nobody gets new ones for a while. */
-  public void clear(SessionId by, List<Wanted> wanted, long nowNanos) {
+  /** Recalls what keeps these inodes from being {@linkplain #isFree free}, and pauses grants. */
+  public void clear(SessionId by, List<Wanted> wanted, List<InodeId> contents, long nowNanos) {
     for (Wanted one : wanted) {
       InodeId inode = one.inode();
+      boolean changesContent = contents.contains(inode);
       wishes.note(inode, by, nowNanos);
-      holders.forEach(
-          inode,
-          holder -> {
-            LeaseSession reader = byHolder.get(holder);
-            if (reader != null && !reader.id.equals(by)) {
-              blockers.note(by, reader.id, reader, nowNanos);
-              outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos);
-            }
-          });
+      for (LeaseSession reader : conflicting(by, inode, changesContent)) {
+        blockers.note(by, reader.id, reader, nowNanos);
+        outbox.recallForChange(reader, inode, changesContent, nowNanos);
+      }
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
         if (!by.equals(SessionId.SYSTEM)) { // background work never ends a stale session
           contended.add(writer);
         }
         blockers.note(by, writer, sessions.get(writer), nowNanos);
-        outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.DROP, nowNanos);
+        outbox.recallForChange(sessions.get(writer), inode, changesContent, nowNanos);
       }
     }
   }
@@ -574,6 +592,9 @@ public final class LeaseTable {
         continue;
       }
       answered(session, recall, nowNanos);
+      if (one.keepsContent() && recall.kind() == AwaitRecall.Kind.DROP_ATTRIBUTES) {
+        holders.add(recall.inode(), session.contentHolder);
+      }
       if (one.namedMillis() > 0) {
         believed.note(id, recall.inode(), nowNanos + one.namedMillis() * NANOS_PER_MILLI);
       }
@@ -588,8 +609,9 @@ public final class LeaseTable {
       writerHeardNanos = nowNanos;
     }
     writers.gaveUp(session.id, recall.inode());
-    if (recall.kind() == AwaitRecall.Kind.DROP) {
+    if (recall.kind() != AwaitRecall.Kind.SHARE) {
       holders.remove(recall.inode(), session.holder);
+      holders.remove(recall.inode(), session.contentHolder);
     }
   }
 

@@ -27,6 +27,15 @@ final class Outbox {
     }
   }
 
+  /** Recalls as little as a change needs and the session understands. */
+  void recallForChange(
+      @Nullable LeaseSession session, InodeId inode, boolean changesContent, long nowNanos) {
+    boolean sparesContent = !changesContent && session != null && session.takesContentLeases;
+    AwaitRecall.Kind kind =
+        sparesContent ? AwaitRecall.Kind.DROP_ATTRIBUTES : AwaitRecall.Kind.DROP;
+    recall(session, inode, kind, nowNanos);
+  }
+
   /** With the term in front no number is ever another leader's. */
   private long nextNumber() {
     return ((term << Integer.SIZE) | (++lastRecall & 0xFFFF_FFFFL)) & Long.MAX_VALUE;

@@ -183,8 +183,9 @@ final class ChangeGate {
       arrival.waitsForTheLog(now);
       return false;
     }
-    if (!arrival.change().isFlush() && !table.isFree(by, touched, now)) {
-      table.clear(by, touched, now);
+    List<InodeId> contents = arrival.change().contents();
+    if (!arrival.change().isFlush() && !table.isFree(by, touched, contents, now)) {
+      table.clear(by, touched, contents, now);
       table.releaseNames(by, arrival.change());
       return false;
     }

@@ -143,7 +143,12 @@ public final class LeaseService {
             .with(
                 table -> {
                   table.clean(sign.session(), sign.clean());
-                  return table.heard(sign.session(), sign.generation(), nanoClock.getAsLong());
+                  Generation current =
+                      table.heard(sign.session(), sign.generation(), nanoClock.getAsLong());
+                  if (sign.takesContentLeases()) {
+                    table.enableContentLeases(sign.session());
+                  }
+                  return current;
                 });
     if (now == null) {
       responder.fail(
@@ -154,7 +159,7 @@ public final class LeaseService {
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
     responder.reply(
         LeaseCodec.encodeKept(
-            new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom, clock.get())),
+            new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom, clock.get(), true)),
         Payload.empty());
     desk.lookSoon(); // a change may have waited for just this
   }

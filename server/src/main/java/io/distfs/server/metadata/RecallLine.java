@@ -104,9 +104,10 @@ final class RecallLine {
           leases.with(
               table -> {
                 AwaitLease wish = wait.wish();
-                boolean now = table.isFree(wish.session(), wish.wanted(), nowNanos);
+                // The gate has already recalled the content leases that the change needs.
+                boolean now = table.isFree(wish.session(), wish.wanted(), List.of(), nowNanos);
                 if (!now) {
-                  table.clear(wish.session(), wish.wanted(), nowNanos);
+                  table.clear(wish.session(), wish.wanted(), List.of(), nowNanos);
                 }
                 return now;
               });

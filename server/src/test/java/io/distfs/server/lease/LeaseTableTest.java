@@ -27,6 +27,7 @@ class LeaseTableTest {
   private static final SessionId WRITER = new SessionId(2);
   private static final InodeId INODE = new InodeId(34);
   private static final List<Wanted> CHANGED = List.of(new Wanted(INODE, false));
+  private static final List<InodeId> CONTENT = List.of(INODE);
 
   private final LeaseTable table = new LeaseTable(TERM, 100, List.of(), TIMES, 0, 8);
 
@@ -35,7 +36,7 @@ class LeaseTableTest {
   }
 
   private void recallAndGiveBack(long now) {
-    table.clear(WRITER, CHANGED, now);
+    table.clear(WRITER, CHANGED, CONTENT, now);
     List<Recall> recalls = table.recalls(READER, now);
     table.givenBack(
         READER,
@@ -54,10 +55,10 @@ class LeaseTableTest {
   void aChangeWaitsUntilTheLeaseIsGivenBack() {
     table.heard(READER, Generation.NONE, 0);
     look(0);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
-    assertThat(table.isFree(READER, CHANGED, 0)).as("its own change").isTrue();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
+    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).as("its own change").isTrue();
     recallAndGiveBack(0);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isTrue();
     assertThat(look(0)).as("while the change is waited for").isEmpty();
   }
 
@@ -65,10 +66,10 @@ class LeaseTableTest {
   void aRecallThatIsNotAnsweredComesAgain() {
     table.heard(READER, Generation.NONE, 0);
     look(0);
-    table.clear(WRITER, CHANGED, 0);
+    table.clear(WRITER, CHANGED, CONTENT, 0);
     List<Recall> first = table.recalls(READER, 0);
     assertThat(first).hasSize(1);
-    table.clear(WRITER, CHANGED, SECOND / 2);
+    table.clear(WRITER, CHANGED, CONTENT, SECOND / 2);
     assertThat(table.recalled()).isEmpty();
     table.tick(SECOND);
     assertThat(table.recalled()).containsExactly(READER);
@@ -81,9 +82,9 @@ class LeaseTableTest {
     table.heard(READER, before, 0);
     look(0);
     table.tick(10 * SECOND);
-    assertThat(table.isFree(WRITER, CHANGED, 10 * SECOND)).isFalse();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 10 * SECOND)).isFalse();
     table.tick(10 * SECOND + 1);
-    assertThat(table.isFree(WRITER, CHANGED, 10 * SECOND + 1)).isTrue();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 10 * SECOND + 1)).isTrue();
     assertThat(table.heard(READER, before, 11 * SECOND)).isEqualTo(new Generation(TERM, 1));
   }
 
@@ -104,7 +105,7 @@ class LeaseTableTest {
   void whoOwesALeaseOrHasNotSpokenToANewLeaderIsAwaited() {
     table.heard(READER, Generation.NONE, 0);
     look(0);
-    table.clear(WRITER, CHANGED, 0);
+    table.clear(WRITER, CHANGED, CONTENT, 0);
     table.heard(READER, Generation.NONE, 3 * SECOND);
     assertThat(table.awaited(3 * SECOND)).containsOnlyKeys(READER);
 
@@ -117,12 +118,12 @@ class LeaseTableTest {
   void aSessionThatOwesAnAnswerForLongIsNotHeardAnyMore() {
     table.heard(READER, Generation.NONE, 0);
     look(0);
-    table.clear(WRITER, CHANGED, 0);
+    table.clear(WRITER, CHANGED, CONTENT, 0);
     long late = TIMES.lapseNanos() + 1;
     assertThat(table.heard(READER, Generation.NONE, SECOND)).isNotNull();
     assertThat(table.heard(READER, Generation.NONE, late)).isNull();
     table.tick(late + SECOND);
-    assertThat(table.isFree(WRITER, CHANGED, late + SECOND)).isTrue();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, late + SECOND)).isTrue();
     assertThat(table.heard(READER, Generation.NONE, late + SECOND)).isNotNull();
   }
 
@@ -145,12 +146,12 @@ class LeaseTableTest {
     table.written(WRITER, 7, List.of(INODE));
     assertThat(table.isShared(WRITER, List.of(INODE), 0)).isTrue();
     assertThat(table.isShared(READER, List.of(INODE), 0)).isFalse();
-    assertThat(table.isFree(READER, CHANGED, 0)).isFalse();
+    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).isFalse();
     List<Recall> recalls = table.recalls(WRITER, 0);
     assertThat(recalls).extracting(Recall::kind).containsExactly(AwaitRecall.Kind.SHARE);
     table.givenBack(WRITER, List.of(new Recalled.Done(recalls.getFirst().number(), 0)), 0);
     assertThat(table.isShared(READER, List.of(INODE), 0)).isTrue();
-    assertThat(table.isFree(READER, CHANGED, 0)).isTrue();
+    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).isTrue();
   }
 
   @Test
@@ -213,22 +214,22 @@ class LeaseTableTest {
     table.heard(READER, Generation.NONE, 0);
     table.flushed(new Told(READER, List.of(INODE), 100), 7);
     table.clean(READER, 7);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
     recallAndGiveBack(0);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isTrue();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isTrue();
   }
 
   @Test
   void aNewLeaderLetsNoChangeInBeforeAllHaveForgottenWhatTheLastOneSaid() {
     LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0);
-    assertThat(next.isFree(WRITER, CHANGED, 0)).isFalse();
+    assertThat(next.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
     next.heard(READER, new Generation(TERM, 0), 0);
-    assertThat(next.isFree(WRITER, CHANGED, 0)).as("heard, and not forgotten").isFalse();
+    assertThat(next.isFree(WRITER, CHANGED, CONTENT, 0)).as("heard, and not forgotten").isFalse();
     next.heard(READER, new Generation(TERM + 1, 0), SECOND);
-    assertThat(next.isFree(WRITER, CHANGED, SECOND)).isTrue();
-    assertThat(next.isFree(READER, CHANGED, SECOND)).isFalse();
+    assertThat(next.isFree(WRITER, CHANGED, CONTENT, SECOND)).isTrue();
+    assertThat(next.isFree(READER, CHANGED, CONTENT, SECOND)).isFalse();
     next.tick(10 * SECOND + 1);
-    assertThat(next.isFree(READER, CHANGED, 10 * SECOND + 1)).isTrue();
+    assertThat(next.isFree(READER, CHANGED, CONTENT, 10 * SECOND + 1)).isTrue();
   }
 
   @Test
@@ -320,7 +321,7 @@ class LeaseTableTest {
   void aSessionThatIsOverIsToBeToldNothing() {
     table.heard(READER, Generation.NONE, 0);
     look(0);
-    table.clear(WRITER, CHANGED, 0);
+    table.clear(WRITER, CHANGED, CONTENT, 0);
     table.end(READER);
     assertThat(table.recalled()).isEmpty();
   }
@@ -330,7 +331,7 @@ class LeaseTableTest {
     table.heard(READER, Generation.NONE, 0);
     assertThat(look(0)).hasSize(1);
     table.givenBack(READER, List.of(new Recalled.Done(7, 0)), 0);
-    assertThat(table.isFree(WRITER, CHANGED, 0)).isFalse();
+    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
   }
 
   @Test

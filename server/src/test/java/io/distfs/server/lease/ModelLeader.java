@@ -113,6 +113,9 @@ final class ModelLeader {
     }
     world.sessions.computeIfAbsent(by, _ -> new Session()).takesLeases = true;
     Generation now = table.heard(by, in, world.now());
+    if (by.value() > 1) { // the first mount is of an older version
+      table.enableContentLeases(by);
+    }
     if (now != null) {
       world.send(() -> reply.accept(now));
     }
@@ -169,10 +172,11 @@ final class ModelLeader {
     Entrant entrant = null;
     if (table.takeNames(by, change)) {
       List<Wanted> touched = touched(change);
-      if (table.isFree(by, touched, world.now())) {
+      if (table.isFree(by, touched, change.contents(), world.now())) {
         entrant = new Entrant(by, change, touched);
         table.begin(entrant);
       } else {
+        table.clear(by, touched, change.contents(), world.now());
         table.releaseNames(by, change);
       }
     }
@@ -265,10 +269,10 @@ final class ModelLeader {
       return;
     }
     List<Wanted> touched = touched(change(wish));
-    if (table.isFree(by, touched, world.now())) {
+    if (table.isFree(by, touched, List.of(), world.now())) {
       world.send(reply);
     } else {
-      table.clear(by, touched, world.now());
+      table.clear(by, touched, List.of(), world.now());
       sendRecalls();
       world.at(ModelWorld.SECOND / 20, () -> await(by, wish, reply));
     }

@@ -3,6 +3,7 @@ package io.distfs.server.lease;
 import io.distfs.server.lease.ModelLeader.Answer;
 import io.distfs.server.lease.ModelWorld.Wish;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
@@ -26,6 +27,9 @@ final class ModelMount {
   private final SessionId session;
   private final Map<Integer, Map<String, Integer>> cache = new HashMap<>();
   private final Map<String, Believed> kernel = new HashMap<>();
+
+  /** The values of open files that are cached under a content lease. */
+  private final Map<Integer, Integer> pages = new HashMap<>();
 
   /** When something was last taken back or changed here: older questions bring no lease. */
   private final Map<Integer, Long> overtaken = new HashMap<>();
@@ -125,6 +129,7 @@ final class ModelMount {
     }
     if (now.compareTo(generation) > 0) {
       cache.clear();
+      pages.clear();
       generation = now;
       forgottenAt = world.now() + KERNEL_BELIEVES;
       later(KERNEL_BELIEVES + 1000, () -> keepAlive(false));
@@ -165,6 +170,9 @@ final class ModelMount {
     int directory = pick(world.directories);
     String name = pick(world.names);
     long begin = world.now();
+    if (believes()) {
+      pages.forEach((file, value) -> world.checkContent(session, file, value));
+    }
     Runnable next = () -> later(world.random.nextLong(pause()), () -> call(left - 1, done));
     look(
         directory,
@@ -308,6 +316,7 @@ final class ModelMount {
     long at = ++order;
     for (int inode : touched) {
       cache.remove(inode);
+      pages.remove(inode);
       changing.merge(inode, 1, Integer::sum);
       overtaken.put(inode, at - 1);
     }
@@ -380,9 +389,15 @@ final class ModelMount {
           List<Recalled.Done> done = new ArrayList<>();
           for (Recall recall : recalls) {
             int inode = (int) recall.inode().value();
+            Integer value = cache.getOrDefault(inode, Map.of()).getOrDefault("", pages.get(inode));
             cache.remove(inode);
+            pages.remove(inode);
+            if (recall.kind() == AwaitRecall.Kind.DROP_ATTRIBUTES && value != null) {
+              pages.put(inode, value);
+            }
             overtaken.put(inode, ++order);
-            done.add(new Recalled.Done(recall.number(), namedMillis(inode)));
+            done.add(
+                new Recalled.Done(recall.number(), namedMillis(inode), pages.containsKey(inode)));
           }
           toLeader(leader -> leader.givenBack(whose, done));
         });

@@ -284,6 +284,15 @@ final class ModelWorld {
     }
   }
 
+  /** Refuses a value that is read from an open file's pages now, if it is stale. */
+  void checkContent(SessionId who, int file, int value) {
+    if (whenSo(who, "=" + file, value, now) < 0) {
+      throw wrong(
+          "mount %s read %d from the pages of %d; it was %s"
+              .formatted(who, value, file, past.get("=" + file)));
+    }
+  }
+
   private long whenSo(SessionId who, String key, @Nullable Integer what, long from) {
     List<Truth> line = new ArrayList<>(List.of(new Truth(-1, null, null)));
     line.addAll(past.getOrDefault(key, List.of()));

@@ -86,7 +86,8 @@ class FlushBarrierTest {
   void neitherABarrierNorBackgroundWorkContendsWithAStaleWriter() {
     stale.add(WRITER);
     assertThat(request(0)).isCompletedWithValue(Set.of(WRITER));
-    table.clear(SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), 0);
+    table.clear(
+        SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), List.of(), 0);
     assertThat(table.takeContended()).isEmpty();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.reference.RandomCommands;
 import io.distfs.server.reference.ReferenceModel;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
@@ -52,6 +53,11 @@ class TouchedInodesTest {
           changes++;
           assertThat(touched).as("seed %d, %s", seed, command).contains(one.getKey());
         }
+        if (isContentChanged(one.getValue(), after.get(one.getKey()))) {
+          assertThat(Footprint.of(command.mutation()).contents())
+              .as("seed %d, %s", seed, command)
+              .contains(one.getKey());
+        }
       }
       before = after;
     }
@@ -61,6 +67,13 @@ class TouchedInodesTest {
   /** Each change but that of the time of access counts a version. */
   private static boolean isChanged(Inode before, @Nullable Inode after) {
     return after == null || before.version != after.version;
+  }
+
+  /** Content leases outlast every command that does not name the content. */
+  private static boolean isContentChanged(Inode before, @Nullable Inode after) {
+    return after != null
+        && before.type() == FileType.REGULAR
+        && (before.contentVersion != after.contentVersion || before.size != after.size);
   }
 
   private Map<InodeId, Inode> inodes() {

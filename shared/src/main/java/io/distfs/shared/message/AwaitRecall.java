@@ -40,6 +40,11 @@ public record AwaitRecall(SessionId session) {
   public enum Kind {
     /** What is dirty is to be committed, and from then on it is a read lease. */
     SHARE,
+    /**
+     * As {@link #DROP}, but the content does not change: the session may keep a content lease, and
+     * with it the kernel's pages. Only for sessions that take content leases.
+     */
+    DROP_ATTRIBUTES,
     /** As {@link #SHARE}, and then nothing is believed any more, by the kernel neither. */
     DROP,
     /** The lock delegation whose ID is the recall's number is to be returned. */

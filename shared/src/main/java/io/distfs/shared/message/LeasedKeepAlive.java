@@ -11,8 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param generation in which the session is: it believes nothing of an older one, and neither does
  *     its kernel
  * @param clean neither a write lease nor anything dirty is left of its commands up to this sequence
+ * @param takesContentLeases accepts the offer of an earlier reply; older leaders respond EBADMSG
  */
-public record LeasedKeepAlive(SessionId session, Generation generation, long clean) {
+public record LeasedKeepAlive(
+    SessionId session, Generation generation, long clean, boolean takesContentLeases) {
+  /** In the form that every leader reads. */
+  public LeasedKeepAlive(SessionId session, Generation generation, long clean) {
+    this(session, generation, clean, false);
+  }
 
   /**
    * The leader's reply.
@@ -22,11 +28,23 @@ public record LeasedKeepAlive(SessionId session, Generation generation, long cle
    * @param believedMillis how long leases may be believed, counted from the sending of the request
    * @param hasRoom whether the servers have room for changes that they cannot refuse any more
    * @param time by the leader's clock, or null if it does not say
+   * @param offersContentLeases whether it can send {@link AwaitRecall.Kind#DROP_ATTRIBUTES}
    */
   public record Reply(
       KeepAlive.Reply alive,
       Generation generation,
       int believedMillis,
       boolean hasRoom,
-      @Nullable Timestamp time) {}
+      @Nullable Timestamp time,
+      boolean offersContentLeases) {
+    /** Of a leader without content leases. */
+    public Reply(
+        KeepAlive.Reply alive,
+        Generation generation,
+        int believedMillis,
+        boolean hasRoom,
+        @Nullable Timestamp time) {
+      this(alive, generation, believedMillis, hasRoom, time, false);
+    }
+  }
 }

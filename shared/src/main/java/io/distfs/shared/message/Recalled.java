@@ -19,6 +19,13 @@ public record Recalled(SessionId session, List<Done> done) {
    *
    * @param namedMillis how long the session's kernel may still believe a name of the inode; 0 if it
    *     knows none
+   * @param keepsContent whether the session keeps a content lease, which only {@link
+   *     AwaitRecall.Kind#DROP_ATTRIBUTES} permits
    */
-  public record Done(long number, int namedMillis) {}
+  public record Done(long number, int namedMillis, boolean keepsContent) {
+    /** Without a content lease. */
+    public Done(long number, int namedMillis) {
+      this(number, namedMillis, false);
+    }
+  }
 }

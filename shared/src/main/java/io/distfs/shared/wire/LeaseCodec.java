@@ -26,6 +26,9 @@ public final class LeaseCodec {
   /** Tag of the leader's time, in the reply to a sign of life. */
   private static final int TIME = 1;
 
+  /** Tag of an empty field that offers content leases in a reply, and accepts them in a request. */
+  private static final int CONTENT_LEASES = 2;
+
   private LeaseCodec() {}
 
   /** A session's sign of life as a message. */
@@ -36,6 +39,7 @@ public final class LeaseCodec {
           IdCodec.write(writer, value.session());
           write(writer, value.generation());
           writer.u63("clean up to", value.clean());
+          contentLeaseFields(value.takesContentLeases()).writeLast(writer);
         });
   }
 
@@ -50,7 +54,10 @@ public final class LeaseCodec {
         bytes,
         reader ->
             new LeasedKeepAlive(
-                IdCodec.readSession(reader), readGeneration(reader), reader.u63("clean up to")));
+                IdCodec.readSession(reader),
+                readGeneration(reader),
+                reader.u63("clean up to"),
+                TaggedFields.readLast(reader).has(CONTENT_LEASES)));
   }
 
   /** The reply to a sign of life as a message. */
@@ -62,7 +69,7 @@ public final class LeaseCodec {
           write(writer, value.generation());
           writer.u31("believed milliseconds", value.believedMillis(), Integer.MAX_VALUE);
           writer.flag(value.hasRoom());
-          TaggedFields fields = new TaggedFields();
+          TaggedFields fields = contentLeaseFields(value.offersContentLeases());
           Timestamp time = value.time();
           if (time != null) {
             fields.put(TIME, field -> TimestampCodec.write(field, time));
@@ -82,12 +89,21 @@ public final class LeaseCodec {
 
   private static LeasedKeepAlive.Reply readKept(WireReader reader) {
     KeepAlive.Reply alive = KeepAliveCodec.readReply(reader);
+    Generation generation = readGeneration(reader);
+    int believedMillis = reader.u31("believed milliseconds", Integer.MAX_VALUE);
+    boolean hasRoom = reader.flag("room");
+    TaggedFields fields = TaggedFields.readLast(reader);
+    Timestamp time = fields.get("time", TIME, TimestampCodec::read);
     return new LeasedKeepAlive.Reply(
-        alive,
-        readGeneration(reader),
-        reader.u31("believed milliseconds", Integer.MAX_VALUE),
-        reader.flag("room"),
-        TaggedFields.readLast(reader).get("time", TIME, TimestampCodec::read));
+        alive, generation, believedMillis, hasRoom, time, fields.has(CONTENT_LEASES));
+  }
+
+  private static TaggedFields contentLeaseFields(boolean isSet) {
+    TaggedFields fields = new TaggedFields();
+    if (isSet) {
+      fields.put(CONTENT_LEASES, _ -> {});
+    }
+    return fields;
   }
 
   static void writeAwaited(WireWriter writer, List<AwaitedMount> mounts) {

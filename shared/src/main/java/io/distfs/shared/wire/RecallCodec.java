@@ -4,6 +4,7 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Recalled;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Bytes of the messages by which leases are given back and waited for. Stateless. */
@@ -12,6 +13,7 @@ public final class RecallCodec {
   private static final int DROP = 2;
   private static final int RETURN_DELEGATION = 3;
   private static final int SURRENDER_DELEGATION = 4;
+  private static final int DROP_ATTRIBUTES = 5;
 
   private static final int RECALL_BYTES = 17;
   private static final int DONE_BYTES = 12;
@@ -65,6 +67,7 @@ public final class RecallCodec {
     writer.u8(
         switch (recall.kind()) {
           case SHARE -> SHARE;
+          case DROP_ATTRIBUTES -> DROP_ATTRIBUTES;
           case DROP -> DROP;
           case RETURN_DELEGATION -> RETURN_DELEGATION;
           case SURRENDER_DELEGATION -> SURRENDER_DELEGATION;
@@ -80,6 +83,7 @@ public final class RecallCodec {
     int tag = reader.u8();
     return switch (tag) {
       case SHARE -> AwaitRecall.Kind.SHARE;
+      case DROP_ATTRIBUTES -> AwaitRecall.Kind.DROP_ATTRIBUTES;
       case DROP -> AwaitRecall.Kind.DROP;
       case RETURN_DELEGATION -> AwaitRecall.Kind.RETURN_DELEGATION;
       case SURRENDER_DELEGATION -> AwaitRecall.Kind.SURRENDER_DELEGATION;
@@ -98,6 +102,9 @@ public final class RecallCodec {
             writer.u63("number of the recall", done.number());
             writer.u31("named milliseconds", done.namedMillis(), Integer.MAX_VALUE);
           }
+          if (value.done().stream().anyMatch(Recalled.Done::keepsContent)) {
+            value.done().forEach(done -> writer.flag(done.keepsContent()));
+          }
         });
   }
 
@@ -110,13 +117,23 @@ public final class RecallCodec {
     return Decoding.decode(
         "recalls carried out",
         bytes,
-        reader ->
-            new Recalled(
-                IdCodec.readSession(reader),
-                Decoding.readAll(
-                    reader,
-                    reader.count16("recalls", AwaitRecall.RECALLS_MAX, DONE_BYTES),
-                    RecallCodec::readDone)));
+        reader -> new Recalled(IdCodec.readSession(reader), readAllDone(reader)));
+  }
+
+  /** The flags are omitted unless one is set, because older leaders refuse them. */
+  private static List<Recalled.Done> readAllDone(WireReader reader) {
+    int count = reader.count16("recalls", AwaitRecall.RECALLS_MAX, DONE_BYTES);
+    List<Recalled.Done> all =
+        new ArrayList<>(Decoding.readAll(reader, count, RecallCodec::readDone));
+    if (reader.remaining() > 0) {
+      all.replaceAll(
+          done ->
+              new Recalled.Done(done.number(), done.namedMillis(), reader.flag("keeps content")));
+      if (all.stream().noneMatch(Recalled.Done::keepsContent)) {
+        throw reader.unknown("number of content leases", 0);
+      }
+    }
+    return all;
   }
 
   private static Recalled.Done readDone(WireReader reader) {

@@ -33,6 +33,10 @@ final class TaggedFields {
     return field == null ? null : body.apply(new WireReader(what, ByteBuffer.wrap(field)));
   }
 
+  boolean has(int tag) {
+    return fields.containsKey(tag);
+  }
+
   void write(WireWriter writer) {
     writer.count8("fields", fields.size(), FIELDS_MAX);
     fields.forEach(

@@ -110,6 +110,34 @@ final class LeaseSamples {
             RecallCodec::encodeDone,
             RecallCodec::decodeDone),
         new Sample<>(
+            "lease/keep-alive-reply-offering-content-leases",
+            new LeasedKeepAlive.Reply(
+                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null, true),
+            LeaseCodec::encodeKept,
+            LeaseCodec::decodeKept),
+        new Sample<>(
+            "lease/keep-alive-taking-content-leases",
+            new LeasedKeepAlive(SESSION, GENERATION, 77, true),
+            LeaseCodec::encodeKeepAlive,
+            LeaseCodec::decodeKeepAlive),
+        new Sample<>(
+            "lease/recall-of-attributes",
+            new AwaitRecall.Reply(
+                List.of(
+                    new AwaitRecall.Recall(
+                        0x7_0000_0001L, FILE_ID, AwaitRecall.Kind.DROP_ATTRIBUTES))),
+            RecallCodec::encodeRecalls,
+            RecallCodec::decodeRecalls),
+        new Sample<>(
+            "lease/recalled-keeping-content",
+            new Recalled(
+                SESSION,
+                List.of(
+                    new Recalled.Done(0x7_0000_0001L, 500),
+                    new Recalled.Done(0x7_0000_0002L, 0, true))),
+            RecallCodec::encodeDone,
+            RecallCodec::decodeDone),
+        new Sample<>(
             "lease/unflushed",
             List.of(new AwaitedMount(new SessionId(6), ByteString.of("a:/m"), 10_000)),
             LeaseCodec::encodeUnflushed,

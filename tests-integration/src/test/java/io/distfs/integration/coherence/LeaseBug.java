@@ -72,7 +72,12 @@ enum LeaseBug {
       case NOFLUSH -> List.of(new Edit(service, "rounds > 0 &&", "false &&"));
       case ONCE -> List.of(new Edit(service, "steps + 1", "1"));
       case NOGIVE -> List.of(new Edit(table, "|| writers.other(by, one.inode()) != null", ""));
-      case NOREAD -> List.of(new Edit(table, "others(by, one.inode()) != 0", "false"));
+      case NOREAD ->
+          List.of(
+              new Edit(
+                  table,
+                  "!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()",
+                  "false"));
       case VICTIM ->
           List.of(
               new Edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));

@@ -7,6 +7,8 @@ import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,32 @@ final class TwoMountsIT {
     content[2 << 20] = 1;
     Files.setLastModifiedTime(Files.write(changed, content, StandardOpenOption.WRITE), touched);
     assertThat(Files.readAllBytes(cached)).isEqualTo(content);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"touch model", "chmod 600 model", "ln -f model link; rm link"})
+  void mappedPagesSurviveAttributeChangesButNotWrites(String change) throws Exception {
+    Path changed = Files.write(one.resolve("model"), new byte[4 << 20]);
+    try (FileChannel file = FileChannel.open(other.resolve("model"));
+        Arena arena = Arena.ofShared()) {
+      MemorySegment pages = file.map(FileChannel.MapMode.READ_ONLY, 0, 4 << 20, arena);
+      // Repeated, because memory pressure or an expired lease may evict the pages too.
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> {
+                pages.load();
+                Shell.bash("cd '%s'; %s".formatted(one, change));
+                return pages.isLoaded();
+              });
+
+      Files.write(changed, new byte[] {1}, StandardOpenOption.WRITE);
+      assertThat(pages.get(ValueLayout.JAVA_BYTE, 0)).isOne();
+
+      Shell.bash("cd '%s'; %s".formatted(one, change));
+      assertThat(Files.readAttributes(other.resolve("model"), "unix:mode,ctime,nlink"))
+          .isEqualTo(Files.readAttributes(changed, "unix:mode,ctime,nlink"));
+    }
   }
 
   @Test
