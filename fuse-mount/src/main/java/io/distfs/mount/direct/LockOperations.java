@@ -53,7 +53,7 @@ final class LockOperations {
   }
 
   /**
-   * Gives a lock up, or has it taken by another thread, so that this worker goes on.
+   * Releases or acquires a lock; {@link LockWaits} chooses the thread for the latter.
    *
    * @param wait whether the caller waits while another has it
    */
@@ -64,7 +64,10 @@ final class LockOperations {
       vfs.lock(file, lock, false);
       boolean _ = exchange.ok();
     } else {
-      waits.begin(exchange.unique(), exchange.pid(), new Wish(file, lock, wait));
+      Wish wish = new Wish(file, lock, wait);
+      if (wait || !waits.tryOnWorker(exchange.unique(), wish)) {
+        waits.begin(exchange.unique(), exchange.pid(), wish);
+      }
     }
   }
 

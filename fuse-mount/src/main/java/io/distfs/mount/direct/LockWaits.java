@@ -7,14 +7,15 @@ import io.distfs.shared.error.FsException;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Callers that ask for a lock, each on a virtual thread, which an interrupt of its request ends.
  * They may wait as long as the lock's holder likes, and one that is granted makes the kernel drop
- * pages, for which it may first want an answer to a read: the workers must stay free for both.
- * Thread-safe.
+ * pages, for which it may first want an answer to a read: the workers must stay free for both. Only
+ * a few non-blocking requests stay on their workers. Thread-safe.
  */
 final class LockWaits {
   private static final Logger LOG = LoggerFactory.getLogger(LockWaits.class);
@@ -22,12 +23,16 @@ final class LockWaits {
   /** Greatest number of callers waiting on one mount. */
   static final int WAITS_MAX = 4096;
 
+  /** Few enough that these cannot occupy all workers, and so wait for a read that none serves. */
+  static final int ON_WORKERS_MAX = 4;
+
   /** Longer than any call to a server takes. */
   private static final Duration END_MAX = Duration.ofSeconds(60);
 
   private final ShortReplies replies;
   private final KilledCallers killed;
   private final ConcurrentMap<Long, Thread> waiting = new ConcurrentHashMap<>();
+  private final Semaphore workerPermits = new Semaphore(ON_WORKERS_MAX);
 
   LockWaits(ShortReplies replies, KilledCallers killed) {
     this.replies = replies;
@@ -41,6 +46,23 @@ final class LockWaits {
 
     /** The lock was granted, and its caller is gone: nobody else would ever give it up. */
     void giveBack();
+  }
+
+  /**
+   * Serves a request that does not wait for other holders on the calling worker: under a
+   * delegation, a change of threads costs more than the lock. False, with nothing done, if enough
+   * workers are doing so.
+   */
+  boolean tryOnWorker(long unique, Wish wish) {
+    if (!workerPermits.tryAcquire()) {
+      return false;
+    }
+    try {
+      answer(unique, lock(wish), wish);
+      return true;
+    } finally {
+      workerPermits.release();
+    }
   }
 
   /**
@@ -102,17 +124,24 @@ final class LockWaits {
   private void run(long unique, KilledCallers.Slot slot, Wish wish) {
     Errno errno = Errno.EIO;
     try {
-      wish.lock();
-      errno = Errno.OK;
-    } catch (FsException e) {
-      LOG.debug("setlk: {}", e.getMessage());
-      errno = e.errno();
-    } catch (RuntimeException | Error e) {
-      LOG.error("taking a lock failed unexpectedly; the caller gets EIO", e);
+      errno = lock(wish);
     } finally {
       killed.remove(slot);
       answer(unique, errno, wish);
       waiting.remove(unique);
+    }
+  }
+
+  private static Errno lock(Wish wish) {
+    try {
+      wish.lock();
+      return Errno.OK;
+    } catch (FsException e) {
+      LOG.debug("setlk: {}", e.getMessage());
+      return e.errno();
+    } catch (RuntimeException | Error e) {
+      LOG.error("taking a lock failed unexpectedly; the caller gets EIO", e);
+      return Errno.EIO;
     }
   }
 

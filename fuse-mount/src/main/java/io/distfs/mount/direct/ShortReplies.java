@@ -13,7 +13,7 @@ import java.lang.foreign.MemorySegment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responses of at most a page, from threads that are no workers. Thread-safe. */
+/** Responses of at most a page, which need no {@link Exchange}. Thread-safe. */
 final class ShortReplies {
   private static final long LENGTH = at(OUT_HEADER, "len");
   private static final long ERROR = at(OUT_HEADER, "error");
