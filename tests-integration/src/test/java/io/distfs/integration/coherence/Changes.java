@@ -65,7 +65,7 @@ final class Changes {
     String name = Things.any(Things.NAMES, random);
     String other = Things.any(Things.FOLDERS, random);
     String file = Things.any(Things.FILES, random);
-    switch (random.nextInt(13)) {
+    switch (random.nextInt(14)) {
       case 0 -> create(name);
       case 1 -> link(name);
       case 2 -> replace(name);
@@ -81,6 +81,10 @@ final class Changes {
       case 9 -> writeLarge();
       case 10 -> Things.BRANCHES.forEach(branch -> replace(branch + Things.MARKER));
       case 11 -> writeLeaves(Things.any(Things.BRANCHES, random));
+      case 12 -> {
+        chmod(file); // leaves content leases, which the write has to recall
+        write(file);
+      }
       default -> replaceLink();
     }
   }
