@@ -24,7 +24,7 @@ final class LockWaits {
   static final int WAITS_MAX = 4096;
 
   /** Few enough that these cannot occupy all workers, and so wait for a read that none serves. */
-  static final int ON_WORKERS_MAX = 4;
+  private static final int ON_WORKERS_MAX = 4;
 
   /** Longer than any call to a server takes. */
   private static final Duration END_MAX = Duration.ofSeconds(60);

@@ -16,6 +16,8 @@ public final class MemoryFaults {
   private volatile CountDownLatch closeStall = new CountDownLatch(0);
   private volatile CountDownLatch writeStall = new CountDownLatch(0);
   private final AtomicInteger stalledWrites = new AtomicInteger();
+  private volatile CountDownLatch lockStall = new CountDownLatch(0);
+  private final AtomicInteger lockRequests = new AtomicInteger();
   private final AtomicBoolean noSpace = new AtomicBoolean();
   private volatile boolean silent;
   private volatile boolean disconnected;
@@ -36,6 +38,16 @@ public final class MemoryFaults {
   /** From now on writes wait for the latch, as for memory, before they take their bytes. */
   public void stallWrites(CountDownLatch until) {
     writeStall = until;
+  }
+
+  /** From now on lock requests wait for the latch. */
+  public void stallLocks(CountDownLatch until) {
+    lockStall = until;
+  }
+
+  /** How many lock requests have arrived. */
+  public int lockRequests() {
+    return lockRequests.get();
   }
 
   /** How many writes wait. */
@@ -123,6 +135,11 @@ public final class MemoryFaults {
     } finally {
       int _ = stalledWrites.decrementAndGet();
     }
+  }
+
+  void beforeLock() {
+    lockRequests.incrementAndGet();
+    await(lockStall);
   }
 
   void beforeClose() {

@@ -301,6 +301,7 @@ public final class MemoryVfs implements Vfs {
 
   @Override
   public void lock(OpenFile file, FileLock lock, boolean wait) {
+    faults.beforeLock();
     locks.lock(file, lock, wait);
   }
 

@@ -319,4 +319,27 @@ class DirectMountTest {
         .isEqualTo("text\n");
     assertThat(mounted.mount.awaitEnd(Duration.ofSeconds(10))).isTrue();
   }
+
+  @Test
+  void stalledNonBlockingLocksLeaveWorkersForOtherRequests() throws Exception {
+    int callers = 80; // more than a mount can have workers
+    try (MountedMemory mounted = new MountedMemory(AdapterKind.DIRECT)) {
+      CountDownLatch server = new CountDownLatch(1);
+      mounted.vfs.faults.stallLocks(server);
+      Process lockers =
+          new ProcessBuilder(
+                  "bash", "-c", "seq %d | xargs -P0 -I{} flock -n {} true".formatted(callers))
+              .directory(mounted.root.toFile())
+              .start();
+      try {
+        await()
+            .atMost(Duration.ofSeconds(30))
+            .until(() -> mounted.vfs.faults.lockRequests() >= callers);
+        assertThat(Shell.run(mounted.root, "echo text >f; cat f")).isEqualTo("text\n");
+      } finally {
+        server.countDown();
+      }
+      assertThat(lockers.waitFor()).isZero();
+    }
+  }
 }
