@@ -55,6 +55,10 @@ final class Claims {
   private volatile long rowSinceNanos;
   private volatile long lastNanos;
   private volatile long restUntilNanos;
+  private volatile @Nullable InodeId lastParent;
+
+  /** Separate, so that a directory that other mounts use does not stop the claims of files. */
+  private volatile long parentRestUntilNanos;
 
   private record Place(InodeId directory, InodeId above) {
     boolean isBeside(@Nullable Place other) {
@@ -68,6 +72,7 @@ final class Claims {
     this.resolver = resolver;
     this.clock = clock;
     this.restUntilNanos = clock.nanos();
+    this.parentRestUntilNanos = restUntilNanos;
   }
 
   /** A name is about to be taken. ETIMEDOUT. */
@@ -87,29 +92,34 @@ final class Claims {
       walked.remove(victim.inode());
       walked.add(parent);
     }
+    // Within one directory the first change has brought its lease, if that was free.
+    boolean wantsParent = !parent.equals(lastParent) && now - parentRestUntilNanos >= 0;
+    lastParent = parent;
     ClaimWalk newest = walk;
-    InodeId unleased = unleased(parent, victim);
+    InodeId unleased = unleased(victim, parent, wantsParent);
     if (newest != null && unleased != null) {
       newest.await(unleased);
-      unleased = unleased(parent, victim);
+      unleased = unleased(victim, parent, wantsParent);
     }
     long count = row.incrementAndGet();
     if (unleased != null && now - restUntilNanos >= 0 && (count >= ROW_MIN || behind.isInBurst())) {
       double growth = Math.min(GROWTH, (double) AHEAD_NANOS / Math.max(1, now - rowSinceNanos));
       claim(parent, victim, (int) Math.min(count * growth, COUNT_MAX));
-      if (!behind.leases().isHeld(unleased)) {
+      if (!behind.leases().isHeld(victim.inode())) {
         restUntilNanos = clock.nanos() + REST_NANOS;
+      } else if (!behind.leases().isHeld(unleased)) {
+        parentRestUntilNanos = clock.nanos() + REST_NANOS;
       }
     }
     lastNanos = clock.nanos();
   }
 
   /** The first of the two whose write lease is missing, or null. */
-  private @Nullable InodeId unleased(InodeId parent, Attributes victim) {
+  private @Nullable InodeId unleased(Attributes victim, InodeId parent, boolean wantsParent) {
     if (!behind.leases().isHeld(victim.inode())) {
       return victim.inode();
     }
-    return behind.leases().isHeld(parent) ? null : parent;
+    return wantsParent && !behind.leases().isHeld(parent) ? parent : null;
   }
 
   private void claim(InodeId parent, Attributes victim, int countMax) {

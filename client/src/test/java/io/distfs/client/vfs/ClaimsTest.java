@@ -244,6 +244,20 @@ class ClaimsTest {
   }
 
   @Test
+  void runWithinAContendedDirectoryDoesNotClaimIt() {
+    oldFiles().forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
+    vfs.syncAll();
+    cluster.letsWrite = false;
+    waitedFor.clear();
+
+    for (String name : client.names(InodeId.ROOT).subList(0, FILES)) {
+      vfs.unlink(InodeId.ROOT, FileName.of(name), WHO);
+    }
+
+    assertThat(waitedFor).hasOnlyElementsOfType(Mutation.Unlink.class).hasSize(FILES);
+  }
+
+  @Test
   void claimsThatBringNoLeaseAreNotRepeated() {
     List<InodeId> files = oldFiles();
     cluster.letsWrite = false;
