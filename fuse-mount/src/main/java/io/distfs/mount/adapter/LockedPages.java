@@ -20,7 +20,7 @@ public final class LockedPages implements InvalidationListener {
 
   /** How the kernel is told. */
   public interface KernelCache {
-    /** Has the kernel drop attributes, and maybe pages; returns when it has. Not for workers. */
+    /** Has the kernel drop attributes, and maybe pages; returns when it has. */
     void drop(InodeId inode, boolean pagesToo);
 
     /** Has the kernel look a name up before it believes it again, if it can be told so. */

@@ -36,7 +36,7 @@ public record AwaitRecall(SessionId session) {
    */
   public record Recall(long number, InodeId inode, Kind kind) {}
 
-  /** How much is to be given back. */
+  /** How much is to be given back. Up to {@link #DROP}, each kind includes those before it. */
   public enum Kind {
     /** What is dirty is to be committed, and from then on it is a read lease. */
     SHARE,
