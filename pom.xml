@@ -32,38 +32,38 @@
   <!-- Every version is pinned here, once. No snapshot, alpha or release candidate. -->
   <properties>
     <!-- The version of DistFS: jars, programs and packages all take it from here. -->
-    <revision>0.2.0</revision>
+    <revision>0.3.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <distfs.root>${maven.multiModuleProjectDirectory}</distfs.root>
 
     <asm.version>9.8</asm.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
     <jackson.version>2.22.4</jackson.version>
     <jnr-fuse.version>0.5.8</jnr-fuse.version>
-    <jnr-ffi.version>2.2.16</jnr-ffi.version>
+    <jnr-ffi.version>2.2.19</jnr-ffi.version>
     <jraft.version>1.4.1</jraft.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- JRaft's generated messages fail on protobuf 4 with NoSuchMethodError. -->
-    <protobuf.version>3.25.5</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <disruptor.version>3.4.4</disruptor.version>
-    <jctools.version>4.0.5</jctools.version>
-    <metrics.version>4.2.30</metrics.version>
+    <jctools.version>4.0.7</jctools.version>
+    <metrics.version>4.2.40</metrics.version>
     <commons-io.version>2.20.0</commons-io.version>
     <commons-lang3.version>3.19.0</commons-lang3.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
-    <aircompressor.version>3.16</aircompressor.version>
+    <aircompressor.version>3.17</aircompressor.version>
     <picocli.version>4.7.7</picocli.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.4.1</archunit.version>
+    <archunit.version>1.4.2</archunit.version>
     <google-java-format.version>1.36.1</google-java-format.version>
 
     <!-- `-Dtest=Foo` reaches every module of the reactor; most of them do not have that test. -->
