@@ -69,8 +69,10 @@
     <!-- `-Dtest=Foo` reaches every module of the reactor; most of them do not have that test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <!-- Tests tagged `full` are the long forms: only the long form of run-tests clears this. -->
+    <!-- Tests tagged `full` are the long forms: the profile long-tests runs a selection of them. -->
     <distfs.excludedTags>full</distfs.excludedTags>
+    <distfs.longTests>none</distfs.longTests>
+    <distfs.longIntegrationTests>none</distfs.longIntegrationTests>
     <distfs.testHeap>1g</distfs.testHeap>
     <!-- How many test classes run side by side. More where most wait more than they work. -->
     <distfs.testForks>1</distfs.testForks>
@@ -632,4 +634,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Adds the tests tagged `full` that run-tests selects from scripts/long-tests.txt. -->
+    <profile>
+      <id>long-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>long-tests</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>${distfs.longTests}</test>
+                  <groups>full</groups>
+                  <excludedGroups>none</excludedGroups>
+                  <reportsDirectory>${project.build.directory}/long-surefire-reports</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,9 +6,10 @@ remove_old_reports() {
 }
 
 # Prints one line per test of all reports: passed, failed or skipped, a tab, CLASS#METHOD, and but for
-# those that passed another tab and the beginning of why.
+# those that passed another tab and the beginning of why. An argument limits it to the report
+# directories whose names begin so.
 test_results() {
-  find "$root" -path "$root/*/target/*-reports/TEST-*.xml" -print0 |
+  find "$root" -path "$root/*/target/${1-}*-reports/TEST-*.xml" -print0 |
     xargs -0 -r cat |
     awk '
       function attribute(line, name,    rest) {
@@ -58,6 +59,21 @@ without_reason() {
     if [[ $reason == 'needs root' ]] && ((EUID != 0)); then continue; fi
     grep -v '^#' "$root/scripts/skipped-tests.txt" | grep -qF -- "$test " || printf '%s\n' "$test"
   done
+}
+
+# Prints those long tests of standard input (SECONDS TEST) that no report mentions, and fails if there
+# is one: Surefire is content with a selection that matches nothing.
+report_unrun() {
+  local results test unrun=0
+  results=$(test_results long-)
+  while read -r _ test; do
+    [[ $test == [A-Z]* ]] || continue
+    if ! grep -qE "^[a-z]+"$'\t'"[^#]*\.$test\b" <<<"$results"; then
+      printf 'NOT RUN %s\n' "$test"
+      unrun=1
+    fi
+  done
+  return "$unrun"
 }
 
 # Prints what failed, what was skipped, and the counts as the last line. Fails where a test failed,

@@ -142,10 +142,10 @@
     </profile>
     <!--
       The long forms come after the others, two at a time: most run for a stated time or wait on
-      disks and kills. Backwards by name begins with the one that takes an hour.
+      disks and kills. Backwards by name, the longest of each part begin early.
     -->
     <profile>
-      <id>long-forms</id>
+      <id>long-tests</id>
       <build>
         <plugins>
           <plugin>
@@ -153,23 +153,25 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>default</id>
-                <configuration>
-                  <excludedGroups>full,alone</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>long-forms</id>
+                <id>long-tests</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
+                  <test>${distfs.longIntegrationTests}</test>
                   <groups>full</groups>
                   <excludedGroups>none</excludedGroups>
                   <environmentVariables combine.self="override">
                     <JAVA_HOME>${java.home}</JAVA_HOME>
                   </environmentVariables>
+                  <properties combine.self="override">
+                    <configurationParameters>
+                      junit.jupiter.execution.timeout.testable.method.default=2 h
+                      junit.jupiter.execution.timeout.threaddump.enabled=true
+                      junit.jupiter.extensions.autodetection.enabled=true
+                    </configurationParameters>
+                  </properties>
                   <forkCount>2</forkCount>
                   <runOrder>reversealphabetical</runOrder>
                   <reportsDirectory>${project.build.directory}/long-failsafe-reports</reportsDirectory>

@@ -43,20 +43,27 @@ final class CoherenceIT {
   @EnumSource(names = {"EVICTED", "PAUSED_WITHOUT_CONFLICT"})
   @Tag("full")
   void nothingIsSeenThatWasReplacedInOneTrouble(Trouble trouble) {
-    String round = Integer.toString(2 * List.of(Trouble.values()).indexOf(trouble));
-    Shell.Output output =
-        OwnMachine.run(
-            Duration.ofMinutes(10), TroublesMain.class, List.of(folder.toString(), round, "1"));
-    System.out.println(output.text());
-    assertThat(output.status()).as(output.text()).isZero();
+    play(2 * List.of(Trouble.values()).indexOf(trouble), 1);
   }
 
   @Test
   @Tag("full")
-  void nothingIsSeenThatWasReplacedInAnHourOfTroubles() {
+  void nothingIsSeenThatWasReplacedInHalfAnHourOfTroubles() {
+    play(0, 30);
+  }
+
+  @Test
+  @Tag("full")
+  void nothingIsSeenThatWasReplacedInAnotherHalfHour() {
+    play(30, 30);
+  }
+
+  private void play(int firstRound, int rounds) {
     Shell.Output output =
         OwnMachine.run(
-            Duration.ofMinutes(90), TroublesMain.class, List.of(folder.toString(), "0", "60"));
+            Duration.ofMinutes(10).plusSeconds(80L * rounds),
+            TroublesMain.class,
+            List.of(folder.toString(), Integer.toString(firstRound), Integer.toString(rounds)));
     System.out.println(output.text());
     assertThat(output.status()).as(output.text()).isZero();
   }

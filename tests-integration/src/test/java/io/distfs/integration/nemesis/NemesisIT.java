@@ -14,26 +14,48 @@ import org.junit.jupiter.api.io.TempDir;
 /** Whatever goes wrong with servers, all that clients are answered fits together. */
 final class NemesisIT {
   private static final Duration ROUND_MAX = Duration.ofMinutes(4);
-  private static final long FIRST_SEED = 1;
-  private static final int ROUNDS = 1;
-  private static final int ROUNDS_FULL = 100;
+
+  /** Has drains and bit rot, which only some seeds have. */
+  static final long DEFAULT_SEED = 2;
+
+  /** A hundred rounds in one test would not fit into a part of the full run. */
+  private static final int ROUNDS_PER_TEST = 25;
 
   @TempDir private Path folder;
 
   @Test
   void everyAnswerIsExplainedWhateverGoesWrong() {
-    Long wanted = Long.getLong("distfs.nemesis.seed"); // ./run-tests --nemesis SEED
-    if (wanted == null) {
-      play(FIRST_SEED, ROUNDS);
-    } else {
-      play(wanted, 1);
-    }
+    play(DEFAULT_SEED, 1);
+  }
+
+  /** ./run-tests takes the seed from the commit's hash, or from {@code --nemesis SEED}. */
+  @Test
+  void everyAnswerIsExplainedInTheChosenRound() {
+    play(Long.getLong("distfs.nemesis.seed", 1), 1);
   }
 
   @Test
   @Tag("full")
-  void everyAnswerIsExplainedInHundredRounds() {
-    play(FIRST_SEED + ROUNDS, ROUNDS_FULL);
+  void everyAnswerIsExplainedInRounds1To25() {
+    play(DEFAULT_SEED + 1, ROUNDS_PER_TEST);
+  }
+
+  @Test
+  @Tag("full")
+  void everyAnswerIsExplainedInRounds26To50() {
+    play(DEFAULT_SEED + 26, ROUNDS_PER_TEST);
+  }
+
+  @Test
+  @Tag("full")
+  void everyAnswerIsExplainedInRounds51To75() {
+    play(DEFAULT_SEED + 51, ROUNDS_PER_TEST);
+  }
+
+  @Test
+  @Tag("full")
+  void everyAnswerIsExplainedInRounds76To100() {
+    play(DEFAULT_SEED + 76, ROUNDS_PER_TEST);
   }
 
   private void play(long first, int rounds) {

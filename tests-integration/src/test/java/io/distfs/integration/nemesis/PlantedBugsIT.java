@@ -20,11 +20,24 @@ final class PlantedBugsIT {
   /** Who leads, and what is under way just then, is chance. */
   private static final int ROUNDS = 5;
 
+  /** Two tests, so that each fits into a slice of the default run. */
+  private static final String OF_BLOCKS = ".*_(COPY|REPACK|COMPACTION)_.*";
+
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @EnumSource
-  void isFound(PlantedBug bug) {
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = OF_BLOCKS)
+  void bugOfConsensusIsFound(PlantedBug bug) {
+    assertFound(bug);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = OF_BLOCKS)
+  void bugOfBlocksIsFound(PlantedBug bug) {
+    assertFound(bug);
+  }
+
+  private void assertFound(PlantedBug bug) {
     Shell.Output output =
         OwnMachine.run(
             ROUND_MAX.multipliedBy(ROUNDS),

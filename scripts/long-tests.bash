@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# Cuts scripts/long-tests.txt into the parts of --full and the slices of the default run. Sourced by
+# ./run-tests. Its functions pass lines of the form SECONDS TEST.
+
+# Stands for all tests without the tag `full`. They keep both cores busy for half an hour.
+readonly short_tests=short-tests short_tests_seconds=3600
+
+# Long tests run two at a time, so these sums take an hour and ten minutes.
+readonly part_seconds=7200 slice_seconds=1200
+
+all_tests() {
+  awk '/^[0-9]/ { print $1, $2 }' "$root/scripts/long-tests.txt"
+  printf '%s %s\n' "$short_tests_seconds" "$short_tests"
+}
+
+rotating_tests() {
+  awk '/^[0-9]/ && NF == 2' "$root/scripts/long-tests.txt"
+}
+
+# share_count SECONDS: prints how many shares of that length the tests of standard input fill.
+share_count() {
+  awk -v size="$1" '{ total += $1 } END { print int((total + size - 1) / size) }'
+}
+
+# share K N: prints the Kth of N shares of standard input. Shares are consecutive lines, so a new test
+# or a corrected time moves only the tests at their borders.
+share() {
+  awk -v wanted="$1" -v count="$2" '
+    { line[NR] = $0; middle[NR] = total + $1 / 2; total += $1 }
+    END { for (i = 1; i <= NR; i++) if (int(middle[i] * count / total) + 1 == wanted) print line[i] }'
+}
+
+# maven_selection Test|IT: prints the tests of standard input whose class ends so, in Surefire's syntax.
+maven_selection() {
+  awk -v suffix="$1" '
+    $2 ~ suffix "(#|$)" { list = list separator $2; separator = "," }
+    END { print list == "" ? "none" : list }'
+}
+
+# Prints how long the tests of standard input take. The tests of one class run one after the other.
+minutes_of() {
+  awk -v short="$short_tests" '
+    { total += $1; sub(/#.*/, "", $2); if ($2 != short && (class[$2] += $1) > longest) longest = class[$2] }
+    END { printf "%d\n", ((total / 2 > longest ? total / 2 : longest) + 59) / 60 }'
+}
+
+# list_shares OPTION N: prints the N shares of standard input, each under the option that runs it.
+list_shares() {
+  local option=$1 count=$2 tests one k
+  tests=$(cat)
+  for ((k = 1; k <= count; k++)); do
+    one=$(share "$k" "$count" <<<"$tests")
+    printf './run-tests %s %d/%d  # about %d min\n' "$option" "$k" "$count" "$(minutes_of <<<"$one")"
+    awk 'NF { print "  " $2 }' <<<"$one"
+  done
+}
+
+# Prints a number taken from the commit's hash; 0 in a source tree without history.
+commit_number() {
+  local hash=0
+  if [[ -e $root/.git ]]; then
+    hash=$(git "--git-dir=$root/.git" rev-parse HEAD) || return
+  fi
+  printf '%d\n' "0x${hash:0:7}"
+}
