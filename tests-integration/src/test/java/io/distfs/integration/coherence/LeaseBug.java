@@ -1,12 +1,7 @@
 package io.distfs.integration.coherence;
 
-import io.distfs.integration.harness.Checkout;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
+import io.distfs.integration.harness.SourceEdit;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A rule of leases that is taken out of the product's source, and the scene that shows it. */
@@ -59,60 +54,53 @@ enum LeaseBug {
     this.scene = scene;
   }
 
-  /** Replaces a text wherever it is in the source of a class, given by its path below io/distfs. */
-  private record Edit(String type, String text, String by) {}
-
-  private List<Edit> edits() {
+  List<SourceEdit> edits() {
     String table = "server/lease/LeaseTable";
     String service = "server/metadata/MetadataService";
     String reads = "client/lease/HeldLeases";
     String writes = "client/lease/WriteLeases";
     String keeper = "client/lease/LeaseKeeper";
     return switch (this) {
-      case NOFLUSH -> List.of(new Edit(service, "rounds > 0 &&", "false &&"));
-      case ONCE -> List.of(new Edit(service, "steps + 1", "1"));
-      case NOGIVE -> List.of(new Edit(table, "|| writers.other(by, one.inode()) != null", ""));
+      case NOFLUSH -> List.of(edit(service, "rounds > 0 &&", "false &&"));
+      case ONCE -> List.of(edit(service, "steps + 1", "1"));
+      case NOGIVE -> List.of(edit(table, "|| writers.other(by, one.inode()) != null", ""));
       case NOREAD ->
           List.of(
-              new Edit(
+              edit(
                   table,
                   "!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()",
                   "false"));
       case VICTIM ->
-          List.of(
-              new Edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
-      case SNAPSHOT -> List.of(new Edit("server/lease/RecentChanges", "others <= index", "true"));
-      case FLIGHT -> List.of(new Edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
-      case PENDING -> List.of(new Edit(table, "|| session.recalls.isAsked(inode)", ""));
-      case OVERTAKE ->
-          List.of(new Edit(reads, "givenUpNanos.set(place(inode), clock.nanos());", ""));
+          List.of(edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
+      case SNAPSHOT -> List.of(edit("server/lease/RecentChanges", "others <= index", "true"));
+      case FLIGHT -> List.of(edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
+      case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode)", ""));
+      case OVERTAKE -> List.of(edit(reads, "givenUpNanos.set(place(inode), clock.nanos());", ""));
       case OWN ->
           List.of(
-              new Edit(
+              edit(
                   "client/cache/AttributeCache",
                   "known.attributes.version() > attributes.version()",
                   "false"));
       case LATE ->
           List.of(
-              new Edit(reads, "&& generation.equals(now.generation)", ""),
-              new Edit(reads, "&& askedNanos - now.sinceNanos >= 0", ""));
+              edit(reads, "&& generation.equals(now.generation)", ""),
+              edit(reads, "&& askedNanos - now.sinceNanos >= 0", ""));
       case REVIVE ->
-          List.of(
-              new Edit(keeper, "held.lapsed()", "false"), new Edit(table, "session.lapses++;", ""));
-      case TRUST ->
-          List.of(new Edit(keeper, "reply.believedMillis()", "2L * reply.believedMillis()"));
-      case GRACE -> List.of(new Edit(table, "new HashSet<>(before)", "new HashSet<>()"));
+          List.of(edit(keeper, "held.lapsed()", "false"), edit(table, "session.lapses++;", ""));
+      case TRUST -> List.of(edit(keeper, "reply.believedMillis()", "2L * reply.believedMillis()"));
+      case GRACE -> List.of(edit(table, "new HashSet<>(before)", "new HashSet<>()"));
       case HASTY ->
           List.of(
-              new Edit(reads, "|| clock.nanos() - now.sinceNanos <= FRONT_END_NANOS", ""),
-              new Edit(keeper, "HeldLeases.FRONT_END_NANOS + 1", "0"));
-      case NAME -> List.of(new Edit(table, "one.losesName()", "false"));
-      case HELD -> List.of(new Edit(writes, "&& clock.nanos() - known.namedUntilNanos >= 0", ""));
-      case MARK -> List.of(new Edit(writes, "oldest = lowestOpen;", "oldest = lowestOpen + 1;"));
-      case DIRTYMARK -> List.of(new Edit(writes, "&& !dirty.has(known.inode)", ""));
+              edit(reads, "|| clock.nanos() - now.sinceNanos <= FRONT_END_NANOS", ""),
+              edit(keeper, "HeldLeases.FRONT_END_NANOS + 1", "0"));
+      case NAME -> List.of(edit(table, "one.losesName()", "false"));
+      case HELD -> List.of(edit(writes, "&& clock.nanos() - known.namedUntilNanos >= 0", ""));
+      case MARK -> List.of(edit(writes, "oldest = lowestOpen;", "oldest = lowestOpen + 1;"));
+      case DIRTYMARK -> List.of(edit(writes, "&& !dirty.has(known.inode)", ""));
       case WHOSE ->
           List.of(
-              new Edit(
+              edit(
                   "server/lease/Writers",
                   "sessions.remove(by) != null",
                   "sessions.get(by) instanceof Long own"
@@ -120,22 +108,7 @@ enum LeaseBug {
     };
   }
 
-  /**
-   * Writes the sources that have this bug into an empty folder; fails where a text is not there.
-   */
-  Set<Path> plant(Path folder) throws IOException {
-    Set<Path> planted = new LinkedHashSet<>();
-    for (Edit edit : edits()) {
-      String module = edit.type.substring(0, edit.type.indexOf('/'));
-      Path original = Checkout.file(module + "/src/main/java/io/distfs/" + edit.type + ".java");
-      Path copy = folder.resolve(original.getFileName());
-      String source = Files.readString(planted.add(copy) ? original : copy);
-      if (!source.contains(edit.text)) {
-        throw new AssertionError(
-            this + " cannot be planted: no '" + edit.text + "' in " + original);
-      }
-      Files.writeString(copy, source.replace(edit.text, edit.by));
-    }
-    return planted;
+  private static SourceEdit edit(String type, String text, String by) {
+    return new SourceEdit(type.substring(0, type.indexOf('/')), type, text, by);
   }
 }

@@ -3,13 +3,12 @@ package io.distfs.integration.coherence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.SourceEdit;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,13 +24,7 @@ final class LeaseBugsIT {
   @ParameterizedTest
   @EnumSource
   void isFoundWithinAMinute(LeaseBug bug) throws IOException {
-    List<String> options =
-        new ArrayList<>(List.of("-proc:none", "-cp", CLASSES, "-d", folder.toString()));
-    bug.plant(folder).forEach(source -> options.add(source.toString()));
-    int status =
-        ToolProvider.getSystemJavaCompiler()
-            .run(System.in, System.out, System.err, options.toArray(String[]::new));
-    assertThat(status).as("status of the compiler").isZero();
+    SourceEdit.compile(bug.edits(), folder);
 
     long begun = System.nanoTime();
     String said = Shell.run(Duration.ofMinutes(1), search(bug)).text();

@@ -2,6 +2,7 @@ package io.distfs.integration.coherence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.integration.harness.SourceEdit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -11,7 +12,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,10 +43,10 @@ final class ScenesTest {
                     () -> assertThat(played.getValue().get().old()).isEmpty()));
   }
 
-  @Tag("full")
   @ParameterizedTest
   @EnumSource
   void bugCanBePlanted(LeaseBug bug) throws IOException {
-    assertThat(bug.plant(folder)).isNotEmpty();
+    SourceEdit.compile(bug.edits(), folder);
+    assertThat(folder).isDirectoryRecursivelyContaining("glob:**.class");
   }
 }
