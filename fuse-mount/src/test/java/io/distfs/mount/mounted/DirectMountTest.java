@@ -112,12 +112,12 @@ class DirectMountTest {
   @Test
   void aNameWhoseChangeIsInDoubtIsLookedUpAgain() throws Exception {
     try (MountedMemory alone = new MountedMemory(AdapterKind.DIRECT, Duration.ofHours(1))) {
-      Shell.run(alone.root, "! stat made 2>/dev/null; mkdir gone; stat gone >/dev/null");
+      Shell.run(alone.root, "stat made 2>/dev/null && exit 1; mkdir gone; stat gone >/dev/null");
       FileName made = FileName.of("made");
       FileName gone = FileName.of("gone");
       alone.vfs.makeNode(InodeId.ROOT, made, NewMode.of(0100644), 0, Credentials.ROOT);
       alone.vfs.removeDirectory(InodeId.ROOT, gone, Credentials.ROOT);
-      Shell.run(alone.root, "! stat made 2>/dev/null; stat gone >/dev/null");
+      Shell.run(alone.root, "stat made 2>/dev/null && exit 1; stat gone >/dev/null");
       alone.vfs.doubt(InodeId.ROOT, made);
       alone.vfs.doubt(InodeId.ROOT, gone);
       Shell.run(alone.root, "stat made >/dev/null; ! stat gone 2>/dev/null");
@@ -292,7 +292,7 @@ class DirectMountTest {
 
   @Test
   void aNameThatWasAbsentIsSeenOnceItIsMade() throws Exception {
-    run("! stat n 2>/dev/null; echo 1 >n; cat n; rm n; ! cat n 2>/dev/null; mkdir n; stat n");
+    run("stat n && exit 1; echo 1 >n; cat n; rm n; cat n && exit 1; mkdir n; stat n");
   }
 
   @Test

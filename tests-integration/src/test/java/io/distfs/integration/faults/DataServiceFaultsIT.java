@@ -256,7 +256,7 @@ final class DataServiceFaultsIT {
       String acknowledged =
           sh(
               """
-    perl -e 'open F, ">old/mixed/a"; $n++ while read(STDIN, $_, 1 << 17) && syswrite F, $_;
+    perl -e 'open F, ">old/mixed/a"; $n++ while read(STDIN, $_, 1 << 17) and syswrite F, $_;
       print "$n writes, then $!"' <noise
     """);
       assertThat(acknowledged).startsWith("8 writes, then Input/output error");

@@ -11,7 +11,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,7 +77,7 @@ final class ForceCountIT {
 
   private long forces() throws IOException {
     // strace writes a line when the call returns; all of ours have, their acknowledgement came.
-    Shell.run(Duration.ofSeconds(10), List.of("sync"));
+    Shell.ok(List.of("sync"));
     long count = 0;
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(path -> path.toString().contains("/trace.")).toList()) {

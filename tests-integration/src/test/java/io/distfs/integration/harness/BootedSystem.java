@@ -47,7 +47,7 @@ public final class BootedSystem implements AutoCloseable {
   public static BootedSystem copyOf(Path image, Path root, TestHosts.Host host) throws IOException {
     Shell.bash(
         """
-        cp -a '%1$s' '%2$s' && cp -a '%1$s.fuse' '%2$s.fuse'
+        cp -a '%1$s' '%2$s'; cp -a '%1$s.fuse' '%2$s.fuse'
         cd '%2$s' && basename "$PWD" >etc/hostname && : >etc/machine-id && rm -f var/lib/dbus/machine-id
         """
             .formatted(image, root));

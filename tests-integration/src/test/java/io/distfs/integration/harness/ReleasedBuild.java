@@ -23,8 +23,8 @@ public record ReleasedBuild(Path root) {
     Shell.bash(
         BUILD_MAX,
         """
-        mkdir -p '%1$s' && cd '%1$s'
-        exec 9>lock && flock 9
+        mkdir -p '%1$s'; cd '%1$s'
+        exec 9>lock; flock 9
         [[ ! -e built ]] || exit 0
         git -C '%2$s' archive %3$s | tar -x || {
           echo 'commit %3$s is not in this clone; fetch it with: git fetch --unshallow'

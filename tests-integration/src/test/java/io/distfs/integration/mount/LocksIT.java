@@ -73,7 +73,7 @@ final class LocksIT {
             flock -n -s '%s' true && exit 1
             flock -x '%s' -c 'echo got it' > waited 3>&- &
             sleep 1; test ! -s waited
-            exec 3>&-; wait; cat waited
+            exec 3>&-; wait $!; cat waited
             """
                 .formatted(one, seen, seen));
     assertThat(output).endsWith("got it\n");

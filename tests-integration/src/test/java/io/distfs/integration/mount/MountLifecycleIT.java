@@ -106,7 +106,7 @@ final class MountLifecycleIT {
         kill -STOP "$SERVER"
         while timeout -s KILL 2 stat mnt; do sleep 1; done # until the leases have expired
         timeout 60 "$BIN/umount.fuse.distfs" mnt
-        test -z "$(findmnt -M "$PWD/mnt")"
+        if findmnt -M "$PWD/mnt"; then exit 1; fi
         """);
   }
 
@@ -136,7 +136,7 @@ final class MountLifecycleIT {
         "$BIN/umount.fuse.distfs" mnt 2>said || status=$?
         test $status = 35
         grep 'is unmounted, but not everything was saved' said
-        test -z "$(findmnt -M "$PWD/mnt")"
+        if findmnt -M "$PWD/mnt"; then exit 1; fi
         "$BIN/umount.fuse.distfs" mnt 2>said && exit 1
         grep 'is not a DistFS mount point' said
         """);
@@ -180,7 +180,7 @@ final class MountLifecycleIT {
         kill "$pid"
         while is_running; do sleep 0.1; done
         mountpoint mnt
-        test -z "$(ls mnt)"
+        left=$(ls mnt); test -z "$left"
         """);
   }
 
@@ -211,7 +211,7 @@ final class MountLifecycleIT {
           mount --bind /bin/false "$(dirname "$(readlink "/proc/$pid/exe")")/../lib/jspawnhelper"
           kill "$pid"
           while is_running; do sleep 0.1; done
-          test -z "$(findmnt -M "$PWD/mnt")"'
+          if findmnt -M "$PWD/mnt"; then exit 1; fi'
         """);
   }
 

@@ -50,21 +50,21 @@ final class ToolsIT {
     Path origin = folder.resolve("origin");
     Shell.bash(
         """
-        git init -q -b main '%1$s' && cd '%1$s'
-        git config user.email test@example.com && git config user.name test
+        git init -q -b main '%1$s'; cd '%1$s'
+        git config user.email test@example.com; git config user.name test
         for i in $(seq 200); do mkdir -p d$((i %% 10)); seq $i $((i * 20)) > d$((i %% 10))/f$i; done
-        git add . && git commit -qm one
+        git add .; git commit -qm one
         for i in $(seq 100); do echo more >> d$((i %% 10))/f$i; done; git commit -qam two
         """
             .formatted(origin));
     inFolder(
         """
-        git -c safe.directory='*' clone -q '%s' clone && cd clone
-        git config user.email test@example.com && git config user.name test
+        git -c safe.directory='*' clone -q '%s' clone; cd clone
+        git config user.email test@example.com; git config user.name test
         git fsck --full --strict --no-progress
-        git checkout -q -b side HEAD~1 && git rm -qr d3 && git commit -qm three
-        git gc -q --aggressive --prune=now && git fsck --full --strict --no-progress
-        test -z "$(git status --porcelain)"
+        git checkout -q -b side HEAD~1; git rm -qr d3; git commit -qm three
+        git gc -q --aggressive --prune=now; git fsck --full --strict --no-progress
+        changed=$(git status --porcelain); test -z "$changed"
         """
             .formatted(origin));
   }
@@ -76,9 +76,9 @@ final class ToolsIT {
         for i in $(seq 30); do echo "int f$i(int x){return x+$i;}" > f$i.c; done
         echo 'int f7(int);int main(){return f7(-7);}' > main.c
         printf '%s\\n' 'OBJ=$(patsubst %.c,%.o,$(wildcard *.c))' 'prog: $(OBJ); cc -o $@ $^' > Makefile
-        make -s -j4 && ./prog
+        make -s -j4; ./prog
         make -q
-        sleep 0.01; touch f7.c; make -q && exit 1; make -s && ./prog
+        sleep 0.01; touch f7.c; make -q && exit 1; make -s; ./prog
         """);
   }
 
@@ -123,12 +123,12 @@ final class ToolsIT {
     String answer =
         inFolder(
             """
-            mkdir from && cd from && mkdir -p d/e && seq 100000 > d/numbers && ln d/numbers hard
-            ln -s nowhere dangling && mkfifo pipe && mknod null c 1 3
-            truncate -s 20M sparse && printf x | dd of=sparse bs=1 seek=9000000 conv=notrunc status=none
-            setfattr -n user.origin -v here hard && setfacl -m u:1234:rw,g:77:r sparse
-            setfacl -d -m u:5:rwx d && touch -d @1.123456789 d/e && chown 12:34 hard && chmod 4755 hard
-            cd .. && rsync -aHAXS --checksum from/ to/ && rsync -aHAXSi --checksum from/ to/
+            mkdir from; cd from; mkdir -p d/e; seq 100000 > d/numbers; ln d/numbers hard
+            ln -s nowhere dangling; mkfifo pipe; mknod null c 1 3
+            truncate -s 20M sparse; printf x | dd of=sparse bs=1 seek=9000000 conv=notrunc status=none
+            setfattr -n user.origin -v here hard; setfacl -m u:1234:rw,g:77:r sparse
+            setfacl -d -m u:5:rwx d; touch -d @1.123456789 d/e; chown 12:34 hard; chmod 4755 hard
+            cd ..; rsync -aHAXS --checksum from/ to/; rsync -aHAXSi --checksum from/ to/
             """);
     assertThat(answer).isEmpty();
   }
@@ -176,7 +176,7 @@ final class ToolsIT {
         inFolder(
             """
             n=$(printf 'n%.0s' $(seq 255)); echo content > $n; cat $n; ls | wc -c
-            ! touch ${n}x 2> error; cat error
+            touch ${n}x 2> error && exit 1; cat error
             """);
     assertThat(answer).contains("content").contains("File name too long");
   }
@@ -222,9 +222,9 @@ final class ToolsIT {
   void unlinkedOpenFileStaysUsable() {
     inFolder(
         """
-        exec 3<> gone; echo kept >&3; rm gone; test -z "$(ls -A)"
+        exec 3<> gone; echo kept >&3; rm gone; left=$(ls -A); test -z "$left"
         echo more >&3; test "$(cat /proc/self/fd/3 2>/dev/null || python3 -c 'import os; print(os.pread(3,100,0).decode(),end="")')" = $'kept\\nmore'
-        exec 3>&-; test -z "$(ls -A)"
+        exec 3>&-; left=$(ls -A); test -z "$left"
         """);
   }
 
@@ -294,7 +294,8 @@ final class ToolsIT {
     String answer =
         inFolder(
             """
-            for p in 1 2 3 4; do (for i in $(seq 100); do echo "process $p record $i" >> log; done) & done; wait
+            for p in 1 2 3 4; do (for i in $(seq 100); do echo "process $p record $i" >> log; done) & pids+=($!); done
+            for pid in "${pids[@]}"; do wait "$pid"; done
             wc -l < log; sort -u log | wc -l
             """);
     assertThat(answer.strip().split("\\s+", -1)).containsExactly("400", "400");

@@ -66,7 +66,7 @@ class ClientLibraryIT {
               $mvn -Dmaven.test.skip=true -Dmaven.main.skip=true -pl client -am install >&2
               cd ../consumer
               $mvn dependency:build-classpath -Dmdep.outputFile=classpath >&2
-              ! grep -F '%2$s' classpath
+              grep -F '%2$s' classpath && exit 1
               "$JAVA_HOME/bin/java" -cp "$(cat classpath)" Example.java
               """
                   .formatted(folder, Checkout.file("")));

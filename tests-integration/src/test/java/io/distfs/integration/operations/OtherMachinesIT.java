@@ -55,9 +55,9 @@ final class OtherMachinesIT {
         Path here = mounted(server, server, "here", "--servers", HERE);
         Shell.bash(
             """
-            head -c 9M /dev/urandom > '%1$s/large' && echo small > '%1$s/small' && sync '%1$s/large'
-            cmp '%1$s/large' '%2$s/large' && cmp '%1$s/small' '%2$s/small'
-            cp '%2$s/large' '%2$s/copy' && cmp '%1$s/large' '%1$s/copy'
+            head -c 9M /dev/urandom > '%1$s/large'; echo small > '%1$s/small'; sync '%1$s/large'
+            cmp '%1$s/large' '%2$s/large'; cmp '%1$s/small' '%2$s/small'
+            cp '%2$s/large' '%2$s/copy'; cmp '%1$s/large' '%1$s/copy'
             umount '%1$s'
             """
                 .formatted(there, here));

@@ -218,7 +218,7 @@ class PackageIT {
         diff -r root/usr/share mnt/share
         flock mnt/share true
         stop
-        ! grep -E 'NoClassDefFound|ClassNotFound' mount.log
+        grep -E 'NoClassDefFound|ClassNotFound' mount.log && exit 1
         mv gone root/usr/lib/distfs/lib
         """
             .formatted(folder, Ports.free(1).getFirst()));

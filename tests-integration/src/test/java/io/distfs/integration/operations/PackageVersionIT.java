@@ -22,16 +22,16 @@ class PackageVersionIT {
                 """
                 source '%2$s/scripts/version.bash'
                 root='%1$s/whole'
-                mkdir "$root" && cd "$root" && cp '%2$s/pom.xml' .
+                mkdir "$root"; cd "$root"; cp '%2$s/pom.xml' .
                 commit() {
                   GIT_COMMITTER_DATE=$1 git -c user.name=test -c user.email=test@localhost \\
                     commit -q --allow-empty -m change
                 }
                 echo 0.1.0
                 package_version
-                git init -q -b main && git add pom.xml
-                commit 2027-01-01T09:00:00+0900 && package_version
-                commit 2027-01-01T09:00:00+0900 && package_version
+                git init -q -b main; git add pom.xml
+                commit 2027-01-01T09:00:00+0900; package_version
+                commit 2027-01-01T09:00:00+0900; package_version
                 commit 2026-12-31T23:00:00-0500
                 git clone -q --depth 1 "file://$root" ../shallow
                 root='%1$s/shallow' package_version
