@@ -72,7 +72,8 @@
     <!-- Tests tagged `full` are the long forms: the profile long-tests runs a selection of them. -->
     <distfs.excludedTags>full</distfs.excludedTags>
     <distfs.longTests>none</distfs.longTests>
-    <distfs.longIntegrationTests>none</distfs.longIntegrationTests>
+    <distfs.rotatingIntegrationTests>none</distfs.rotatingIntegrationTests>
+    <distfs.longIntegrationForms>none</distfs.longIntegrationForms>
     <distfs.testHeap>1g</distfs.testHeap>
     <!-- How many test classes run side by side. More where most wait more than they work. -->
     <distfs.testForks>1</distfs.testForks>

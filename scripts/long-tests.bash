@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Cuts scripts/long-tests.txt into the parts of --full and the slices of the default run. Sourced by
-# ./run-tests. Its functions pass lines of the form SECONDS TEST.
+# ./run-tests. Its functions pass lines of that file.
 
 # Stands for all tests without the tag `full`. They keep both cores busy for half an hour.
 readonly short_tests=short-tests short_tests_seconds=3600
@@ -9,7 +9,7 @@ readonly short_tests=short-tests short_tests_seconds=3600
 readonly part_seconds=7200 slice_seconds=1200
 
 all_tests() {
-  awk '/^[0-9]/ { print $1, $2 }' "$root/scripts/long-tests.txt"
+  grep '^[0-9]' "$root/scripts/long-tests.txt"
   printf '%s %s\n' "$short_tests_seconds" "$short_tests"
 }
 

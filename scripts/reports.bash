@@ -61,12 +61,12 @@ without_reason() {
   done
 }
 
-# Prints those long tests of standard input (SECONDS TEST) that no report mentions, and fails if there
+# Prints those long tests of standard input (lines of long-tests.txt) that no report mentions, and fails if there
 # is one: Surefire is content with a selection that matches nothing.
 report_unrun() {
   local results test unrun=0
   results=$(test_results long-)
-  while read -r _ test; do
+  while read -r _ test _; do
     [[ $test == [A-Z]* ]] || continue
     if ! grep -qE "^[a-z]+"$'\t'"[^#]*\.$test\b" <<<"$results"; then
       printf 'NOT RUN %s\n' "$test"

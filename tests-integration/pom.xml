@@ -141,11 +141,18 @@
       </dependencies>
     </profile>
     <!--
-      The long forms come after the others, two at a time: most run for a stated time or wait on
+      The tests tagged `full` come after the others, two at a time: most run for a stated time or wait on
       disks and kills. Backwards by name, the longest of each part begin early.
     -->
     <profile>
       <id>long-tests</id>
+      <properties>
+        <distfs.longTestParameters>
+          junit.jupiter.execution.timeout.testable.method.default=2 h
+          junit.jupiter.execution.timeout.threaddump.enabled=true
+          junit.jupiter.extensions.autodetection.enabled=true
+        </distfs.longTestParameters>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -153,24 +160,39 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>long-tests</id>
+                <id>rotating-tests</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <test>${distfs.longIntegrationTests}</test>
+                  <test>${distfs.rotatingIntegrationTests}</test>
+                  <groups>full</groups>
+                  <excludedGroups>none</excludedGroups>
+                  <properties combine.self="override">
+                    <configurationParameters>${distfs.longTestParameters}</configurationParameters>
+                  </properties>
+                  <forkCount>2</forkCount>
+                  <runOrder>reversealphabetical</runOrder>
+                  <reportsDirectory>${project.build.directory}/long-rotating-reports</reportsDirectory>
+                  <summaryFile>${project.build.directory}/long-rotating-reports/failsafe-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>long-forms</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <test>${distfs.longIntegrationForms}</test>
                   <groups>full</groups>
                   <excludedGroups>none</excludedGroups>
                   <environmentVariables combine.self="override">
                     <JAVA_HOME>${java.home}</JAVA_HOME>
                   </environmentVariables>
                   <properties combine.self="override">
-                    <configurationParameters>
-                      junit.jupiter.execution.timeout.testable.method.default=2 h
-                      junit.jupiter.execution.timeout.threaddump.enabled=true
-                      junit.jupiter.extensions.autodetection.enabled=true
-                    </configurationParameters>
+                    <configurationParameters>${distfs.longTestParameters}</configurationParameters>
                   </properties>
                   <forkCount>2</forkCount>
                   <runOrder>reversealphabetical</runOrder>
