@@ -250,7 +250,7 @@ final class DataServiceFaultsIT {
   void releasedMountObeysQuotasAndFillsTheTrash() {
     sh(
         "mkdir old; '%s' old --servers %s --log-file $PWD/old.log"
-            .formatted(ReleasedBuild.previous().bin("distfs-mount"), cluster.addresses()));
+            .formatted(ReleasedBuild.V0_1_0.bin("distfs-mount"), cluster.addresses()));
     try {
       sh("mkdir old/mixed; : >old/mixed/a; distfs set $one/mixed quota=1MiB quota-files=1");
       String acknowledged =

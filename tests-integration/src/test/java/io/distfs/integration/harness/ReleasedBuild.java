@@ -5,21 +5,30 @@ import java.time.Duration;
 
 /**
  * A released version, built from this repository's history, for tests of mixed versions. The build
- * takes minutes, so it is kept in {@code target/released}, and its tests are tagged {@code full}.
- * Immutable.
- *
- * @param root its checkout, with the launchers in {@code bin/}
+ * takes a minute, so it is kept in {@code target/released}, and its tests are tagged {@code full}.
  */
-public record ReleasedBuild(Path root) {
-  /** The highest feature level of {@link #previous}. */
-  public static final int LEVEL = 6;
+public enum ReleasedBuild {
+  V0_1_0("0a000d2a", 6),
+  V0_2_0("8b5a74b5", 14);
 
-  private static final String COMMIT = "0a000d2a";
   private static final Duration BUILD_MAX = Duration.ofMinutes(30);
 
-  /** The release before this one; built at the first call, once for all test processes. */
-  public static ReleasedBuild previous() {
-    Path root = Checkout.file("target/released/" + COMMIT);
+  private final String commit;
+  private final int level;
+
+  ReleasedBuild(String commit, int level) {
+    this.commit = commit;
+    this.level = level;
+  }
+
+  /** Its highest feature level. */
+  public int level() {
+    return level;
+  }
+
+  /** One of its launchers. The first call builds it, once for all test processes. */
+  public String bin(String name) {
+    Path root = Checkout.file("target/released/" + commit);
     Shell.bash(
         BUILD_MAX,
         """
@@ -30,15 +39,12 @@ public record ReleasedBuild(Path root) {
           echo 'commit %3$s is not in this clone; fetch it with: git fetch --unshallow'
           exit 1
         }
+        # The linter has seen this code, and takes most of the time.
+        sed -i '/-Xplugin:ErrorProne/d' pom.xml
         mvn -B -q -Dmaven.test.skip=true -pl packaging -am package
         touch built
         """
-            .formatted(root, Checkout.file(""), COMMIT));
-    return new ReleasedBuild(root);
-  }
-
-  /** One of its launchers. */
-  public String bin(String name) {
+            .formatted(root, Checkout.file(""), commit));
     return root.resolve("bin").resolve(name).toString();
   }
 }

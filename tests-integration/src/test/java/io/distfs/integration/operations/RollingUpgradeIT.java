@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The procedures of docs/operations/upgrade.md, from the previous release, under writers. */
+/** The procedures of docs/operations/upgrade.md, from each release, under writers. */
 @Tag("full")
 class RollingUpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private final ReleasedBuild released = ReleasedBuild.previous();
   private final TestHosts hosts = TestHosts.make(5);
   private final JoinedCluster cluster;
   private final List<Server> servers;
@@ -41,8 +41,9 @@ class RollingUpgradeIT {
     }
   }
 
-  @Test
-  void clusterUpgradesAndRollsBackUntilTheLevelIsRaised() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released) throws IOException {
     servers.forEach(server -> server.process().install(released::bin));
     Server first = cluster.begin(servers.getFirst());
     servers.subList(1, 3).forEach(server -> cluster.join(first, server));
@@ -55,7 +56,7 @@ class RollingUpgradeIT {
         SteadyWriter newWriter = new SteadyWriter(newMount, "new")) {
       List<SteadyWriter> writers = List.of(oldWriter, newWriter);
       roll(Checkout::bin, writers);
-      awaitLevel(ReleasedBuild.LEVEL);
+      awaitLevel(released.level());
       roll(released::bin, writers);
       roll(Checkout::bin, writers);
       cluster.distfs(first, "upgrade", "--now");
@@ -74,6 +75,12 @@ class RollingUpgradeIT {
 
     first.process().install(released::bin);
     cluster.awaitWhole(first, 3); // by the released command
+    if (released.level() < FeatureLevel.HIGHEST) {
+      assertCannotRollBack(first);
+    }
+  }
+
+  private void assertCannotRollBack(Server first) {
     first.process().stop();
     first.process().start();
     assertThat(first.process().awaitEnd()).as("released server at the new level").isNotZero();

@@ -191,7 +191,7 @@ final class SpaceSavingIT {
         cmp $T/text $T/old/old/b
         ! cat $T/old/old/packed/text
         """
-            .formatted(ReleasedBuild.previous().bin("distfs-mount"), cluster.addresses());
+            .formatted(ReleasedBuild.V0_1_0.bin("distfs-mount"), cluster.addresses());
     assertThat(sh(script)).contains("Operation not supported");
   }
 }
