@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class Differential {
   private final Path judge;
   private final Subject subject;
   private final Choice choice;
+  private final LongFunction<Play> plays;
   private final boolean fineClock;
   private final Counts counts = new Counts();
   private final CallingThread linux = Kernel.current();
@@ -49,6 +51,12 @@ final class Differential {
   }
 
   Differential(Path judge, Subject subject, Choice choice) {
+    this(judge, subject, choice, seed -> seed % CROWD_SHARE == 0 ? new Crowd() : new Turns());
+  }
+
+  /** With another way to play the sequence of a seed. */
+  Differential(Path judge, Subject subject, Choice choice, LongFunction<Play> plays) {
+    this.plays = plays;
     this.judge = judge;
     this.subject = subject;
     this.choice = choice;
@@ -84,7 +92,7 @@ final class Differential {
   /** Runs the sequence of a seed; fails with the shortest form of it where the two differ. */
   void run(long seed) {
     sequences++;
-    Play play = play(seed);
+    Play play = plays.apply(seed);
     List<Step> steps = play.steps(new Random(seed), choice);
     String found = difference(play, steps, counts);
     if (found != null) {
@@ -98,12 +106,8 @@ final class Differential {
 
   /** Whether the sequence of a seed shows a difference; how, is not looked into. */
   boolean differs(long seed) {
-    Play play = play(seed);
+    Play play = plays.apply(seed);
     return difference(play, play.steps(new Random(seed), choice), counts) != null;
-  }
-
-  private static Play play(long seed) {
-    return seed % CROWD_SHARE == 0 ? new Crowd() : new Turns();
   }
 
   /** How often each operation gave each result. */
@@ -153,7 +157,7 @@ final class Differential {
     return ofTrees(Peer.await(wanted), Peer.await(had));
   }
 
-  private static @Nullable String ofTrees(String want, String have) {
+  static @Nullable String ofTrees(String want, String have) {
     if (want.equals(have)) {
       return null;
     }

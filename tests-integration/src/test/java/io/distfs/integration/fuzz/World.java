@@ -43,6 +43,10 @@ final class World implements AutoCloseable {
     return folder;
   }
 
+  String path() {
+    return path;
+  }
+
   /** Begins the step; the error's name, or "ok" and what was seen. */
   Future<String> begin(Step step) {
     if (step.operation() == Operation.FORK) {
@@ -86,10 +90,15 @@ final class World implements AutoCloseable {
 
   /** Begins to look at everything below the folder, as root. */
   Future<String> beginSnapshot() {
+    return beginSnapshot(path);
+  }
+
+  /** The same for a copy of the folder. */
+  Future<String> beginSnapshot(String copy) {
     return watcher.begin(
         () -> {
-          Names.fchdir(folder);
           try {
+            Names.chdir(copy);
             return Snapshot.of(".");
           } catch (FailedCall e) {
             return "a tree that contradicts itself: " + e.getMessage() + "\n";

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.ToIntFunction;
 
 /** Flips bits in the block files of a running server, as a failing disk does. Stateless. */
@@ -29,7 +30,12 @@ public final class BitRot {
    * Flips a bit in about every sixteenth written page, chosen by content and a residue below 16. So
    * servers with different residues never lose the same page. Returns how many.
    */
-  public static int scatter(Path data, int residue) {
+  public static int scatter(ServerProcess server, int residue) {
+    List<Path> disks = server.disks().isEmpty() ? List.of(server.data()) : server.disks();
+    return disks.stream().mapToInt(disk -> scatter(disk, residue)).sum();
+  }
+
+  private static int scatter(Path data, int residue) {
     return flip(
         data,
         page ->

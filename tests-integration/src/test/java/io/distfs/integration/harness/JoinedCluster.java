@@ -12,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +24,6 @@ public final class JoinedCluster implements AutoCloseable {
   public static final String HERE = "127.0.0.1:7400";
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Pattern NUMBER = Pattern.compile("\"server\" : (\\d+)");
 
   private final Path folder;
   private final TestHosts hosts;
@@ -38,15 +35,7 @@ public final class JoinedCluster implements AutoCloseable {
   public record Server(Host host, ServerProcess process) {
     /** Its number in the cluster, which its folder has. */
     public int number() {
-      try {
-        Matcher found = NUMBER.matcher(Files.readString(process.data().resolve("server.json")));
-        if (!found.find()) {
-          throw new AssertionError("no number in server.json of " + process.data());
-        }
-        return Integer.parseInt(found.group(1));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      return process.id().orElseThrow().value();
     }
   }
 

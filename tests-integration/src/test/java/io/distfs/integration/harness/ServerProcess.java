@@ -3,6 +3,7 @@ package io.distfs.integration.harness;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.id.ServerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,17 +12,22 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code distfs-server} process, started and ended by the test. Not thread-safe. */
 public final class ServerProcess {
   private static final int STOP_SECONDS = 20;
+  private static final Pattern ID = Pattern.compile("\"server\" : (\\d+)");
 
   private final Path folder;
   private final HostPort address;
   private final List<String> prefix;
+  private List<Path> disks = List.of();
   private @Nullable Process process;
   private UnaryOperator<String> launchers = Checkout::bin;
 
@@ -48,12 +54,27 @@ public final class ServerProcess {
 
   /** A launcher of the version installed on its machine. */
   public String bin(String name) {
+    ServerClassArchive.prepare(launchers.apply("distfs-server"));
     return launchers.apply(name);
   }
 
   /** Its data folder. */
   public Path data() {
     return folder.resolve("data");
+  }
+
+  /** Its server ID; empty while its data folder has none. */
+  public Optional<ServerId> id() {
+    try {
+      Matcher found = ID.matcher(Files.readString(data().resolve("server.json")));
+      if (!found.find()) {
+        throw new AssertionError("no ID in server.json of " + data());
+      }
+      return Optional.of(new ServerId(Integer.parseInt(found.group(1))));
+    } catch (IOException e) {
+      // The folder is being replaced, or its disk has no power.
+      return Optional.empty();
+    }
   }
 
   /** Its configuration file. */
@@ -68,6 +89,32 @@ public final class ServerProcess {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Has it store its blocks in two directories below {@link #diskFolder}; before its first start.
+   */
+  public void addDisks() {
+    disks = List.of(diskFolder().resolve("a"), diskFolder().resolve("b"));
+    emptyDisks();
+    configure(List.of("disks: " + disks));
+  }
+
+  /** Replaces the disks that {@link #addDisks} made, if any, with empty ones. */
+  public void emptyDisks() {
+    for (Path disk : disks) {
+      Shell.bash("rm -rf '%1$s'; mkdir -p '%1$s'; sync -f '%1$s'".formatted(disk));
+    }
+  }
+
+  /** Holds nothing but its {@link #disks}. */
+  public Path diskFolder() {
+    return folder.resolve("disks");
+  }
+
+  /** Empty if it stores its blocks in its data folder. */
+  public List<Path> disks() {
+    return disks;
   }
 
   /** What it printed. */

@@ -15,7 +15,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** A formatted cluster of server processes on loopback, in one folder. Not thread-safe. */
@@ -31,11 +33,24 @@ public final class TestCluster implements AutoCloseable {
 
   /** Formats and starts a cluster below the folder. */
   public static TestCluster start(Path folder, int count) {
-    List<Path> folders = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      folders.add(folder.resolve("server" + i));
-    }
-    return start(folders, CAPACITY, List.of());
+    return start(folders(folder, count), CAPACITY, List.of());
+  }
+
+  /** As {@link #start(Path, int)}, where every other server has two disks. */
+  public static TestCluster startWithDisks(Path folder, int count) {
+    return start(
+        folders(folder, count),
+        CAPACITY,
+        List.of(),
+        servers -> {
+          for (int i = 0; i < count; i += 2) {
+            servers.get(i).addDisks();
+          }
+        });
+  }
+
+  private static List<Path> folders(Path folder, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(i -> folder.resolve("server" + i)).toList();
   }
 
   /**
@@ -46,10 +61,22 @@ public final class TestCluster implements AutoCloseable {
    */
   public static TestCluster start(
       List<Path> folders, String capacity, List<String> prefix, String... settings) {
+    return start(
+        folders,
+        capacity,
+        prefix,
+        servers -> servers.forEach(one -> one.configure(List.of(settings))));
+  }
+
+  private static TestCluster start(
+      List<Path> folders,
+      String capacity,
+      List<String> prefix,
+      Consumer<List<ServerProcess>> setUp) {
     List<HostPort> addresses =
         Ports.free(folders.size()).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
     TestCluster cluster = of(folders, addresses, capacity, prefix);
-    cluster.servers.forEach(server -> server.configure(List.of(settings)));
+    setUp.accept(cluster.servers);
     cluster.format(addresses);
     cluster.servers.forEach(ServerProcess::start);
     cluster.awaitLeader();

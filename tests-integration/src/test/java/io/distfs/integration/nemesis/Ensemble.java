@@ -9,6 +9,7 @@ import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.SpaceCheck;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.cluster.HostPort;
@@ -81,6 +82,9 @@ final class Ensemble implements AutoCloseable {
       for (int server = 1; server <= servers; server++) {
         devices.add(LoopDevice.xfs(folder.resolve("disk" + server), DEVICE_MEBIBYTES));
         members.add(cluster.install(server - 1, device(server).mountPoint(), CAPACITY, prefix));
+        if (keepPromises && server % 2 == 1) {
+          process(server).addDisks();
+        }
       }
     } catch (RuntimeException | Error e) {
       devices.forEach(LoopDevice::close);
@@ -145,7 +149,7 @@ final class Ensemble implements AutoCloseable {
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, true);
       case FULL_DISK -> fill(server);
       case BIT_ROT ->
-          System.out.printf("%d bits flipped%n", BitRot.scatter(process(server).data(), server));
+          System.out.printf("%d bits flipped%n", BitRot.scatter(process(server), server));
       case CLONE -> beginClone(server);
       case NEW_DISK -> {
         process(server).kill();
@@ -221,6 +225,7 @@ final class Ensemble implements AutoCloseable {
    * Joins with an empty data directory; the address tells the leader which server that replaces.
    */
   private void replace(int server) {
+    process(server).emptyDisks();
     cluster.join(members.get(server % members.size()), members.get(server - 1));
   }
 
@@ -294,8 +299,12 @@ final class Ensemble implements AutoCloseable {
   private void beginClone(int server) {
     awaitListening(server);
     copy(process(server).data(), aside(server).resolve("data"));
+    // On another host the original's disks are not there.
+    String hideDisks = "[ ! -d \"$0\" ] || mount -t tmpfs none \"$0\"; exec \"$@\"";
+    List<String> prefix =
+        List.of("unshare", "-m", "sh", "-ec", hideDisks, process(server).diskFolder().toString());
     ServerProcess clone =
-        cluster.install(members.size() + server - 1, aside(server), CAPACITY, List.of()).process();
+        cluster.install(members.size() + server - 1, aside(server), CAPACITY, prefix).process();
     clone.start();
     clones.put(server, clone);
   }
@@ -369,6 +378,16 @@ final class Ensemble implements AutoCloseable {
     String servers = addresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
     ClusterCheck.assertClean(servers);
     Shell.ok(List.of(Checkout.bin("distfs"), "status", "--wait", "--servers", servers));
+  }
+
+  /** Deletes everything. Blocks whose upload a fault cut short are swept when a server starts. */
+  void assertAllSpaceReturns() {
+    SpaceCheck.assertAllReturns(addresses(), this::restartAll);
+  }
+
+  private synchronized void restartAll() {
+    servers().forEach(ServerProcess::stop);
+    servers().forEach(ServerProcess::start);
   }
 
   @Override

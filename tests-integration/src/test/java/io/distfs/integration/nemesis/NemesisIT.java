@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever goes wrong with servers, all that clients are answered fits together. */
 final class NemesisIT {
-  private static final Duration ROUND_MAX = Duration.ofMinutes(4);
+  /** With the start of its cluster, the checks of the data services and the return of all space. */
+  private static final Duration ROUND_MAX = Duration.ofMinutes(8);
 
   /** Has drains and bit rot, which only some seeds have. */
   static final long DEFAULT_SEED = 2;

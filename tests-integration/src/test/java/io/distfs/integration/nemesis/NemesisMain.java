@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A program that plays rounds of seeds in a row, and ends with 1 if in any something was wrong;
@@ -31,8 +32,9 @@ final class NemesisMain {
     List<Long> wrong = new ArrayList<>();
     try (Series series = new Series(folder, bug)) {
       for (long seed = first; seed < first + rounds; seed++) {
-        Scenario scenario = bug == null ? Scenario.of(seed, servers(seed)) : bug.scenario(seed);
-        List<String> found = play(series, scenario, bug == null ? "seed" : bug + "-");
+        Scenario next = seed + 1 < first + rounds ? scenario(seed + 1, bug) : null;
+        List<String> found =
+            play(series, scenario(seed, bug), next, bug == null ? "seed" : bug + "-");
         if (!found.isEmpty()) {
           wrong.add(seed);
           if (bug != null && bug.isShownBy(found)) {
@@ -45,12 +47,17 @@ final class NemesisMain {
     System.exit(wrong.isEmpty() ? 0 : 1); // whatever threads a client has left
   }
 
-  private static List<String> play(Series series, Scenario scenario, String name)
+  static Scenario scenario(long seed, @Nullable PlantedBug bug) {
+    return bug == null ? Scenario.of(seed, servers(seed)) : bug.scenario(seed);
+  }
+
+  private static List<String> play(
+      Series series, Scenario scenario, @Nullable Scenario next, String name)
       throws IOException, InterruptedException {
     System.out.println(scenario);
     Path kept = Checkout.file("tests-integration/target/nemesis").resolve(name + scenario.seed());
     long began = System.nanoTime();
-    List<String> wrong = series.play(scenario, kept);
+    List<String> wrong = series.play(scenario, next, kept);
     // On a machine that has no time for the servers, calls may take longer than they should.
     System.out.printf("%.1f s, load %s%n", (System.nanoTime() - began) / 1e9, load());
     if (!wrong.isEmpty()) {

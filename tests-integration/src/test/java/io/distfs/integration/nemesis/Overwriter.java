@@ -103,10 +103,7 @@ final class Overwriter implements AutoCloseable {
 
   /** The data compresses to about half, and some of it recurs. */
   private void write(Vfs.OpenFile open, int offset, int length) {
-    SplittableRandom letters = new SplittableRandom(random.nextInt(64));
-    for (int at = offset; at < offset + length; at++) {
-      content[at] = (byte) ('a' + letters.nextInt(16));
-    }
+    new Blob(random.nextInt(64), length).content().get(content, offset, length);
     for (int done = 0; done < length; done += WRITE_BYTES) {
       int _ =
           writer.write(
@@ -151,10 +148,10 @@ final class Overwriter implements AutoCloseable {
     }
   }
 
-  private static void compare(Vfs client, InodeId inode, ByteBuffer wanted) {
+  static void compare(Vfs client, InodeId inode, ByteBuffer wanted) {
     Vfs.OpenFile open = client.open(inode, 0, Client.ROOT);
     try {
-      ByteBuffer found = ByteBuffer.allocate(FILE_BYTES);
+      ByteBuffer found = ByteBuffer.allocate(wanted.remaining() + 1);
       int _ = client.read(open, 0, found);
       assertThat(found.flip().mismatch(wanted))
           .as("offset at which inode %s %s", inode, WRONG)

@@ -1,18 +1,16 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.client.access.AccessTimePolicy;
-import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.integration.harness.DataServices;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
-import io.distfs.shared.setting.SettingsOwner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,23 +43,20 @@ record Place(List<HostPort> servers, InodeId folder) {
     }
   }
 
-  /** Turns on everything that {@code distfs set} offers, but for schedules. */
-  void enableDataServices() {
-    try (AdminSession session = new AdminSession(servers, "settings")) {
-      session
-          .metadata()
-          .mutate(
-              new Mutation.ChangeSettings(
-                  SettingsOwner.of(folder),
-                  Map.of(
-                      Setting.COMPRESSION,
-                      1L,
-                      Setting.DEDUP,
-                      1L,
-                      Setting.TRASH,
-                      1L,
-                      Setting.QUOTA,
-                      1L << 40)));
+  /** Turns on everything that {@code distfs set} offers, but for schedules; codecs alternate. */
+  void enableDataServices(long seed) {
+    try (DataServices services = new DataServices(servers)) {
+      services.set(
+          folder,
+          Map.of(
+              Setting.COMPRESSION,
+              1L + Math.floorMod(seed, 2),
+              Setting.DEDUP,
+              1L,
+              Setting.TRASH,
+              1L,
+              Setting.QUOTA,
+              1L << 40));
     }
   }
 

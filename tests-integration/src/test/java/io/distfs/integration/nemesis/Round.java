@@ -1,6 +1,7 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.integration.harness.ConstantMaintenance;
+import io.distfs.integration.harness.Drainer;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.history.History;
 import io.distfs.shared.error.FsException;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +56,10 @@ final class Round {
    * Plays.
    *
    * @param kept where history and logs go
+   * @param isLast whether the cluster ends after this round, so that everything may be deleted
    * @return what is wrong, a text each
    */
-  List<String> run(Path kept) throws IOException, InterruptedException {
+  List<String> run(Path kept, boolean isLast) throws IOException, InterruptedException {
     List<String> wrong = new ArrayList<>();
     try {
       ensemble.start();
@@ -70,6 +73,9 @@ final class Round {
       }
       if (bug == null || bug.needsVerify()) {
         ensemble.awaitSound();
+      }
+      if (bug == null && isLast) {
+        ensemble.assertAllSpaceReturns();
       }
     } catch (AssertionError
         | ConditionTimeoutException
@@ -91,49 +97,50 @@ final class Round {
     SplittableRandom random = new SplittableRandom(scenario.seed());
     Place place = Place.make(ensemble.addresses(), "seed" + scenario.seed());
     Actor first = new Actor(0, place, record, random.split());
-    boolean dataServices = bug == null && scenario.seed() % 2 == 0;
-    try (Overwriter overwriter = new Overwriter(place, record, random.split(), dataServices)) {
-      if (dataServices) {
-        place.enableDataServices();
+    boolean dataServices = bug == null && scenario.hasDataServices();
+    try (Overwriter overwriter = new Overwriter(place, record, random.split(), dataServices);
+        TreeKeeper keeper = dataServices ? new TreeKeeper(place, record, random.split()) : null) {
+      List<Consumer<AtomicBoolean>> clients = new ArrayList<>(List.of(overwriter::writeUntil));
+      if (keeper != null) {
+        place.enableDataServices(scenario.seed());
+        clients.add(keeper::workUntil);
       }
 
       if (bug != null) {
         ensemble.settle(); // if the folder were lost too, there would be no answers to judge
       }
       first.makeFiles();
-      playOthers(place, random, overwriter, awaitRepair);
+      for (int number = 1; number <= CLIENTS; number++) {
+        Actor actor = new Actor(number, place, record, random.split());
+        clients.add(over -> callAndEnd(actor, over));
+      }
+      harmBeside(clients, awaitRepair);
       ensemble.awaitLeader(); // the last fault may have left none, and to start takes time
       awaitRepair.run();
       first.readAll();
       overwriter.checkAnew();
+      if (keeper != null) {
+        ensemble.awaitAllBack();
+        keeper.finish();
+      }
     } finally {
       first.end();
     }
   }
 
-  private void playOthers(
-      Place place, SplittableRandom random, Overwriter overwriter, Runnable awaitRepair)
+  private void harmBeside(List<Consumer<AtomicBoolean>> clients, Runnable awaitRepair)
       throws InterruptedException, ExecutionException, TimeoutException {
     AtomicBoolean over = new AtomicBoolean();
-    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS + 1);
+    ExecutorService threads = Executors.newFixedThreadPool(clients.size());
     try {
-      List<Future<?>> clients = new ArrayList<>();
-      clients.add(threads.submit(() -> overwriter.writeUntil(over)));
-      for (int number = 1; number <= CLIENTS; number++) {
-        Actor actor = new Actor(number, place, record, random.split());
-        clients.add(threads.submit(() -> callAndEnd(actor, over)));
-      }
-      Drainer drainer = scenario.drains() ? new Drainer(ensemble) : null;
-      try {
+      List<Future<?>> running = new ArrayList<>();
+      clients.forEach(client -> running.add(threads.submit(() -> client.accept(over))));
+      try (Drainer _ = new Drainer(ensemble.addresses(), ensemble.servers())) {
         harm(awaitRepair);
         pause(REST_MILLIS);
-      } finally {
-        if (drainer != null) {
-          drainer.stop();
-        }
       }
       over.set(true);
-      for (Future<?> client : clients) {
+      for (Future<?> client : running) {
         client.get(CLIENTS_END_SECONDS, TimeUnit.SECONDS);
       }
     } finally {

@@ -1,7 +1,6 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.message.MemberChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -83,9 +82,9 @@ record Scenario(long seed, int servers, List<Fault> faults) {
         : IntStream.rangeClosed(1, servers).filter(server -> server != first).boxed().toList();
   }
 
-  /** Whether servers are drained throughout, which takes one more than there are replicas. */
-  boolean drains() {
-    return servers > MemberChange.COPIES_USUAL;
+  /** Whether the clients use the data services. One round in five goes without. */
+  boolean hasDataServices() {
+    return Math.floorMod(seed, 5) != 1;
   }
 
   boolean has(Fault.Kind kind) {

@@ -21,6 +21,14 @@ class ScenarioTest {
   }
 
   @Test
+  void defaultRoundHasDrainsBitRotAndDataServices() {
+    Scenario round = NemesisMain.scenario(NemesisIT.DEFAULT_SEED, null);
+    assertThat(round.servers()).isGreaterThan(SERVERS);
+    assertThat(round.has(Fault.Kind.BIT_ROT)).isTrue();
+    assertThat(round.hasDataServices()).isTrue();
+  }
+
+  @Test
   void eachKindOfFaultComesInHundredRounds() {
     Set<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);
     HUNDRED.forEach(scenario -> scenario.faults().forEach(fault -> kinds.add(fault.kind())));

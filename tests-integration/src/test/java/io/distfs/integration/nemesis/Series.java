@@ -32,20 +32,24 @@ final class Series implements AutoCloseable {
    * Plays a round.
    *
    * @param kept where history and logs go
+   * @param next the round after it; null if there is none
    * @return what is wrong, a text each
    */
-  List<String> play(Scenario scenario, Path kept) throws IOException, InterruptedException {
-    boolean resized = ensemble != null && ensemble.servers().size() != scenario.servers();
-    if (bug != null || resized || scenario.has(Fault.Kind.OLD_FOLDER)) {
-      close(); // its servers are others
-    }
+  List<String> play(Scenario scenario, @Nullable Scenario next, Path kept)
+      throws IOException, InterruptedException {
+    boolean isLast =
+        bug != null
+            || scenario.losesDisk()
+            || next == null
+            || next.servers() != scenario.servers()
+            || next.has(Fault.Kind.OLD_FOLDER);
     Ensemble running = ensemble;
     if (running == null) {
       running = begin(scenario);
       ensemble = running;
     }
-    List<String> wrong = new Round(scenario, running, bug).run(kept);
-    if (!wrong.isEmpty() || scenario.losesDisk()) {
+    List<String> wrong = new Round(scenario, running, bug).run(kept, isLast);
+    if (!wrong.isEmpty() || isLast) {
       close();
     }
     return wrong;

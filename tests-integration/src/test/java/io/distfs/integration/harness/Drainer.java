@@ -1,16 +1,18 @@
-package io.distfs.integration.nemesis;
+package io.distfs.integration.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminClient;
-import io.distfs.integration.harness.ServerProcess;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.MessageKind;
@@ -32,40 +34,82 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Drains one server after the other and cancels each drain, so that replicas are on the move
- * whenever a fault strikes.
+ * Drains one server and one disk after the other and cancels each drain, so that replicas are on
+ * the move whenever a fault strikes. Servers are drained only where there are more than replicas.
  */
-final class Drainer {
+public final class Drainer implements AutoCloseable {
   private static final long PERIOD_MILLIS = 1500;
   private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
   private static final Duration END_LIMIT = Duration.ofMinutes(2);
 
-  private final Ensemble ensemble;
+  private final List<ServerProcess> processes;
   private final AdminClient admin;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-  private final Future<?> turns;
   private final AtomicInteger drains = new AtomicInteger();
+  private final AtomicInteger diskDrains = new AtomicInteger();
+  private final Future<?> turns;
 
-  Drainer(Ensemble ensemble) {
-    this.ensemble = ensemble;
-    this.admin = new AdminClient(ensemble.addresses());
+  /** Begins, on a cluster that is up. */
+  public Drainer(List<HostPort> addresses, List<ServerProcess> processes) {
+    this.processes = List.copyOf(processes);
+    this.admin = new AdminClient(addresses);
     this.turns = thread.scheduleWithFixedDelay(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void turn() {
     try {
       List<ServerId> servers = cancelAll();
-      ServerId next = servers.get(drains.get() % servers.size());
-      JobRequest drain = new JobRequest(Operation.DRAIN, System.nanoTime(), next.value());
-      if (MaintenanceCodec.decodeProgress(
-                  ask(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(drain)))
-              .state()
-          != JobProgress.State.FAILED) {
-        drains.incrementAndGet();
+      if (drainsServers()) {
+        ServerId next = servers.get(drains.get() % servers.size());
+        JobRequest drain = new JobRequest(Operation.DRAIN, System.nanoTime(), next.value());
+        count(drains, ask(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(drain)));
+      }
+      boolean _ = cancelDisks();
+      List<DiskRequest> disks = disks(DiskRequest.Action.DRAIN);
+      if (!disks.isEmpty()) {
+        count(diskDrains, change(disks.get(diskDrains.get() % disks.size())));
       }
     } catch (FsException | NotLeaderException | ConditionTimeoutException e) {
       System.out.println("no drain during this fault: " + e.getMessage());
     }
+  }
+
+  private boolean drainsServers() {
+    return processes.size() > MemberChange.COPIES_USUAL;
+  }
+
+  private static void count(AtomicInteger begun, ByteBuffer progress) {
+    if (MaintenanceCodec.decodeProgress(progress).state() != JobProgress.State.FAILED) {
+      begun.incrementAndGet();
+    }
+  }
+
+  /** One request for each disk of the servers that have several. */
+  private List<DiskRequest> disks(DiskRequest.Action action) {
+    List<DiskRequest> requests = new ArrayList<>();
+    for (ServerProcess server : processes) {
+      server
+          .id()
+          .ifPresent(
+              id ->
+                  server
+                      .disks()
+                      .forEach(disk -> requests.add(new DiskRequest(action, id, disk.toString()))));
+    }
+    return requests;
+  }
+
+  /** Whether all servers have confirmed it. */
+  private boolean cancelDisks() {
+    return disks(DiskRequest.Action.CANCEL_DRAIN).stream()
+        .map(request -> MaintenanceCodec.decodeProgress(change(request)).state())
+        .toList()
+        .stream()
+        .allMatch(JobProgress.State.DONE::equals);
+  }
+
+  private ByteBuffer change(DiskRequest request) {
+    return ask(MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request));
   }
 
   private List<ServerId> cancelAll() {
@@ -81,7 +125,7 @@ final class Drainer {
 
   /** Over the admin socket of any server that responds. */
   private ByteBuffer ask(MessageKind kind, ByteBuffer request) {
-    List<ServerProcess> servers = new ArrayList<>(ensemble.servers());
+    List<ServerProcess> servers = new ArrayList<>(processes);
     return Awaitility.await()
         .atMost(CALL_LIMIT)
         .pollDelay(Duration.ZERO)
@@ -99,8 +143,9 @@ final class Drainer {
             Objects::nonNull);
   }
 
-  /** Ends the last drain. Fails if none ever began. */
-  void stop() {
+  /** Ends the last drains. Fails if none ever began. */
+  @Override
+  public void close() {
     try (admin) {
       thread.close();
       if (turns.state() == Future.State.FAILED) {
@@ -110,9 +155,12 @@ final class Drainer {
           .atMost(END_LIMIT)
           .ignoreExceptionsMatching(
               e -> e instanceof FsException || e instanceof ConditionTimeoutException)
-          .until(() -> !cancelAll().isEmpty());
+          .until(() -> !cancelAll().isEmpty() && cancelDisks());
     }
-    System.out.printf("%d drains begun%n", drains.get());
-    assertThat(drains).as("drains begun").hasPositiveValue();
+    System.out.printf("%s drains of servers and %s of disks begun%n", drains, diskDrains);
+    assertThat(drains.get() > 0).as("a server was drained").isEqualTo(drainsServers());
+    assertThat(diskDrains.get() > 0)
+        .as("a disk was drained")
+        .isEqualTo(processes.stream().anyMatch(server -> !server.disks().isEmpty()));
   }
 }
