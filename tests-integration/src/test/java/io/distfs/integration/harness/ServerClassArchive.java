@@ -21,6 +21,7 @@ final class ServerClassArchive {
       work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
       ip link set lo up
       echo "data: $work/data" >"$work/server.yaml"
+      "$launcher" format --config "$work/server.yaml" --servers 127.0.0.1:7400 --id 1
       "$launcher" --config "$work/server.yaml" 9<&- &
       server=$!
       until "${launcher%-server}" status --servers 127.0.0.1:7400 9<&-; do kill -0 $server; sleep 1; done
