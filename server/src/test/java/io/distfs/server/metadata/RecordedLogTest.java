@@ -13,35 +13,40 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.Outcome;
-import io.distfs.shared.wire.OutcomeCodec;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Logs that released versions have written, applied again: each entry gives the outcomes and the
  * state it gave then. Where this fails, servers of two versions would come apart, and a rule has
  * changed without a {@link Level}.
  *
- * <p>Such a file is written by the version it is named after, and never again. It holds random
- * commands, among which every kind succeeds, in some logs that each begin with an empty filesystem;
- * as gzip of big-endian fields:
+ * <p>Such a file is written by the version it is named after, and never again. It holds logs that
+ * each begin with an empty filesystem, and in which every kind of command succeeds; as gzip of
+ * big-endian fields:
  *
  * <pre>
- *   i32 logs; for each: i32 entries; for each:
- *   i32 length, the entry, i32 CRC32C over the outcomes as on the wire, i64 hash of the state
+ *   i32 logs; for each: [UTF name, i32 level, i32 length, the cluster map,] i32 entries; for each:
+ *   [i64 index,] i32 length, the entry, i32 CRC32C over the outcomes as on the wire, i64 state hash;
+ *   [after the entries: i64 state hash]
  * </pre>
+ *
+ * <p>The file of the first level lacks the fields in brackets. {@code scripts/record-log} writes
+ * the others.
  */
 class RecordedLogTest {
   private static final int SERVERS = 3;
@@ -53,13 +58,42 @@ class RecordedLogTest {
     assertThat(replayed("log-of-level-0.gz", Level.FIRST)).isGreaterThan(400);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0a000d2a, 51", "8b5a74b5, 82"})
+  void logOfAReleaseGivesTheStateItGave(String commit, int kindsOfCommand) throws IOException {
+    Set<String> kinds = new TreeSet<>();
+    try (DataInputStream in = open("log-of-" + commit + ".gz")) {
+      for (int logs = in.readInt(); logs > 0; logs--) {
+        kinds.addAll(replayInMemory(in));
+      }
+      assertThat(in.read()).as("end of the file").isEqualTo(-1);
+    }
+    assertThat(kinds).hasSize(kindsOfCommand);
+  }
+
+  private static Set<String> replayInMemory(DataInputStream in) throws IOException {
+    String name = in.readUTF();
+    LogReplay replay = new LogReplay(in.readInt(), LogReplay.readSized(in));
+    for (int entries = in.readInt(); entries > 0; entries--) {
+      long index = in.readLong();
+      assertThat(replay.apply(index, LogReplay.readSized(in)))
+          .as("entry %d of the log that %s made", index, name)
+          .isEqualTo(new LogReplay.Digest(in.readInt(), in.readLong()));
+    }
+    assertThat(replay.stateHash()).as("state after the log of %s", name).isEqualTo(in.readLong());
+    return replay.kinds();
+  }
+
+  private static DataInputStream open(String name) throws IOException {
+    InputStream file =
+        Objects.requireNonNull(RecordedLogTest.class.getResourceAsStream(name), name);
+    return new DataInputStream(new BufferedInputStream(new GZIPInputStream(file)));
+  }
+
   /** How many entries there were. */
   private int replayed(String name, int level) throws IOException {
     int count = 0;
-    try (DataInputStream in =
-        new DataInputStream(
-            new GZIPInputStream(
-                Objects.requireNonNull(RecordedLogTest.class.getResourceAsStream(name), name)))) {
+    try (DataInputStream in = open(name)) {
       int logs = in.readInt();
       for (int log = 1; log <= logs; log++) {
         try (RocksDbMetaStore store =
@@ -79,13 +113,10 @@ class RecordedLogTest {
 
   private static void replay(DataInputStream in, MetadataState state, long index, String what)
       throws IOException {
-    ByteBuffer entry = ByteBuffer.wrap(in.readNBytes(in.readInt())).order(ByteOrder.LITTLE_ENDIAN);
-    Outcomes outcomes = (Outcomes) state.apply(index, entry);
-    CRC32C sum = new CRC32C();
-    for (Outcome outcome : outcomes.list()) {
-      sum.update(OutcomeCodec.encode(outcome));
-    }
-    assertThat((int) sum.getValue()).as("outcomes of %s", what).isEqualTo(in.readInt());
+    Outcomes outcomes = (Outcomes) state.apply(index, LogReplay.readSized(in));
+    assertThat(LogReplay.checksum(outcomes.list()))
+        .as("outcomes of %s", what)
+        .isEqualTo(in.readInt());
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       assertThat(StateHash.of(snapshot)).as("state after %s", what).isEqualTo(in.readLong());
     }
