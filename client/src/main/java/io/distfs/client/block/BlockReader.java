@@ -59,8 +59,8 @@ final class BlockReader {
 
   /**
    * A verified range, widened to whole units. ENOENT if no replica has the block any more; EAGAIN
-   * if one has not and others are away: then the block is probably gone, and who names it is late.
-   * An EIO that a retry can cure has EHOSTDOWN as its cause.
+   * if some are away and the caller's list of them may be stale. An error that a retry can cure has
+   * EHOSTDOWN as its cause.
    */
   BlockRange read(BlockInfo block, int offset, int length, Deadline deadline) {
     BlockRange found = local == null ? null : local.read(block, offset, length, deadline);
@@ -90,10 +90,13 @@ final class BlockReader {
             round.damaged == 0 ? Errno.ENOENT : Errno.EIO,
             "block " + block.block() + " on servers " + block.servers() + ": " + round.last);
       }
-      if (round.without > 0) {
+      FsException outage =
+          new FsException(Errno.EHOSTDOWN, round.away + " replicas are unreachable");
+      if (round.without > 0 || mayHaveMoved(block)) {
         throw new FsException(
             Errno.EAGAIN,
-            "block " + block.block() + " on servers " + block.servers() + ": " + round.last);
+            "block " + block.block() + " on servers " + block.servers() + ": " + round.last,
+            outage);
       }
       if (end.passed()) {
         throw new FsException(
@@ -104,10 +107,17 @@ final class BlockReader {
                 + block.block()
                 + ": "
                 + round.last,
-            new FsException(Errno.EHOSTDOWN, round.away + " replicas are unreachable"));
+            outage);
       }
       Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     }
+  }
+
+  /** Whether repair has had a server to restore the block on. */
+  private boolean mayHaveMoved(BlockInfo block) {
+    return maps.get().servers().stream()
+        .map(ServerInfo::id)
+        .anyMatch(server -> !block.servers().contains(server) && health.live(server));
   }
 
   /** Live ones first, the least asked first among them, taking turns. */

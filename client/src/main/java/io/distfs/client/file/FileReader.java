@@ -81,28 +81,37 @@ final class FileReader {
         destination.position(position + plan.length());
         return plan.length();
       } catch (FsException e) {
+        // Also before giving up: the next read must not fail on the same stale map.
+        file.content().told(CommittedContent::forgetMap);
         if (e.errno() == Errno.EAGAIN && (end == null || !end.passed())) {
-          // Rewritten by another client, and the map is old; or the servers that are away have it.
+          // Rewritten or repaired, and the map is old; or the servers that are away have it.
           if (end == null) {
             end = Deadline.in(parts.clock(), parts.metadata().patience());
           } else {
             Waiting.pause(AWAY_PAUSE);
             round = 0;
           }
-          file.content().told(CommittedContent::forgetMap);
           continue;
         }
-        if (e.errno() != Errno.ENOENT || attempt++ >= MAP_RETRIES_MAX) {
+        if (attempt++ >= retriesAfter(e)) {
           throw new FsException(
               e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN ? Errno.EIO : e.errno(),
               "inode " + file.inode() + " at offset " + offset,
               e);
         }
-        file.content().told(CommittedContent::forgetMap);
       }
     }
     throw new FsException(
         Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read");
+  }
+
+  /** Damaged replicas may have been replaced elsewhere. An outage has used up its time already. */
+  private static int retriesAfter(FsException failure) {
+    return switch (failure.errno()) {
+      case ENOENT -> MAP_RETRIES_MAX;
+      case EIO -> failure.getCause() instanceof FsException ? 0 : 1;
+      default -> 0;
+    };
   }
 
   /**

@@ -96,6 +96,10 @@ public final class FakeBlocks {
     return of(new ServerId(server)).size();
   }
 
+  synchronized void copy(BlockId block, ServerId from, ServerId to) {
+    of(to).put(block, Objects.requireNonNull(of(from).get(block)).clone());
+  }
+
   synchronized void remove(ServerId server, BlockId block) {
     of(server).remove(block);
   }

@@ -10,6 +10,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
@@ -24,6 +25,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
@@ -39,6 +41,7 @@ import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -138,6 +141,18 @@ public class FakeCluster implements ServerCalls {
   /** Addresses of all servers. */
   public List<HostPort> addresses() {
     return map.servers().stream().map(ServerInfo::address).toList();
+  }
+
+  /** Has repair put the blocks of a file on these servers instead; no client is told. */
+  public synchronized void moveReplicas(InodeId inode, int... servers) {
+    List<ServerId> targets = Arrays.stream(servers).mapToObj(ServerId::new).toList();
+    Answer.Map found = (Answer.Map) state.answer(new Query.GetFileMap(inode, 0, Long.MAX_VALUE));
+    for (BlockInfo block : found.map().blocks()) {
+      targets.forEach(to -> blocks.copy(block.block(), block.servers().getFirst(), to));
+      var update = new HealingChange.ReplicaUpdate(block.block(), 0, targets, block.servers());
+      Mutation move = new Mutation.Heal(new HealingChange.UpdateReplicas(List.of(update)));
+      Outcome _ = state.apply(Command.system(move));
+    }
   }
 
   /** Servers in the order of their numbers. */
