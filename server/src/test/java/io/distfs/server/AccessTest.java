@@ -21,6 +21,7 @@ import io.distfs.shared.message.EnrolRequest;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.KnownKey;
+import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Lane;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
@@ -95,7 +97,10 @@ class AccessTest {
   }
 
   private EnrolReply enrol(HostPort server, Token token, int key) {
-    EnrolRequest request = EnrolRequest.of(token, "host\u001b[31m").ofKey(key(key));
+    return enrol(server, EnrolRequest.of(token, "host\u001b[31m").ofKey(key(key)));
+  }
+
+  private EnrolReply enrol(HostPort server, EnrolRequest request) {
     try {
       Reply reply =
           rpc.call(
@@ -166,6 +171,18 @@ class AccessTest {
         .hasMessageContaining("there is no token 99");
     assertThatThrownBy(() -> ask(new AdminRequest.RemoveKey(99)))
         .hasMessageContaining("there is no key 99");
+  }
+
+  /** Else the leader would first connect to the address that the mount names. */
+  @Test
+  void keyOfAMountDoesNotStandInForAServerToken() {
+    Token token = token(Token.Role.MOUNT, 600, 5);
+    enrol(addresses.getFirst(), token, 1);
+    HostPort closed = FreePort.next();
+    ServerWish wish = new ServerWish(new UUID(9, 9), null, closed, closed, 99, null, false);
+    assertThatThrownBy(
+            () -> enrol(addresses.getFirst(), EnrolRequest.of(token, "host", wish).ofKey(key(1))))
+        .hasMessageContaining("this token is for mounts");
   }
 
   private void requireRefused(HostPort server, Token token, String why) {

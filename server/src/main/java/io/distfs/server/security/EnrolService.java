@@ -60,10 +60,13 @@ public final class EnrolService {
   }
 
   private CompletableFuture<EnrolReply> enrol(EnrolRequest wish, KeyId key) {
-    if (parts.keys().holder(key) == null) {
+    ServerWish server = wish.server();
+    KeyHolder holder = parts.keys().holder(key);
+    // A request that has succeeded may be repeated after its token has been used up.
+    boolean isRepeated = server == null ? holder != null : holder instanceof KeyHolder.Server;
+    if (!isRepeated) {
       tokens.require(wish);
     }
-    ServerWish server = wish.server();
     return server == null ? mount(wish, key) : server(wish, key, server);
   }
 
