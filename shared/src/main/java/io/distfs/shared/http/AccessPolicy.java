@@ -16,6 +16,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Who may read over HTTP, with the token and certificate as loaded at one time. Immutable. */
@@ -72,6 +73,20 @@ final class AccessPolicy {
     if (certificate == null || key == null) {
       throw invalid("set both http-certificate and http-key, or neither");
     }
+    SslContext context = readTls(certificate, key);
+    try {
+      KeyPairCheck.require(context);
+    } catch (SSLException e) {
+      throw new FsException(
+          Errno.EINVAL,
+          "http-key %s is not the key of http-certificate %s: replace both files together"
+              .formatted(key, certificate),
+          e);
+    }
+    return context;
+  }
+
+  private static SslContext readTls(Path certificate, Path key) {
     try (InputStream chain = Files.newInputStream(certificate);
         InputStream secret = Files.newInputStream(key)) {
       return SslContextBuilder.forServer(chain, secret).sslProvider(SslProvider.JDK).build();

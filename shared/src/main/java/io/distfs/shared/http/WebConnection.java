@@ -48,6 +48,10 @@ final class WebConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.workers = workers;
   }
 
+  boolean hasRequest() {
+    return isTaken;
+  }
+
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
     if (!(message instanceof HttpRequest request) || isTaken) {

@@ -19,7 +19,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -40,7 +42,10 @@ public final class WebServer implements AutoCloseable {
   private final Supplier<Map<String, Route>> routes;
   private final Duration requestLimit;
   private final EventLoopGroup loop;
-  private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
+
+  /** The oldest first. Confined to the event loop. */
+  private final Map<Channel, WebConnection> connections = new LinkedHashMap<>();
+
   private final Semaphore workers = new Semaphore(CONNECTIONS_MAX);
   private final String url;
   private final Channel listener;
@@ -126,7 +131,7 @@ public final class WebServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
-    if (!connections.tryAcquire()) {
+    if (connections.size() >= CONNECTIONS_MAX && !closeOldestIdle()) {
       var _ = channel.close();
       return;
     }
@@ -144,9 +149,11 @@ public final class WebServer implements AutoCloseable {
         .addListener(
             _ -> {
               deadline.cancel(false);
-              connections.release();
+              connections.remove(channel);
             });
     AccessPolicy now = policy;
+    WebConnection connection = new WebConnection(now, routes.get(), workers);
+    connections.put(channel, connection);
     SslContext tls = now.tls();
     if (tls != null) {
       channel.pipeline().addLast(tls.newHandler(channel.alloc()));
@@ -155,7 +162,22 @@ public final class WebServer implements AutoCloseable {
         .pipeline()
         .addLast(
             new HttpServerCodec(REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, REQUEST_BYTES_MAX),
-            new WebConnection(now, routes.get(), workers));
+            connection);
+  }
+
+  /** Connections that send nothing need no token, and must not keep a health probe out. */
+  private boolean closeOldestIdle() {
+    Optional<Channel> idle =
+        connections.entrySet().stream()
+            .filter(entry -> !entry.getValue().hasRequest())
+            .map(Map.Entry::getKey)
+            .findFirst();
+    idle.ifPresent(
+        channel -> {
+          connections.remove(channel);
+          var _ = channel.close();
+        });
+    return idle.isPresent();
   }
 
   /**

@@ -142,7 +142,7 @@ class WebServerTest {
   }
 
   @Test
-  void certificateIsServedAfterAReload() throws Exception {
+  void certificateIsServedAfterAReloadUnlessItsKeyIsAnother() throws Exception {
     NodeKey key = TestKeys.of("server");
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
@@ -160,6 +160,10 @@ class WebServerTest {
               pem("CERTIFICATE", key.certificate().getEncoded()),
               pem("PRIVATE KEY", key.key().getEncoded()),
               false));
+      Path renewed = pem("CERTIFICATE", TestKeys.of("renewed").certificate().getEncoded());
+      HttpSettings withOldKey =
+          new HttpSettings(address, false, null, renewed, folder.resolve("PRIVATE KEY"), false);
+      assertThatThrownBy(() -> server.reload(withOldKey)).hasMessageContaining("is not the key of");
       Socket socket =
           tls.getSocketFactory().createSocket(connect(), "localhost", address.port(), true);
       assertThat(exchange(socket, "GET /healthz", "Host: localhost")).contains(" 200 ");
@@ -174,14 +178,14 @@ class WebServerTest {
   }
 
   @Test
-  void connectionsAreBoundedInNumberAndTime() throws IOException {
+  void connectionsAreBoundedInTimeAndTheOldestIdleOneGivesWay() throws IOException {
     List<Socket> idle = new ArrayList<>();
     try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE.multipliedBy(2))) {
       for (int i = 0; i <= WebServer.CONNECTIONS_MAX; i++) {
         idle.add(connect());
       }
-      assertThat(idle.getLast().getInputStream().read()).isEqualTo(-1);
-      assertThat(exchange(idle.getFirst(), "GET /", "Host: localhost")).contains(" 200 ");
+      assertThat(idle.getFirst().getInputStream().read()).isEqualTo(-1);
+      assertThat(exchange(idle.getLast(), "GET /", "Host: localhost")).contains(" 200 ");
     } finally {
       for (Socket socket : idle) {
         socket.close();
