@@ -3,7 +3,6 @@ package io.distfs.shared.compress;
 import io.airlift.compress.v3.Compressor;
 import io.airlift.compress.v3.lz4.Lz4Compressor;
 import io.airlift.compress.v3.zstd.ZstdCompressor;
-import io.airlift.compress.v3.zstd.ZstdNativeCompressor;
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockEncoding.Codec;
 import io.distfs.shared.fs.BlockInfo;
@@ -46,11 +45,10 @@ public final class BlockCompressor {
 
   /** Native where the library loads. The Java codecs write the same formats. */
   private static Compressor compressor(Codec codec) {
+    NativeCodecs.load();
     return switch (codec) {
       case ZSTD ->
-          ZstdNativeCompressor.isEnabled()
-              ? ZstdCompressor.create(ZSTD_LEVEL)
-              : ZstdCompressor.create();
+          NativeCodecs.hasZstd() ? ZstdCompressor.create(ZSTD_LEVEL) : ZstdCompressor.create();
       case LZ4 -> Lz4Compressor.create();
       case NONE -> throw new IllegalArgumentException("no codec");
     };

@@ -45,6 +45,7 @@ public record FrameRange(BlockInfo block, int first, int end) {
    */
   public ByteBuffer[] decode(int offset, ByteBuffer... stored) {
     BlockEncoding encoding = block.encoding();
+    NativeCodecs.load();
     Decompressor decompressor =
         switch (encoding.codec()) {
           case ZSTD -> ZstdDecompressor.create();
