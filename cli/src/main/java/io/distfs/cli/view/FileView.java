@@ -7,6 +7,7 @@ import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.inspect.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ public record FileView(
   public String text(boolean all) {
     StringBuilder text = new StringBuilder();
     Attributes.Content content = attributes.content();
-    text.append("path       ").append(path).append('\n');
+    text.append("path       ").append(Printable.of(path)).append('\n');
     text.append("inode      ").append(attributes.inode()).append('\n');
     text.append("type       ").append(typeName()).append('\n');
     text.append("size       ").append(Units.bytes(attributes.size())).append('\n');

@@ -57,6 +57,12 @@ class FileViewTest {
   }
 
   @Test
+  void pathCannotControlTheTerminal() {
+    assertThat(new FileView("a\033[2J", attributes(), List.of(), Map.of()).text(false))
+        .doesNotContain("\033");
+  }
+
+  @Test
   void longFileIsSummedUpUnlessAllIsAskedFor() {
     assertThat(view.text(false).lines().count()).isLessThan(40);
     assertThat(view.text(false))
