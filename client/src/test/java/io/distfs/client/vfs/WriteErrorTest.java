@@ -12,9 +12,14 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -208,6 +213,31 @@ class WriteErrorTest {
       assertThat(other.read(reader, 0, 500_000)).isEqualTo(bytes);
       other.vfs.release(reader);
     }
+    client.vfs.release(file);
+  }
+
+  /** Its ID lies in a grant that stays open, so the server's sweep would never delete it. */
+  @Test
+  void serverThatMissedTheAbandoningOfABlockIsToldAgain() {
+    AtomicBoolean away = new AtomicBoolean(true);
+    AtomicInteger missed = new AtomicInteger();
+    cluster.faults =
+        message -> {
+          if (message instanceof BlockAbandon && away.get()) {
+            missed.incrementAndGet();
+            return FakeCluster.Fault.LOSE_REQUEST;
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    cluster.blocks.sick.add(new ServerId(3));
+    Vfs.OpenFile file = client.create("f");
+    client.write(file, 0, TestClient.random(1, 500_000));
+    client.vfs.sync(file, false);
+    assertThat(missed).hasPositiveValue();
+    assertThat(cluster.blocks.count(1)).isGreaterThan(1);
+
+    away.set(false);
+    await().atMost(Duration.ofSeconds(30)).until(() -> cluster.blocks.count(1) == 1);
     client.vfs.release(file);
   }
 
