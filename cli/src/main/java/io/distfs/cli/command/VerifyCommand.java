@@ -7,6 +7,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.VerifyReport;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -33,12 +34,29 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient client = new AdminClient(options.servers())) {
-      Map<HostPort, HostPort> routes = routes(client.clusterState());
+      ClusterState state = client.clusterState();
+      Map<HostPort, HostPort> routes = routes(state);
       Function<HostPort, VerifyReport> check =
           check(client).compose(shown -> routes.getOrDefault(shown, shown));
       VerifyView view = new VerifyRounds(check, System::nanoTime).ask(List.copyOf(routes.keySet()));
+      addLostFiles(client, state, view);
       options.print(view::json, view::text);
       return exitCode(view);
+    }
+  }
+
+  /** It reads all extents once more, so only where the leader may have counted a lost block. */
+  private void addLostFiles(AdminClient client, ClusterState state, VerifyView view) {
+    RepairStatus repair = state.local().repair();
+    if (state.reports().isEmpty() || (repair != null && repair.withoutCopy() == 0)) {
+      return;
+    }
+    try {
+      view.lost(client.lostFiles());
+    } catch (FsException e) {
+      options.tell(
+          "distfs: warning: cannot list all files with lost data: "
+              + (e.errno() == Errno.EBADMSG ? "upgrade the servers" : e.detail()));
     }
   }
 

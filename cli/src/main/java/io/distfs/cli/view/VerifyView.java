@@ -3,6 +3,7 @@ package io.distfs.cli.view;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.VerifyReport;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,13 @@ public final class VerifyView {
   private final Map<HostPort, VerifyReport> reports = new LinkedHashMap<>();
   private final Map<HostPort, String> failures = new LinkedHashMap<>();
 
+  private List<String> lostFiles = List.of();
+
+  /** These files have data without a good replica. */
+  public void lost(Collection<String> paths) {
+    lostFiles = List.copyOf(paths);
+  }
+
   /** A server answered. */
   public void answered(HostPort server, VerifyReport report) {
     reports.put(server, report);
@@ -42,6 +50,7 @@ public final class VerifyView {
   /** Whether a server is silent, found something, or contradicts another. */
   public boolean hasProblems() {
     return !failures.isEmpty()
+        || !lostFiles.isEmpty()
         || !contradictions().isEmpty()
         || reports.values().stream().anyMatch(report -> !report.problems().isEmpty());
   }
@@ -71,6 +80,12 @@ public final class VerifyView {
         });
     failures.forEach((server, why) -> text.append(server).append("  ").append(why).append('\n'));
     contradictions().forEach(line -> text.append(line).append('\n'));
+    if (!lostFiles.isEmpty()) {
+      text.append("Files with data that no server in service has intact: ")
+          .append(Units.count(lostFiles.size()))
+          .append('\n');
+      lostFiles.forEach(path -> text.append("  ").append(path).append('\n'));
+    }
     if (!compared()) {
       text.append(NOT_COMPARED).append('\n');
     }
@@ -87,6 +102,7 @@ public final class VerifyView {
     json.put("compared", compared());
     json.put("servers", servers);
     json.put("contradictions", contradictions());
+    json.put("lostFiles", lostFiles);
     return json;
   }
 

@@ -10,7 +10,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
@@ -41,6 +43,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -300,6 +304,22 @@ public final class AdminClient implements AutoCloseable {
   @Override
   public void close() {
     rpc.close();
+  }
+
+  /**
+   * Internal: the paths of all files, also in snapshots, with a block that has no good replica.
+   *
+   * @throws FsException EBADMSG if the leader is older than 0.3.0
+   */
+  public SortedSet<String> lostFiles() {
+    SortedSet<String> paths = new TreeSet<>();
+    ByteString position = ByteString.EMPTY;
+    do {
+      var page = (Answer.LostFiles) query(new Query.ListLostFiles(position));
+      page.paths().forEach(path -> paths.add(FileName.printable(path.toByteArray())));
+      position = page.position();
+    } while (position.length() > 0);
+    return paths;
   }
 
   private Answer query(Query query) {

@@ -49,6 +49,7 @@ final class Told {
           Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
+          Query.ListLostFiles _,
           Query.OrphansAfter _,
           Query.ChangedDirectories _,
           Query.GetPath _,
@@ -83,6 +84,7 @@ final class Told {
           Answer.Statistics _,
           Answer.Orphans _,
           Answer.Changed _,
+          Answer.LostFiles _,
           Answer.Settings _,
           Answer.Lock _ -> {}
     }

@@ -59,6 +59,7 @@ public final class NamespaceReader {
             new StoredUsage(records.reader()).get(get.inode(), statistics(space).statistics());
         case Query.ListQuotas list ->
             new StoredUsage(records.reader()).list(list.after(), statistics(space).statistics());
+        case Query.ListLostFiles list -> new LostFileReader(records).read(list.position());
         case Query.GetSavings _ -> SavingsRow.read(records.reader());
         case Query.StatFilesystem _ -> statistics(space);
         case Query.OrphansAfter after -> orphansAfter(after);

@@ -133,7 +133,7 @@ public final class StoredExtents implements ExtentTable {
         && part.blockOffset() - whole.blockOffset() == part.offset() - whole.offset();
   }
 
-  private static Extent decode(byte[] key, byte[] value) {
+  static Extent decode(byte[] key, byte[] value) {
     return SegmentCodec.decodeExtent(Keys.numberAt(key, Long.BYTES), value);
   }
 }

@@ -41,6 +41,7 @@ final class ToldInodes {
           Query.ListQuotas _,
           Query.StatFilesystem _,
           Query.GetSavings _,
+          Query.ListLostFiles _,
           Query.OrphansAfter _,
           Query.ChangedDirectories _,
           Query.GetPath _,

@@ -101,6 +101,20 @@ public sealed interface Answer {
   /** A link target, a value, a path. */
   record Bytes(ByteString bytes) implements Answer {}
 
+  /**
+   * A page of files with lost data. It may be empty before the end, and repeat a file.
+   *
+   * @param position from which to go on; empty at the end
+   */
+  record LostFiles(List<ByteString> paths, ByteString position) implements Answer {
+    /** Most paths in one page. */
+    public static final int PATHS_MAX = 64;
+
+    public LostFiles {
+      paths = List.copyOf(paths);
+    }
+  }
+
   /** Names of extended attributes. */
   record Names(List<ByteString> names) implements Answer {
     public Names {

@@ -177,6 +177,13 @@ public sealed interface Query {
   /** {@link Answer.Usage} with the next page of quotas, in key order; empty after the last. */
   record ListQuotas(SettingsOwner after) implements Query {}
 
+  /**
+   * {@link Answer.LostFiles} with the next page of files that have a block without a good replica.
+   *
+   * @param position of the previous page; empty at first
+   */
+  record ListLostFiles(ByteString position) implements Query {}
+
   /** What compression and deduplication save: {@link Answer.Savings}. */
   record GetSavings() implements Query {}
 

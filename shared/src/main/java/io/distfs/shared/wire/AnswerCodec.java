@@ -12,6 +12,7 @@ public final class AnswerCodec {
   private static final int BYTES = 5;
   private static final int NAMES = 6;
   private static final int CHANGED = 40;
+  private static final int LOST_FILES = 80;
   private static final int MAP = 7;
   private static final int STATISTICS = 8;
   private static final int ORPHANS = 9;
@@ -52,6 +53,7 @@ public final class AnswerCodec {
       case Answer.Listings listings -> AnswerFields.write(writer, listings);
       case Answer.Bytes bytes ->
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
+      case Answer.LostFiles lost -> LostFilesCodec.write(writer, lost);
       case Answer.Changed changed -> TreeCodec.write(writer, changed);
       case Answer.Names names -> AnswerFields.write(writer, names);
       case Answer.Maps maps -> AnswerFields.write(writer, maps);
@@ -84,6 +86,7 @@ public final class AnswerCodec {
       case LISTING -> AnswerFields.readListing(reader);
       case LISTINGS -> AnswerFields.readListings(reader);
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
+      case LOST_FILES -> LostFilesCodec.read(reader);
       case CHANGED -> TreeCodec.readChanged(reader);
       case NAMES -> AnswerFields.readNames(reader);
       case MAPS -> AnswerFields.readMaps(reader);
@@ -110,6 +113,7 @@ public final class AnswerCodec {
       case Answer.Listing _ -> LISTING;
       case Answer.Listings _ -> LISTINGS;
       case Answer.Bytes _ -> BYTES;
+      case Answer.LostFiles _ -> LOST_FILES;
       case Answer.Changed _ -> CHANGED;
       case Answer.Names _ -> NAMES;
       case Answer.Maps _ -> MAPS;

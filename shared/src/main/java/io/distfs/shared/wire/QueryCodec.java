@@ -28,6 +28,7 @@ public final class QueryCodec {
   private static final int GET_FILE_MAP_COMPRESSED = 24;
   private static final int ROOM_FOR_SETTINGS = 25;
   private static final int GET_SAVINGS = 26;
+  private static final int LIST_LOST_FILES = 80;
   private static final int FIND_LOCK = 20;
   private static final int LIST_SNAPSHOTS = 30;
   private static final int ROOM_FOR = 15;
@@ -102,6 +103,10 @@ public final class QueryCodec {
           writer.u63("length", range.length());
         }
       }
+      case Query.ListLostFiles list -> {
+        writer.u8(LIST_LOST_FILES);
+        LostFilesCodec.writePosition(writer, list.position());
+      }
       case Query.GetSavings _ -> writer.u8(GET_SAVINGS);
       case Query.StatFilesystem _ -> writer.u8(STAT_FILESYSTEM);
       case Query.OrphansAfter after -> {
@@ -155,6 +160,7 @@ public final class QueryCodec {
               reader.u63("length"),
               tag == GET_FILE_MAP_COMPRESSED);
       case ROOM_FOR, ROOM_FOR_SETTINGS -> readRoomFor(reader, tag == ROOM_FOR_SETTINGS);
+      case LIST_LOST_FILES -> new Query.ListLostFiles(LostFilesCodec.readPosition(reader));
       case GET_SAVINGS -> new Query.GetSavings();
       case STAT_FILESYSTEM -> new Query.StatFilesystem();
       case ORPHANS_AFTER ->

@@ -68,6 +68,7 @@ final class ReplySamples {
   static Map<String, Query> queries() {
     Map<String, Query> all = new LinkedHashMap<>();
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
+    all.put("list-lost-files", new Query.ListLostFiles(ByteString.of("p")));
     all.put("get-savings", new Query.GetSavings());
     all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
@@ -120,6 +121,7 @@ final class ReplySamples {
             new EffectiveSettings(
                 Map.of(Setting.TRASH, new EffectiveSettings.Value(7, InodeId.ROOT)))));
     all.put("refused", new Answer.Refused(Errno.ESTALE));
+    all.put("lost-files", new Answer.LostFiles(List.of(ByteString.of("/f")), ByteString.of("p")));
     all.put("changed", new Answer.Changed(List.of(new InodeId(34)), ByteString.EMPTY));
     all.put(
         "snapshots",
