@@ -31,6 +31,7 @@ final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     MachineOptions.Machine made = machine.prepare();
+    made.disks().warnings().forEach(warning -> say("Warning: " + warning + "."));
     ServerSettings settings = made.settings();
     if (!machine.isNotToStart()) {
       Unit.run(made.isChanged());

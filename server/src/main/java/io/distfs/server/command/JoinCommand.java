@@ -69,6 +69,7 @@ final class JoinCommand implements Callable<Integer> {
       throw new FsException(Errno.EINVAL, "--wait " + wait + ": want a time, such as 10m");
     }
     MachineOptions.Machine made = machine.prepare();
+    made.disks().warnings().forEach(warning -> say("Warning: " + warning + "."));
     ServerSettings settings = made.settings();
     ServerId replaces = replace == null ? null : ServerId.typed(replace);
     Joining joining =

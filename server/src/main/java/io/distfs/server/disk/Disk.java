@@ -48,6 +48,7 @@ final class Disk {
   private final Path path;
   private final DiskContext context;
   private final DiskAdmission admission;
+  private final WriteProbe writeProbe = new WriteProbe();
   private final IoWatch watch = new IoWatch();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("distfs-disk-probe").unstarted(this::run);
@@ -56,6 +57,7 @@ final class Disk {
   private volatile boolean settled;
   private volatile boolean returning;
   private volatile boolean stopped;
+  private volatile boolean sharesMetadataDisk;
 
   /** Confined to the thread once that runs. */
   private @Nullable Object fingerprint;
@@ -93,6 +95,11 @@ final class Disk {
     return disk != null && disk.store().isOpen() ? disk : null;
   }
 
+  /** Whether its blocks take space from the metadata. */
+  boolean sharesMetadataDisk() {
+    return sharesMetadataDisk;
+  }
+
   /** Whether the first attempt to open it has an outcome. */
   boolean isSettled() {
     return settled;
@@ -123,6 +130,8 @@ final class Disk {
       detail = disk.isEmpty() ? "empty, ready for 'distfs disks forget'" : disk.drainObstacle();
     } else if (path.isAbsolute() && !context.parts.configured().get().contains(path)) {
       detail = "no longer in 'disks', but in use until it is drained and forgotten";
+    } else if (path.isAbsolute() && sharesMetadataDisk) {
+      detail = "on the filesystem of the data directory; is its own disk mounted?";
     }
     BlockUsage usage = disk.usage();
     return new DiskStatus(name, state, Printable.of(detail), usage.usedBytes(), usage.totalBytes());
@@ -187,6 +196,7 @@ final class Disk {
     UUID id = watch.get(admission::admit);
     BlockStoreSettings sizes = watch.get(admission::sizes);
     DiskDirectory files = admission.files();
+    sharesMetadataDisk = watch.get(() -> files.sharesFilesystemWith(context.parts.layout().root()));
     WatchedDirectory directory =
         new WatchedDirectory(
             watch.get(() -> context.parts.directories().apply(files.blocks(), files.blockRecord())),
@@ -240,9 +250,23 @@ final class Disk {
       if (watch.get(() -> !Files.isWritable(blocks) && Files.exists(blocks))) {
         disk.fail("it has become read-only");
       }
+      if (disk.isInService()) {
+        writeProbe
+            .tick(() -> touch(blocks))
+            .ifPresent(why -> disk.fail("it takes no writes: " + why));
+      }
     }
     disk.readFreeSpace();
     disk.sample();
+  }
+
+  private void touch(Path directory) throws IOException {
+    boolean _ =
+        watch.get(
+            () -> {
+              WriteProbe.touch(directory);
+              return true;
+            });
   }
 
   /** Waits for the last user: a write that hung must not reach files that were opened again. */

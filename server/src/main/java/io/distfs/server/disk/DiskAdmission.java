@@ -96,6 +96,7 @@ record DiskAdmission(Path path, DiskContext context) {
         && (Files.notExists(path) || !directory.mountPoint().startsWith(forgotten.mountPoint()))) {
       throw new FsException(Errno.ESTALE, "no replacement is mounted yet");
     }
+    Fstab.requireMounted(path);
     return directory.format(context.parts.server()).disk();
   }
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +38,15 @@ public record DiskSetup(Path data, List<Path> configured) {
    * Creates the directories of new disks.
    *
    * @param owner the account to give them to; null to leave that
-   * @throws FsException EINVAL if one holds other files, or cannot be created
+   * @throws FsException EINVAL if one holds other files, or cannot be created; ENXIO if its
+   *     filesystem is not mounted
    */
   public void prepare(@Nullable UserPrincipal owner) {
     DiskList list = list();
     for (Path path : configured.stream().filter(each -> !list.expects(each)).toList()) {
       DiskDirectory directory = new DiskDirectory(path);
       try {
+        Fstab.requireMounted(path);
         if (Files.notExists(path)) {
           Files.createDirectory(path);
         }
@@ -83,15 +85,44 @@ public record DiskSetup(Path data, List<Path> configured) {
     return moved;
   }
 
-  /** The contents of {@link #DROP_IN}; "-" lets the service start while a path is missing. */
+  /** A sentence for each configured disk that looks like a bare mount point. */
+  public List<String> warnings() {
+    return configured.stream()
+        .filter(disk -> mountPoint(disk).isEmpty() && Files.exists(disk))
+        .map(
+            disk ->
+                ("disk %s is on the filesystem of the data directory. If a disk should be mounted"
+                        + " there, mount it before the server stores blocks")
+                    .formatted(disk))
+        .toList();
+  }
+
+  /**
+   * The contents of {@link #DROP_IN}. It names mount points, because systemd would bind-mount a
+   * subdirectory, and the host's umount does not reach a bind mount.
+   */
   public String dropIn() {
-    return paths().stream()
-        .map(path -> path.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%"))
-        .map(path -> "ReadWritePaths=\"-" + path + "\"\n")
-        .collect(
-            Collectors.joining(
-                "",
-                "# Written by 'distfs-server init' and 'join' from 'disks' in server.yaml.\n[Service]\n",
-                ""));
+    List<Path> disks = paths();
+    return DropIn.text(
+        disks,
+        disks.stream()
+            .map(disk -> mountPoint(disk).filter(top -> top.getNameCount() > 0).orElse(disk))
+            .toList());
+  }
+
+  /** Where a disk's own filesystem is mounted; empty if it has none, or is not there now. */
+  private Optional<Path> mountPoint(Path disk) {
+    Path existing = data;
+    while (Files.notExists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    DiskDirectory directory = new DiskDirectory(disk);
+    try {
+      return directory.sharesFilesystemWith(existing)
+          ? Optional.empty()
+          : Optional.of(directory.mountPoint());
+    } catch (IOException _) {
+      return Optional.empty(); // the server reports a missing disk, with the cause
+    }
   }
 }

@@ -128,6 +128,11 @@ public final class Disks implements AutoCloseable {
     return opened;
   }
 
+  /** Whether any of them lies on the filesystem of the data directory. */
+  public boolean sharesMetadataDisk() {
+    return disks.stream().anyMatch(disk -> disk.open() != null && disk.sharesMetadataDisk());
+  }
+
   /**
    * Follows the configuration and looks for hung I/O. Waits for no disk but the data directory's.
    */
