@@ -4,6 +4,7 @@ import io.distfs.server.block.BlockUsage;
 import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.id.ServerId;
@@ -34,7 +35,7 @@ record OwnReport(
     long reclaimed = reclaimer.doneUpTo();
     boolean opening = !blocks.isOpen();
     BlockUsage usage = opening ? new BlockUsage(0, 0, 0, 0) : blocks.usage();
-    long metadata = opening ? 0 : store.liveBytes() / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
+    long metadata = opening ? 0 : metadataBytes() / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
     return new ServerReport(
             self,
             usage.totalBytes() + metadata,
@@ -45,5 +46,9 @@ record OwnReport(
             disk.isFull())
         .withOpening(opening)
         .withStore(forRepair);
+  }
+
+  private long metadataBytes() {
+    return store.liveBytesWithoutInline() + new StateFacts(store).inlineBytes();
   }
 }

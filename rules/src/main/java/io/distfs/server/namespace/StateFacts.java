@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,20 +66,14 @@ public final class StateFacts {
 
   /** A server that was replaced, and has rows in its queue of deletions all the same, or null. */
   public @Nullable ServerId departedWithReclaims() {
+    // By point reads: a scan of the table would step over every deleted row that is not compacted.
     ClusterMap map = clusterMap();
-    byte[] from = Keys.FIRST;
-    while (true) {
-      try (MetaReader.Cursor cursor = records.reader().scan(Table.RECLAIM, from, Keys.END)) {
-        if (!cursor.next()) {
-          return null;
-        }
-        ServerId server = new ServerId((int) Keys.numberAt(cursor.key(), 0));
-        if (map.server(server) == null) {
-          return server;
-        }
-        from = Keys.of(server.value() + 1L);
-      }
-    }
+    return IntStream.rangeClosed(1, members().newest())
+        .mapToObj(ServerId::new)
+        .filter(server -> map.server(server) == null)
+        .filter(server -> Blocks.oldestReclaim(records.reader(), server) <= newestReclaim(server))
+        .findFirst()
+        .orElse(null);
   }
 
   /** The clusters that this state was of before it was recovered, oldest first. */
@@ -106,6 +101,11 @@ public final class StateFacts {
   /** Bytes that are reserved and have no data. */
   public long reservedBytes() {
     return records.counters().reservedBytes;
+  }
+
+  /** Bytes of file data that are stored with the metadata. */
+  public long inlineBytes() {
+    return records.counters().inlineBytes;
   }
 
   /** Whether the content of one more small file fits into the metadata. */

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +64,24 @@ class HealingRulesTest {
 
   private Errno leave(ServerId server) {
     return heal(new HealingChange.Leave(server, facts.clusterMap().epoch()));
+  }
+
+  /** The leader asks twice a second, and the queues of its servers are full of deleted rows. */
+  @Test
+  void searchForQueuesOfDepartedServersScansNothing() {
+    MetaReader withoutScans =
+        new MetaReader() {
+          @Override
+          public byte @Nullable [] get(Table table, byte[] key) {
+            return scenario.store().get(table, key);
+          }
+
+          @Override
+          public Cursor scan(Table table, byte[] from, byte[] to) {
+            throw new AssertionError("scan of " + table);
+          }
+        };
+    assertThat(new StateFacts(withoutScans).departedWithReclaims()).isNull();
   }
 
   @Test

@@ -15,7 +15,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -178,19 +177,22 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
   }
 
   /**
-   * About how much of the disk the state takes, small files' data included: without what is removed
-   * and not dropped yet, nor what is in memory only.
+   * About how much of the disk the state takes, less the table of small files' data: without what
+   * is removed and not dropped yet, nor what is in memory only. RocksDB would count removed inline
+   * data until it happens to compact it, and the state knows the exact amount.
    */
-  public long liveBytes() {
+  public long liveBytesWithoutInline() {
     Generation generation = acquire();
     try {
-      RocksDB database = generation.database();
       long bytes = 0;
       for (Table table : Table.values()) {
-        ColumnFamilyHandle handle = generation.readHandle(table);
-        bytes += database.getLongProperty(handle, "rocksdb.estimate-live-data-size");
-        bytes += database.getLongProperty(handle, "rocksdb.live-blob-file-size");
-        bytes -= database.getLongProperty(handle, "rocksdb.live-blob-file-garbage-size");
+        if (table != Table.INLINE && generation.has(table)) {
+          // The estimate includes the table's live blobs.
+          bytes +=
+              generation
+                  .database()
+                  .getLongProperty(generation.handle(table), "rocksdb.estimate-live-data-size");
+        }
       }
       return bytes;
     } catch (RocksDBException e) {
