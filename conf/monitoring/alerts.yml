@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: "The leader has not counted the replicas yet"
           description: "Run 'distfs health'; wait, and stop no server meanwhile."
+      - alert: DistfsBlocksInOneDomain
+        expr: max by (job) (distfs_health_check{code="BLOCKS_IN_ONE_DOMAIN"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Blocks have all their replicas in one failure domain"
+          description: "Run 'distfs health'; free space or add a server in another failure domain."
       - alert: DistfsRepairStalled
         expr: max by (job) (distfs_health_check{code="REPAIR_STALLED"}) == 1
         for: 5m
@@ -73,6 +80,13 @@ groups:
         annotations:
           summary: "Less than 2 % of the filesystem is free"
           description: "Run 'distfs health'; remove files, or add capacity."
+      - alert: DistfsMetadataDiskLow
+        expr: max by (job) (distfs_health_check{code="METADATA_DISK_LOW"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of a server's data directory is filling up"
+          description: "Run 'distfs health'; free space on that disk, or grow it; small files are stored there."
       - alert: DistfsMetadataDiskFull
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
         for: 1m

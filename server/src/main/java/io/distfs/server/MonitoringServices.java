@@ -1,6 +1,7 @@
 package io.distfs.server;
 
 import io.distfs.server.cluster.ClusterService;
+import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
 import io.distfs.server.disk.DiskArray;
@@ -11,6 +12,7 @@ import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.shared.dump.ProcessDump;
+import io.distfs.shared.health.MetadataDisk;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.metrics.Metrics;
@@ -21,7 +23,6 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.HealthCodec;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -34,6 +35,7 @@ final class MonitoringServices {
 
   private final ServerCore core;
   private final DiskArray blocks;
+  private final DiskWatch dataDisk;
   private final OwnVitals vitals;
   private final HealthMonitor health;
   private final Dashboard dashboard;
@@ -47,6 +49,7 @@ final class MonitoringServices {
       BooleanSupplier isScrubOverdue) {
     this.core = core;
     this.blocks = blocks;
+    this.dataDisk = core.dataDisk();
     figures = () -> metadata.figures(core.state());
     vitals =
         new OwnVitals(
@@ -70,19 +73,31 @@ final class MonitoringServices {
     core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
+    core.metrics()
+        .gauge(
+            "metadata_disk_free_bytes",
+            "Free space on the data directory's filesystem.",
+            () -> metadataDisk().freeBytes());
+    core.metrics()
+        .gauge(
+            "metadata_disk_capacity_bytes",
+            "Size of the data directory's filesystem.",
+            () -> metadataDisk().totalBytes());
     core.maintenance().addActivities(health::diskActivities);
   }
 
   private Vitals ownVitals() {
-    return core.parts().vitals(vitals.get().withDisks(blocks.disks().status()));
+    return core.parts()
+        .vitals(vitals.get().withDisks(blocks.disks().status()).withMetadataDisk(metadataDisk()));
+  }
+
+  private MetadataDisk metadataDisk() {
+    return dataDisk.status(blocks.disks().sharesMetadataDisk());
   }
 
   private void serveVitals(Request request, Responder responder) {
     request.payload().close();
-    responder.reply(
-        HealthCodec.encodeVitals(
-            request.header().hasRemaining() ? ownVitals() : ownVitals().withDisks(List.of())),
-        Payload.empty());
+    responder.reply(HealthCodec.encodeVitals(ownVitals(), request.header()), Payload.empty());
   }
 
   private void exportRaft(Metrics metrics, JRaftEngine raft) {

@@ -240,6 +240,7 @@ public final class ServerAssembly implements AutoCloseable {
             settings,
             parts,
             folder,
+            disk,
             state,
             raft,
             peers,

@@ -1,6 +1,7 @@
 package io.distfs.server;
 
 import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.metadata.MetadataState;
@@ -19,6 +20,7 @@ record ServerCore(
     ServerSettings settings,
     ServerParts parts,
     DataFolder folder,
+    DiskWatch dataDisk,
     MetadataState state,
     JRaftEngine raft,
     Whereabouts peers,

@@ -2,8 +2,12 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.view.ClusterView;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.HealthClient;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Severity;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
 import java.io.IOException;
@@ -42,8 +46,22 @@ final class StatusCommand implements Callable<Integer> {
       }
       ClusterState state = client.clusterState();
       ClusterView view = new ClusterView(state, activities(client, state));
-      options.print(view::statusJson, view::statusText);
+      options.print(view::statusJson, () -> view.statusText(health(client)));
       return view.problems().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
+    }
+  }
+
+  private static HealthReport health(AdminClient client) {
+    try {
+      return HealthClient.ask(client);
+    } catch (FsException e) {
+      return new HealthReport(
+          List.of(
+              new HealthCheck(
+                  "UNKNOWN",
+                  Severity.WARNING,
+                  "the leader did not report its health checks (" + e.detail() + ")",
+                  "run 'distfs health'")));
     }
   }
 

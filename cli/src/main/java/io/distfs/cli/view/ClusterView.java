@@ -3,7 +3,11 @@ package io.distfs.cli.view;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.Health;
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
@@ -54,8 +58,13 @@ public final class ClusterView {
     return Health.problems(state, activities);
   }
 
-  /** {@code distfs status} for people. */
+  /** {@code distfs status} for people, with what the state alone says of the cluster's health. */
   public String statusText() {
+    return statusText(Health.evaluate(state, activities, Observations.NONE));
+  }
+
+  /** {@code distfs status} for people, with the findings of {@code distfs health}. */
+  public String statusText(HealthReport health) {
     StringBuilder text = new StringBuilder();
     line(text, "cluster", state.map().cluster().toString());
     line(text, "epoch", Long.toString(state.map().epoch()));
@@ -90,8 +99,14 @@ public final class ClusterView {
       }
     }
     List<String> problems = problems();
-    line(text, "health", problems.isEmpty() ? "ok" : "degraded");
+    line(text, "health", problems.isEmpty() ? health.status().word() : "degraded");
     problems.forEach(problem -> text.append("  ").append(problem).append('\n'));
+    for (HealthCheck check : health.checks()) {
+      // The state is older than the report, so a degrading finding may be worded anew there.
+      if (problems.isEmpty() || !Health.isDegrading(check)) {
+        text.append("  ").append(Health.sentence(check)).append('\n');
+      }
+    }
     return text.toString();
   }
 
@@ -124,7 +139,8 @@ public final class ClusterView {
   public String serversText() {
     TextTable table =
         new TextTable(
-            "ID", "ADDRESS", "STATE", "ROLE", "USED", "TOTAL", "BLOCKS", "APPLIED", "SEEN");
+            "ID", "ADDRESS", "STATE", "ROLE", "USED", "TOTAL", "BLOCKS", "APPLIED", "SEEN",
+            "DOMAIN");
     for (ServerInfo server : state.map().servers()) {
       ClusterState.Member member = summary.member(server.id());
       if (member == null) {
@@ -137,7 +153,8 @@ public final class ClusterView {
             "-",
             "-",
             "-",
-            "never");
+            "never",
+            domain(server));
       } else {
         table.row(
             id(server),
@@ -148,7 +165,8 @@ public final class ClusterView {
             Units.bytes(member.report().totalBytes()),
             Units.count(member.report().blocks()),
             Units.count(member.report().appliedIndex()),
-            Units.age(member.ageMillis()) + " ago");
+            Units.age(member.ageMillis()) + " ago",
+            domain(server));
       }
     }
     StringBuilder text = new StringBuilder(table.render());
@@ -205,6 +223,10 @@ public final class ClusterView {
   private @Nullable RepairView repair() {
     RepairStatus repair = state.local().repair();
     return repair == null ? null : new RepairView(repair);
+  }
+
+  private static String domain(ServerInfo server) {
+    return server.failureDomain().isEmpty() ? "-" : Printable.of(server.failureDomain());
   }
 
   private static String id(ServerInfo server) {

@@ -7,6 +7,9 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Severity;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
@@ -46,6 +49,22 @@ final class ClusterViewTest {
 
   private static ClusterView view(@Nullable ServerId leader, ClusterState.Member... reports) {
     return new ClusterView(new ClusterState(MAP, ONE, leader, List.of(reports)));
+  }
+
+  @Test
+  void statusDoesNotSayOkBesideAFindingOfHealth() {
+    HealthCheck full = new HealthCheck("SPACE_FULL", Severity.CRITICAL, "1 % free", "add some");
+    ClusterView view = view(ONE, report(ONE, 10), report(TWO, 900));
+    assertThat(view.statusText(new HealthReport(List.of(full))))
+        .endsWith("health    critical\n  1 % free: add some\n");
+    assertThat(view.problems()).as("what decides the exit status").isEmpty();
+  }
+
+  @Test
+  void serversAreShownWithTheirFailureDomain() {
+    assertThat(view(ONE, report(ONE, 10)).serversText().lines().skip(1))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith(" rack"));
   }
 
   @Test

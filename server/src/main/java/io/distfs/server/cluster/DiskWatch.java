@@ -2,6 +2,7 @@ package io.distfs.server.cluster;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.MetadataDisk;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -26,6 +27,11 @@ public final class DiskWatch {
   private static final int SNAPSHOT_SHARE = 2;
   private static final int FULL_SHARE = 4;
 
+  /** A disk without blocks is low with this share left, but not with more than the maximum. */
+  private static final int LOW_SHARE = 5;
+
+  private static final long LOW_BYTES_MAX = 10L << 30;
+
   /** Making room is work for the disk: not too often. */
   private static final int CALLS_PER_ROUND = 10;
 
@@ -35,6 +41,8 @@ public final class DiskWatch {
   private int calls;
   private long doneAtEntry = -1;
   private volatile boolean full;
+  private volatile long lastFreeBytes;
+  private volatile long lastTotalBytes;
 
   /** The metadata's ways to take less room. */
   public interface Room {
@@ -75,6 +83,24 @@ public final class DiskWatch {
   /** Whether there is too little left for metadata to grow. */
   public boolean isFull() {
     return full;
+  }
+
+  /**
+   * As of the last look.
+   *
+   * @param holdsBlocks whether block files share the disk. They may take all but the reserve, and
+   *     the filesystem's own warning covers that
+   */
+  public MetadataDisk status(boolean holdsBlocks) {
+    long total = lastTotalBytes;
+    long free = lastFreeBytes;
+    return new MetadataDisk(free, total, free < lowBytes(total, reserveBytes, holdsBlocks));
+  }
+
+  static long lowBytes(long totalBytes, long reserveBytes, boolean holdsBlocks) {
+    return holdsBlocks
+        ? Math.min(totalBytes, reserveBytes / SNAPSHOT_SHARE)
+        : Math.min(totalBytes / LOW_SHARE, LOW_BYTES_MAX);
   }
 
   /**
@@ -129,7 +155,10 @@ public final class DiskWatch {
   private long freeBytes() {
     long unwritten = Math.min(room.unwrittenBytes(), reserveBytes / SNAPSHOT_SHARE);
     try {
-      return Math.max(0, disk.getUsableSpace() - unwritten);
+      long usable = disk.getUsableSpace();
+      lastFreeBytes = usable;
+      lastTotalBytes = disk.getTotalSpace();
+      return Math.max(0, usable - unwritten);
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "reading the free space of " + disk, e);
     }

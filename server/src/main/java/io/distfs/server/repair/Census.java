@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Census {
   private final Topology cluster;
   private final long ticket;
+  private final boolean hasDomains;
   private final Map<ServerId, Long> listedBytes = new HashMap<>();
   private final Map<ServerId, Long> soleReplicas = new HashMap<>();
   private final Map<Priority, Long> pendingBytes = new EnumMap<>(Priority.class);
@@ -26,6 +27,7 @@ final class Census {
   private long lastReplica;
   private long underReplicated;
   private long lacking;
+  private long inOneDomain;
   private long bytesToCopy;
 
   /**
@@ -37,6 +39,8 @@ final class Census {
   Census(Topology cluster, long ticket) {
     this.cluster = cluster;
     this.ticket = ticket;
+    this.hasDomains =
+        cluster.nodes().stream().map(node -> node.info().failureDomain()).distinct().count() > 1;
   }
 
   /** Counts a row's replicas. Returns why the block cannot stay as it is, or null if it can. */
@@ -51,6 +55,11 @@ final class Census {
     List<Node> good = cluster.goodHolders(row);
     if (good.stream().filter(Node::isAvailable).count() < cluster.wanted()) {
       lacking++;
+    }
+    if (good.size() > 1
+        && hasDomains
+        && good.stream().skip(1).allMatch(good.getFirst()::failsWith)) {
+      inOneDomain++;
     }
     if (good.size() >= cluster.wanted()) {
       return good.stream().anyMatch(node -> node.state().draining()) ? Priority.DRAIN : null;
@@ -117,6 +126,11 @@ final class Census {
   /** Blocks with too few good replicas on servers that are up. */
   long lacking() {
     return lacking;
+  }
+
+  /** Blocks whose replicas all lie in one of several failure domains. */
+  long inOneDomain() {
+    return inOneDomain;
   }
 
   /** The shortage, counting the replicas of silent servers as present. */

@@ -2,6 +2,7 @@ package io.distfs.server.repair;
 
 import io.distfs.server.cluster.ServerRoles;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.JobProgress;
 import java.time.Instant;
@@ -47,6 +48,12 @@ public record RepairActivities(Repair repair, Supplier<Timestamp> clock)
           moving("rebalance", verdicts.rebalance(0).detail(), progress.rebalanceBytes(), progress));
     }
     progress.cluster().nodes().forEach(node -> all.addAll(ofServer(node, verdicts)));
+    if (census.inOneDomain() > 0) {
+      String detail =
+          "blocks with all replicas in one failure domain, whose loss would lose them: "
+              + census.inOneDomain();
+      all.add(new Activity(Health.BLOCKS_IN_ONE_DOMAIN, detail, 0, UNKNOWN, false));
+    }
     all.addAll(domainWarnings(progress.cluster(), repair.parts().board().roles()));
     return all;
   }

@@ -78,6 +78,7 @@ const serverColumns = state => ({
   'Server': server => `${server.id}${['leader', 'learner'].includes(server.role) ? ` (${server.role})` : ''}`,
   'State': state,
   'Address': server => server.address,
+  'Domain': server => server.failureDomain || '–',
   'Used': fill,
   'Version': server => server.version,
   'Last seen': server => age(server.lastSeenMillis),

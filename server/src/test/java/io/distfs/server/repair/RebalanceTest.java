@@ -61,6 +61,20 @@ class RebalanceTest {
   }
 
   @Test
+  void blocksAreCountedWhileNoOtherDomainHasSpaceForThem() {
+    SimulatedCluster cluster =
+        new SimulatedCluster(9000, 9000, 9000, 100).inDomains("a", "a", "a", "b");
+    cluster.fill(500, 1, 2, 3).run(30);
+    assertThat(cluster.verdicts().census().inOneDomain())
+        .isEqualTo(500 - cluster.server(4).stored)
+        .isPositive();
+
+    cluster.inDomains("a", "a", "a", "a").setReplicas(3);
+    cluster.run(30);
+    assertThat(cluster.verdicts().census().inOneDomain()).as("with only one domain").isZero();
+  }
+
+  @Test
   void newReplicaGoesIntoAnotherDomainIfThatHasSpace() {
     SimulatedCluster cluster =
         new SimulatedCluster(9000, 9000, 9000, 9000, 100)

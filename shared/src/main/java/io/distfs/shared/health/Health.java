@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 
 /** Finds what is wrong with a cluster, for commands, dashboard and metrics alike. Pure. */
 public final class Health {
+  /** The name of the activity by which repair reports {@link HealthCode#BLOCKS_IN_ONE_DOMAIN}. */
+  public static final String BLOCKS_IN_ONE_DOMAIN = "domains";
+
   private static final int SPACE_LOW_PERCENT = 15;
   private static final int SPACE_FULL_PERCENT = 2;
   private static final long SKEW_MILLIS_MAX = 2_000;
@@ -79,9 +82,19 @@ public final class Health {
   /** The findings that make {@code distfs status} degraded, a sentence each. */
   public static List<String> problems(ClusterState state, List<Activity> activities) {
     return evaluate(state, activities, Observations.NONE).checks().stream()
-        .filter(check -> DEGRADING.contains(check.code()))
-        .map(check -> check.message() + ": " + check.remedy())
+        .filter(Health::isDegrading)
+        .map(Health::sentence)
         .toList();
+  }
+
+  /** Whether a finding makes {@code distfs status} degraded. */
+  public static boolean isDegrading(HealthCheck check) {
+    return DEGRADING.contains(check.code());
+  }
+
+  /** A finding with its remedy, on one line. */
+  public static String sentence(HealthCheck check) {
+    return check.message() + ": " + check.remedy();
   }
 
   private void add(HealthCode code, String message) {
@@ -247,6 +260,16 @@ public final class Health {
         case OK, DRAINING -> {}
       }
     }
+    MetadataDisk metadata = vitals.metadataDisk();
+    if (metadata != null && metadata.isLow()) {
+      add(
+          HealthCode.METADATA_DISK_LOW,
+          "%s has %s of %s free on the disk of its data directory"
+              .formatted(
+                  who,
+                  ByteSize.about(metadata.freeBytes()),
+                  ByteSize.about(metadata.totalBytes())));
+    }
     if (vitals.isDiskSlow()) {
       add(HealthCode.DISK_SLOW, "fsync on " + who + " has taken over 1 s for a minute");
     }
@@ -279,6 +302,8 @@ public final class Health {
           activity.detail());
     } else if (activity.detail().startsWith("failure domain ")) {
       add(HealthCode.DOMAIN_AT_RISK, activity.detail());
+    } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
+      add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }
   }
 

@@ -10,12 +10,15 @@ public enum HealthCode {
   BLOCKS_LAST_COPY(Severity.CRITICAL, "stop no server until more are made"),
   BLOCKS_DEGRADED(Severity.WARNING, "wait for the repair; 'distfs heal' hurries it"),
   BLOCKS_UNCOUNTED(Severity.WARNING, "wait, and stop no server meanwhile"),
+  BLOCKS_IN_ONE_DOMAIN(Severity.WARNING, "free space or add a server in another failure domain"),
   REPAIR_STALLED(Severity.WARNING, "start or add a server, or free space"),
   SERVER_DOWN(Severity.WARNING, "start it, or replace it with 'distfs-server join --replace'"),
   QUORUM_AT_RISK(Severity.WARNING, "start the voters that are down, and stop no other"),
   SERVER_STARTING(Severity.WARNING, "wait; other replicas serve its blocks"),
   SPACE_LOW(Severity.WARNING, "remove files, or add capacity"),
   SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),
+  METADATA_DISK_LOW(
+      Severity.WARNING, "free space on that disk, or grow it; small files are stored there"),
   METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),
   DISK_ERRORS(
       Severity.WARNING,

@@ -1,6 +1,7 @@
 package io.distfs.shared.health;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a server knows of its own health. Immutable.
@@ -8,20 +9,27 @@ import java.util.List;
  * @param clockMillis its Unix time
  * @param diskErrors since its start; 0 once the last one is an hour old
  * @param disks empty unless requested
+ * @param metadataDisk null unless requested, and from servers older than 0.3.0
  */
 public record Vitals(
     long clockMillis,
     long diskErrors,
     boolean isDiskSlow,
     boolean isScrubOverdue,
-    List<DiskStatus> disks) {
+    List<DiskStatus> disks,
+    @Nullable MetadataDisk metadataDisk) {
   /** Without disks. */
   public Vitals(long clockMillis, long diskErrors, boolean isDiskSlow, boolean isScrubOverdue) {
-    this(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, List.of());
+    this(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, List.of(), null);
   }
 
   /** The same with these disks. */
   public Vitals withDisks(List<DiskStatus> own) {
-    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, own);
+    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, own, metadataDisk);
+  }
+
+  /** The same with this disk of the data directory. */
+  public Vitals withMetadataDisk(@Nullable MetadataDisk own) {
+    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, disks, own);
   }
 }

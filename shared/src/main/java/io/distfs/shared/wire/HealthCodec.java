@@ -3,6 +3,7 @@ package io.distfs.shared.wire;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.MetadataDisk;
 import io.distfs.shared.health.Severity;
 import io.distfs.shared.health.Vitals;
 import java.nio.ByteBuffer;
@@ -15,6 +16,8 @@ public final class HealthCodec {
   private static final int CHECKS_MAX = 128;
   private static final int CHECK_BYTES_MIN = 3 * Short.BYTES + 1;
 
+  private static final byte WITH_DISKS = 1;
+  private static final byte WITH_METADATA_DISK = 2;
   private static final int DISKS_MAX = 255;
   private static final int DISK_BYTES_MIN = 3 * Short.BYTES + 2 * Long.BYTES;
 
@@ -55,9 +58,16 @@ public final class HealthCodec {
         reader.text("remedy"));
   }
 
-  /** A {@code VITALS} request that includes the disks; an empty one leaves them out. */
+  /** A {@code VITALS} request for everything. A server of version 0.2.0 takes it for one of 1. */
   public static ByteBuffer encodeVitalsRequest() {
-    return ByteBuffer.wrap(new byte[] {1});
+    return ByteBuffer.wrap(new byte[] {WITH_METADATA_DISK});
+  }
+
+  /** As much of the vitals as a request asks for: older decoders refuse more. */
+  public static ByteBuffer encodeVitals(Vitals vitals, ByteBuffer request) {
+    int wanted = request.hasRemaining() ? request.get(request.position()) : 0;
+    Vitals told = wanted >= WITH_METADATA_DISK ? vitals : vitals.withMetadataDisk(null);
+    return encodeVitals(wanted >= WITH_DISKS ? told : told.withDisks(List.of()));
   }
 
   /** A server's vitals. */
@@ -67,9 +77,15 @@ public final class HealthCodec {
     writer.u63("disk errors", vitals.diskErrors());
     writer.flag(vitals.isDiskSlow());
     writer.flag(vitals.isScrubOverdue());
-    if (!vitals.disks().isEmpty()) {
+    MetadataDisk metadata = vitals.metadataDisk();
+    if (!vitals.disks().isEmpty() || metadata != null) {
       writer.count8("disks", vitals.disks().size(), DISKS_MAX);
       vitals.disks().forEach(disk -> writeDisk(writer, disk));
+    }
+    if (metadata != null) {
+      writer.u63("free", metadata.freeBytes());
+      writer.u63("total", metadata.totalBytes());
+      writer.flag(metadata.isLow());
     }
     return writer.toBuffer();
   }
@@ -90,7 +106,11 @@ public final class HealthCodec {
                     : Decoding.readAll(
                         reader,
                         reader.count8("disks", DISKS_MAX, DISK_BYTES_MIN),
-                        HealthCodec::readDisk)));
+                        HealthCodec::readDisk),
+                reader.remaining() == 0
+                    ? null
+                    : new MetadataDisk(
+                        reader.u63("free"), reader.u63("total"), reader.flag("low"))));
   }
 
   private static void writeDisk(WireWriter writer, DiskStatus disk) {

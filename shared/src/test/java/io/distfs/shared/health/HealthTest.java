@@ -111,6 +111,9 @@ class HealthTest {
       case SPACE_LOW -> freeBytes--;
       case SPACE_FULL -> freeBytes = 19;
       case METADATA_DISK_FULL -> second = report(TWO, true);
+      case METADATA_DISK_LOW -> vitals = vitals.withMetadataDisk(new MetadataDisk(1, 9, true));
+      case BLOCKS_IN_ONE_DOMAIN ->
+          activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
       case DISK_ERRORS -> vitals = new Vitals(5_000, 1, false, false);
       case DISK_MISSING ->
           vitals =
@@ -168,6 +171,14 @@ class HealthTest {
     golden += "01" + "01002f" + "02004f4b" + "0000" + "0300000000000000" + "0400000000000000";
     assertThat(HealthCodec.encodeVitals(withDisk)).isEqualTo(bytes(golden));
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(withDisk);
+    Vitals all = withDisk.withMetadataDisk(new MetadataDisk(5, 6, true));
+    assertThat(HealthCodec.encodeVitals(all, bytes("01"))).as("for 0.2.0").isEqualTo(bytes(golden));
+    golden += "0500000000000000" + "0600000000000000" + "01";
+    assertThat(HealthCodec.encodeVitals(all, HealthCodec.encodeVitalsRequest()))
+        .isEqualTo(bytes(golden));
+    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(all);
+    assertThat(HealthCodec.decodeVitals(HealthCodec.encodeVitals(all, bytes(""))))
+        .isEqualTo(sample);
     DiskRequest drain = new DiskRequest(DiskRequest.Action.DRAIN, new ServerId(2), "/");
     assertThat(MaintenanceCodec.encodeDiskRequest(drain))
         .isEqualTo(bytes("0500445241494e" + "0200" + "01002f"));
