@@ -242,6 +242,11 @@ public final class MetadataClient implements AutoCloseable {
     keeper.awaitLossHandled();
   }
 
+  /** Whether any server has ever responded. */
+  public boolean hasHeardFromAServer() {
+    return leaders.map() != null;
+  }
+
   /** The leader last heard of, or null. */
   public @Nullable HostPort leader() {
     return leaders.known();
