@@ -56,6 +56,8 @@ final class Ensemble implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final String FILLER = "filler";
+  private static final Set<Fault.Kind> SPARING_DISKS =
+      Set.of(Fault.Kind.PAUSE, Fault.Kind.CUT_OFF, Fault.Kind.DEAF, Fault.Kind.MUTE);
 
   private final Wires wires;
   private final boolean keepPromises;
@@ -64,6 +66,7 @@ final class Ensemble implements AutoCloseable {
   private final List<JoinedCluster.Server> members = new ArrayList<>();
   private final Set<Integer> ill = new TreeSet<>();
   private boolean isStarted;
+  private boolean hadDiskFault;
   private final Map<Integer, ServerProcess> clones = new TreeMap<>();
 
   private final ScheduledExecutorService manager = Executors.newSingleThreadScheduledExecutor();
@@ -132,8 +135,14 @@ final class Ensemble implements AutoCloseable {
     return members.stream().map(JoinedCluster.Server::process).toList();
   }
 
+  /** Whether any fault so far may have cost a server a replica. */
+  synchronized boolean hadDiskFault() {
+    return hadDiskFault;
+  }
+
   synchronized void begin(Fault fault) {
     ill.addAll(fault.servers());
+    hadDiskFault |= !SPARING_DISKS.contains(fault.kind());
     fault.servers().forEach(server -> begin(fault, server));
   }
 

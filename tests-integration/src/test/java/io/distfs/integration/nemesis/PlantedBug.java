@@ -44,7 +44,7 @@ enum PlantedBug {
   },
 
   /** Each drain then takes one real replica. The fault only makes the round last. */
-  A_COPY_IS_DROPPED_BEFORE_THE_NEXT_COUNTS(PlantedParts.DropFirst::new, Sign.WRONG_ERROR) {
+  A_COPY_IS_DROPPED_BEFORE_THE_NEXT_COUNTS(PlantedParts.DropFirst::new, Sign.MISSING_REPLICAS) {
     @Override
     List<Fault> faults() {
       return List.of(new Fault(Fault.Kind.PAUSE, List.of(3), 30_000, 31_000));
@@ -133,6 +133,7 @@ enum PlantedBug {
     NO_ORDER("no order explains"),
     WRONG_ERROR("was told E"),
     WRONG_BYTES(Overwriter.WRONG),
+    MISSING_REPLICAS(Round.NEEDED_REPAIR),
     UNSOUND("distfs verify said");
 
     private final String words;

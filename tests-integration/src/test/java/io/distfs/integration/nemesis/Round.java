@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One scenario on a cluster, with clients that record what they are answered. */
 final class Round {
+  /** In the report of replicas that a scrub had to restore. */
+  static final String NEEDED_REPAIR = "replicas needed repair, though no disk was harmed";
+
   private static final int CLIENTS = 5;
 
   /** After the last fault, so that clients meet what it has left. */
@@ -70,6 +73,10 @@ final class Round {
         System.out.printf(
             "%d bytes compacted, %d replicas restored by scrubs%n",
             compaction.total("bytesFreed"), scrub.total("repaired"));
+        // Constant scrubs would otherwise hide replicas that are listed but were never made.
+        if (!ensemble.hadDiskFault() && scrub.total("repaired") > 0) {
+          wrong.add(scrub.total("repaired") + " " + NEEDED_REPAIR);
+        }
       }
       if (bug == null || bug.needsVerify()) {
         ensemble.awaitSound();
