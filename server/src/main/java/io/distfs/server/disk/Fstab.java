@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,8 +21,7 @@ final class Fstab {
   /** Throws ENXIO if a path lies at or below a mount point that has nothing mounted. */
   static void requireMounted(Path disk) throws IOException {
     if (Files.isReadable(FILE)) {
-      Optional<Path> point =
-          unmounted(disk, Files.readAllLines(FILE, StandardCharsets.UTF_8), MountTable.read());
+      Optional<Path> point = unmounted(disk, Files.readAllBytes(FILE), MountTable.read());
       if (point.isPresent()) {
         throw new FsException(
             Errno.ENXIO,
@@ -32,14 +30,18 @@ final class Fstab {
     }
   }
 
-  static Optional<Path> unmounted(Path disk, List<String> fstab, MountTable mounted) {
-    return fstab.stream()
+  static Optional<Path> unmounted(Path disk, byte[] fstab, MountTable mounted) {
+    // Decoded leniently: a comment may be in any encoding.
+    return new String(fstab, StandardCharsets.UTF_8)
+        .lines()
         .map(line -> line.strip().split("\\s+", -1))
         .filter(fields -> fields.length > 1 && !fields[0].startsWith("#"))
         .map(fields -> fields[1].replace("\\040", " ").replace("\\011", "\t"))
-        .filter(point -> point.startsWith("/") && point.indexOf('\0') < 0)
-        .map(point -> Path.of(point).normalize())
-        .filter(point -> point.getNameCount() > 0 && disk.startsWith(point))
+        .map(point -> point.replaceAll("/+", "/"))
+        .filter(
+            point ->
+                point.length() > 1 && (disk + "/").startsWith(point.replaceAll("/$", "") + "/"))
+        .map(Path::of)
         .filter(point -> mounted.on(resolved(point)).isEmpty())
         .findFirst();
   }

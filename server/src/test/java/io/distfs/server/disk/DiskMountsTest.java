@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,15 +17,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A disk is a filesystem that may be mounted late, or not at all. */
 final class DiskMountsTest {
-  private static final List<String> FSTAB =
-      List.of(
-          "#/dev/sdz /mnt ext4 defaults",
-          "",
-          "UUID=1 / ext4 defaults 0 1",
-          "/dev/sda2 none swap sw",
-          "  /dev/sdb\t/mnt/d1/\txfs\tnofail\r",
-          "/dev/sdc /mnt/d2 xfs nofail",
-          "/dev/sdd /mnt/my\\040disk xfs nofail");
+  private static final byte[] FSTAB =
+      """
+      # f\u00fcr Bl\u00f6cke
+      /dev/sde /mnt/gr\u00fcn xfs nofail
+      #/dev/sdz /mnt ext4 defaults
+
+      UUID=1 / ext4 defaults 0 1
+      /dev/sda2 none swap sw
+        /dev/sdb\t/mnt/d1/\txfs\tnofail\r
+      /dev/sdc /mnt/d2 xfs nofail
+      /dev/sdd /mnt/my\\040disk xfs nofail
+      """
+          .getBytes(StandardCharsets.ISO_8859_1);
   private static final MountTable MOUNTED = MountTable.parse(List.of("/dev/sdc /mnt/d2 xfs rw"));
 
   @ParameterizedTest
