@@ -72,7 +72,7 @@ final class AbandonedBlocks {
   }
 
   private static boolean isAway(ServerId server, Abandoned one, Throwable thrown) {
-    LOG.debug("server {} keeps block {} for now: {}", server, one.block(), thrown.getMessage());
+    LOG.debug("server {} has not deleted block {}: {}", server, one.block(), thrown.getMessage());
     return Waiting.failure(thrown) instanceof FsException known
         && (known.errno() == Errno.EHOSTDOWN
             || known.errno() == Errno.ETIMEDOUT

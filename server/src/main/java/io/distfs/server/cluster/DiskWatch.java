@@ -94,12 +94,13 @@ public final class DiskWatch {
   public MetadataDisk status(boolean holdsBlocks) {
     long total = lastTotalBytes;
     long free = lastFreeBytes;
-    return new MetadataDisk(free, total, free < lowBytes(total, reserveBytes, holdsBlocks));
+    return new MetadataDisk(
+        free, total, total > 0 && free < lowBytes(total, reserveBytes, holdsBlocks));
   }
 
   static long lowBytes(long totalBytes, long reserveBytes, boolean holdsBlocks) {
     return holdsBlocks
-        ? Math.min(totalBytes, reserveBytes / SNAPSHOT_SHARE)
+        ? reserveBytes / SNAPSHOT_SHARE
         : Math.min(totalBytes / LOW_SHARE, LOW_BYTES_MAX);
   }
 

@@ -47,6 +47,13 @@ class DiskWatchTest {
   }
 
   @Test
+  void warningComesAtAFifthUnlessBlocksMayUseTheDiskOrItIsLarge() {
+    assertThat(DiskWatch.lowBytes(400 << 20, 100 << 20, false)).isEqualTo(80 << 20);
+    assertThat(DiskWatch.lowBytes(400 << 20, 100 << 20, true)).isEqualTo(50 << 20);
+    assertThat(DiskWatch.lowBytes(1L << 40, 1 << 30, false)).isEqualTo(10L << 30);
+  }
+
+  @Test
   void logIsCutAlsoWhereRemovedDataCannotBeDropped() {
     FullRoom room = new FullRoom();
     DiskWatch watch = new DiskWatch(folder, Long.MAX_VALUE, room);
