@@ -1,6 +1,8 @@
 package io.distfs.server.metadata;
 
 import io.distfs.server.raft.ReplicatedState;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.wire.CommandCodec;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A state that carries out other commands than stand in the log, as one with a fault would. */
 public class RewrittenLog implements ReplicatedState {
@@ -19,6 +22,11 @@ public class RewrittenLog implements ReplicatedState {
   public RewrittenLog(ReplicatedState inner, UnaryOperator<Command> change) {
     this.inner = inner;
     this.change = change;
+  }
+
+  @Override
+  public @Nullable HostPort address(ServerId server) {
+    return inner.address(server);
   }
 
   @Override
