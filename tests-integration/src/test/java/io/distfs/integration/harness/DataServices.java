@@ -132,7 +132,9 @@ public final class DataServices implements AutoCloseable {
         .forEach(one -> snapshots.delete(one.directory(), one.name()));
     for (DirectoryEntry top : list(InodeId.ROOT, 0)) {
       if (!top.name().equals(FileName.of(".trash"))) {
-        walk(top.inode(), this::remove);
+        if (top.type() == FileType.DIRECTORY) {
+          walk(top.inode(), this::remove);
+        }
         remove(InodeId.ROOT, top);
       }
     }
