@@ -58,8 +58,8 @@ public final class Drainer implements AutoCloseable {
 
   private void turn() {
     try {
-      List<ServerId> servers = cancelAll();
       if (drainsServers()) {
+        List<ServerId> servers = cancelAll();
         ServerId next = servers.get(drains.get() % servers.size());
         JobRequest drain = new JobRequest(Operation.DRAIN, System.nanoTime(), next.value());
         count(drains, ask(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(drain)));

@@ -53,9 +53,20 @@ final class PlantedParts {
     @Override
     public RaftEngine engine(RaftEngine usual) {
       return new Forwarding(usual) {
+        private volatile boolean hasLed;
+
         @Override
         public CompletableFuture<Void> readBarrier() {
           return CompletableFuture.completedFuture(null);
+        }
+
+        // Else the check of a session's key would send its client to the new leader.
+        @Override
+        public boolean isLeader() {
+          if (usual.isLeader()) {
+            hasLed = true;
+          }
+          return hasLed;
         }
       };
     }
