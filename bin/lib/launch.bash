@@ -139,6 +139,8 @@ launch() {
   if ((release < 26)); then options+=(-XX:-MergeStores); fi
   # Netty's events for the flight recorder would load the recorder at each start.
   options+=(-Dio.netty.jfr.enabled=false)
+  # Protobuf would warn at each start of JRaft's old generated code, which parses only what servers send.
+  options+=(-Dcom.google.protobuf.use_unsafe_pre22_gencode=true)
   # Buffers that leak are for the tests to find, which look at each; here it would cost a stack trace
   # now and then.
   options+=(-Dio.netty.leakDetection.level=disabled)
