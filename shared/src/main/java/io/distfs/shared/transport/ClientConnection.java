@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.HashedWheelTimer;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,6 +74,7 @@ final class ClientConnection implements Greeter.Listener {
 
   private @Nullable Channel channel;
   private @Nullable FsException lastFailure;
+  private @Nullable Future<?> limitRestored;
   private boolean connecting;
   private boolean closed;
   private long lastId;
@@ -233,10 +236,20 @@ final class ClientConnection implements Greeter.Listener {
     }
   }
 
+  private void keepSlowLink() {
+    if (limitRestored != null) {
+      limitRestored.cancel(false);
+    }
+    if (channel instanceof EpollSocketChannel open && open.isOpen()) {
+      limitRestored = SocketOptions.suspendUnacknowledgedLimit(open);
+    }
+  }
+
   private void noticed(ProgressNotice notice) {
     PendingCall call = sent.get(notice.requestId());
     if (!notice.received()) {
       backlog.sending(notice.requestId(), lastId);
+      keepSlowLink();
       advanceFrom(notice.requestId());
     } else if (call != null) {
       call.advanced(System.nanoTime());

@@ -9,6 +9,8 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Socket options both ends use. */
@@ -105,6 +107,26 @@ final class SocketOptions {
   static RecvByteBufAllocator tlsReceiveBuffers() {
     return new AdaptiveRecvByteBufAllocator(
         RECEIVE_BYTES_MIN, RECEIVE_BYTES_FIRST, TLS_RECEIVE_BYTES_MAX);
+  }
+
+  /**
+   * The peer has reported arriving bytes, so the link lives. Linux counts a whole loss recovery as
+   * unacknowledged time, and after a sudden slowdown that lasts longer than the limit.
+   *
+   * @return restores the limit after as long without another report, unless it is cancelled
+   */
+  static Future<?> suspendUnacknowledgedLimit(Channel channel) {
+    channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, 0);
+    return channel
+        .eventLoop()
+        .schedule(
+            () ->
+                channel.isOpen()
+                    && channel
+                        .config()
+                        .setOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS_MAX),
+            UNACKNOWLEDGED_MILLIS_MAX,
+            TimeUnit.MILLISECONDS);
   }
 
   static void apply(Channel channel, boolean epoll) {
