@@ -26,7 +26,8 @@ public final class ClusterCheck {
 
   /** As {@link #assertClean(TestCluster)}, for a list as {@code --servers} takes it. */
   public static void assertClean(String servers) {
-    await().atMost(CATCH_UP_MAX).untilAsserted(() -> verify(servers));
+    // In this thread: else the timeout would interrupt the last run, and hide what it said.
+    await().atMost(CATCH_UP_MAX).pollInSameThread().untilAsserted(() -> verify(servers));
   }
 
   private static void verify(String servers) {
