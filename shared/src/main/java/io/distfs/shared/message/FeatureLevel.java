@@ -50,8 +50,11 @@ public abstract class FeatureLevel {
   /** Keys can be read-only, and a session is bound to the key that opened it. */
   public static final int READ_ONLY_KEYS = 14;
 
+  /** Disks record the progress of the metadata, and the further rules of version 0.3.0. */
+  public static final int RESILIENCE = 15;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = READ_ONLY_KEYS;
+  public static final int HIGHEST = RESILIENCE;
 
   protected FeatureLevel() {}
 }
