@@ -1,8 +1,11 @@
 package io.distfs.mount.adapter;
 
+import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import java.time.Duration;
 
 /**
  * How long the kernel may answer by itself with what it is told: for its time-outs, and under
@@ -15,8 +18,18 @@ public final class Beliefs {
   private final boolean unshared;
   private final BelievedNames names;
   private final ToldNames told;
+  private final DirectoryNodes directories;
 
-  Beliefs(Vfs vfs, FuseSettings settings, BelievedNames names, ToldNames told) {
+  /** The node ID of an entry in a response, and how long its name and attributes stay valid. */
+  public record Entry(long node, long entryNanos, long attributeNanos) {}
+
+  Beliefs(
+      Vfs vfs,
+      FuseSettings settings,
+      BelievedNames names,
+      ToldNames told,
+      DirectoryNodes directories) {
+    this.directories = directories;
     this.vfs = vfs;
     this.attributeNanos = settings.attributeTimeout().toNanos();
     this.entryNanos = settings.entryTimeout().toNanos();
@@ -27,28 +40,73 @@ public final class Beliefs {
 
   /** Attributes. */
   public long attributeNanos(Attributes attributes) {
-    return attributeNanos(believedNanos(attributes));
+    return attributeNanos(attributes, believedNanos(attributes));
   }
 
-  /** Attributes that may be believed for so long. */
-  public long attributeNanos(long believedNanos) {
-    return Math.min(attributeNanos, believedNanos);
+  private long attributeNanos(Attributes attributes, long believedNanos) {
+    return !isDirectory(attributes) || directories.admitsCaching(attributes.inode())
+        ? Math.min(attributeNanos, believedNanos)
+        : 0;
   }
 
-  /**
-   * Whether the name of something of that type may be believed at all.
-   *
-   * @param isListed whether it comes with others: who lists files asks for each of them next
-   */
-  public boolean isNamed(FileType type, boolean isListed) {
-    return (isListed || names.isBelieved(type) || vfs.hasLeases()) && told.isBelieved(type);
+  /** What a thread has looked up or created in the parent node. May wait for a second. */
+  public Entry lookedUp(long parent, int thread, Attributes attributes) {
+    return entry(parent, node(parent, thread, attributes), attributes, false);
+  }
+
+  /** As {@link #lookedUp}, for what the kernel must not cache. */
+  public Entry uncached(long parent, int thread, Attributes attributes) {
+    return new Entry(node(parent, thread, attributes), 0, 0);
+  }
+
+  private long node(long parent, int thread, Attributes attributes) {
+    if (!isDirectory(attributes)) {
+      return directories.ids().node(attributes.inode());
+    }
+    DirectoryNodes.Placement placement = directories.lookedUp(parent, attributes.inode(), thread);
+    if (placement.delayNanos() > 0) {
+      Waiting.pause(Duration.ofNanos(placement.delayNanos()));
+    }
+    return placement.node();
+  }
+
+  /** An entry of a listing, which is always cached: a program that lists files uses them next. */
+  public Entry listed(long parent, Attributes attributes) {
+    long node =
+        isDirectory(attributes)
+            ? directories.listed(parent, attributes.inode())
+            : directories.ids().node(attributes.inode());
+    return entry(parent, node, attributes, true);
+  }
+
+  /** The node that a file handle names, or its parent. */
+  public Entry byHandle(long node, Attributes attributes) {
+    if (isDirectory(attributes)) {
+      directories.referenced(node);
+    }
+    return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, false)));
+  }
+
+  private Entry entry(long parent, long node, Attributes attributes, boolean isListed) {
+    FileType type = attributes.type();
+    boolean isNamed =
+        (isListed || names.isBelieved(type) || vfs.hasLeases())
+            && told.isBelieved(type)
+            && directories.admitsCaching(directories.ids().inode(parent));
+    long believed = nanosWithName(attributes, isNamed);
+    return new Entry(
+        node, isNamed ? Math.min(entryNanos, believed) : 0, attributeNanos(attributes, believed));
+  }
+
+  private static boolean isDirectory(Attributes attributes) {
+    return attributes.type() == FileType.DIRECTORY;
   }
 
   /**
    * For how long attributes that come with a name may be believed, and the name if it may. Whoever
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
-  public long nanosWithName(Attributes attributes, boolean isNamed) {
+  private long nanosWithName(Attributes attributes, boolean isNamed) {
     long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;
@@ -57,14 +115,13 @@ public final class Beliefs {
     return believedNanos(attributes);
   }
 
-  /** A name of what may be believed for so long. */
-  public long entryNanos(long believedNanos) {
-    return Math.min(entryNanos, believedNanos);
-  }
-
-  /** That a name does not exist. */
-  public long absenceNanos() {
-    return names.isAbsenceBelieved() && (unshared || !vfs.hasLeases()) ? entryNanos : 0;
+  /** That a name does not exist in a directory. */
+  public long absenceNanos(InodeId parent) {
+    return names.isAbsenceBelieved()
+            && (unshared || !vfs.hasLeases())
+            && directories.admitsCaching(parent)
+        ? entryNanos
+        : 0;
   }
 
   private long believedNanos(Attributes attributes) {

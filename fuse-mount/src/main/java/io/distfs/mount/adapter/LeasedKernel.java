@@ -88,8 +88,8 @@ public final class LeasedKernel implements AutoCloseable {
   }
 
   /** How long the kernel may believe what it is told. */
-  public Beliefs beliefs(BelievedNames withoutLeases) {
-    return new Beliefs(vfs, settings, withoutLeases, told);
+  public Beliefs beliefs(BelievedNames withoutLeases, DirectoryNodes directories) {
+    return new Beliefs(vfs, settings, withoutLeases, told, directories);
   }
 
   /**

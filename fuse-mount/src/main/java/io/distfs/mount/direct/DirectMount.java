@@ -2,6 +2,7 @@ package io.distfs.mount.direct;
 
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.KilledCallers;
@@ -47,8 +48,9 @@ public final class DirectMount implements FuseAdapter {
             });
     this.waits = new LockWaits(shortReplies, killed);
 
+    DirectoryNodes directories = new DirectoryNodes(settings);
     this.notifications =
-        new Notifications(device, settings.nodes(), negotiation.has(Feature.HAS_EXPIRE_ONLY));
+        new Notifications(device, directories, negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
     this.mapped = new MappedIo(vfs, leased, killed);
     PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
@@ -69,7 +71,8 @@ public final class DirectMount implements FuseAdapter {
                 pageCache,
                 mapped,
                 new RacingOpens(vfs, settings),
-                new RefusedCreates()));
+                new RefusedCreates(),
+                directories));
     this.workers =
         new Workers(
             device,

@@ -52,7 +52,7 @@ final class DirectoryOperations {
   void readWithAttributes(Exchange exchange) {
     OpenDirectory directory = directories.get(exchange.longAt(READ_HANDLE));
     DirectoryPlusPage page =
-        new DirectoryPlusPage(exchange.body(), exchange.intAt(READ_SIZE), replies, lookups);
+        new DirectoryPlusPage(exchange, exchange.intAt(READ_SIZE), replies, lookups);
     boolean taken = false;
     try {
       vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add);

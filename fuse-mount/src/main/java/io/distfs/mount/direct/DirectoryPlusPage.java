@@ -10,14 +10,16 @@ import io.distfs.shared.fs.Attributes;
  */
 final class DirectoryPlusPage {
   private final Fields place;
+  private final long parent;
   private final long capacity;
   private final Replies replies;
   private final HeldLookups lookups;
   private long used;
   private int given;
 
-  DirectoryPlusPage(Fields place, int capacity, Replies replies, HeldLookups lookups) {
-    this.place = place;
+  DirectoryPlusPage(Exchange exchange, int capacity, Replies replies, HeldLookups lookups) {
+    this.place = exchange.body();
+    this.parent = exchange.nodeId();
     this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
     this.replies = replies;
     this.lookups = lookups;
@@ -37,7 +39,7 @@ final class DirectoryPlusPage {
     if (isDots(name)) {
       place.clear(used, ENTRY_OUT.byteSize()); // no node: nothing to hold
     } else {
-      replies.writeListed(place, used, attributes);
+      replies.writeListed(place, used, parent, attributes);
       lookups.given();
       given++;
     }

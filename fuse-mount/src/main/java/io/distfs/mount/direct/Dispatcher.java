@@ -7,6 +7,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.mount.adapter.BelievedNames;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.KilledCallers;
@@ -37,6 +38,7 @@ final class Dispatcher implements Workers.Dispatch {
   private final LockWaits waits;
   private final KilledCallers killed;
   private final UserFilter users;
+  private final DirectoryNodes directoryNodes;
 
   /**
    * What requests beside the Vfs need.
@@ -59,17 +61,20 @@ final class Dispatcher implements Workers.Dispatch {
       PageCachePolicy pageCache,
       MappedIo mapped,
       RacingOpens opens,
-      RefusedCreates refusedCreates) {}
+      RefusedCreates refusedCreates,
+      DirectoryNodes directories) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
-    Beliefs beliefs = parts.leased().beliefs(names);
-    Replies replies = new Replies(beliefs, parts.lookups(), settings.nodes());
+    Beliefs beliefs = parts.leased().beliefs(names, parts.directories());
+    Replies replies = new Replies(beliefs, parts.lookups(), parts.directories());
     NamelessInodes nameless =
         new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);
     this.nodes = new NodeOperations(vfs, replies, parts, open, nameless);
-    this.names = new NameOperations(vfs, replies, new SetIdCallers(vfs, parts.negotiation()));
+    this.names =
+        new NameOperations(
+            vfs, replies, new SetIdCallers(vfs, parts.negotiation()), parts.directories());
     this.files = new FileOperations(vfs, replies, parts, open, nameless);
     this.directories = new DirectoryOperations(vfs, replies, parts.lookups());
     this.xattrs = new XattrOperations(vfs, parts.negotiation());
@@ -78,10 +83,12 @@ final class Dispatcher implements Workers.Dispatch {
     this.locks = new LockOperations(vfs, open, waits, names);
     this.killed = parts.killed();
     this.users = parts.users();
+    this.directoryNodes = parts.directories();
   }
 
   @Override
   public void handle(Exchange exchange) {
+    directoryNodes.requested(exchange.pid(), exchange.nodeId());
     try {
       if (!users.admits(exchange, this::isOpen)) {
         refuse(exchange);

@@ -121,7 +121,12 @@ final class Exchange {
 
   /** The inode the request is about. */
   InodeId node() {
-    return nodes.inode(request.longAt(NODE));
+    return nodes.inode(nodeId());
+  }
+
+  /** The kernel's ID of {@link #node}. */
+  long nodeId() {
+    return request.longAt(NODE);
   }
 
   NodeIds nodes() {

@@ -8,6 +8,7 @@ import static io.distfs.mount.direct.KernelStructs.RENAME_IN;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** mknod, mkdir, symlink, unlink, rmdir, rename and link. Thread-safe. */
 final class NameOperations {
   private static final NewMode SYMLINK = new NewMode(FileType.SYMLINK.modeBits() | 0777, 0);
+  private static final int RENAME_EXCHANGE = 2;
   private static final long UNSIGNED = 0xFFFF_FFFFL;
   private static final long MKNOD_MODE = at(MKNOD_IN, "mode");
   private static final long MKNOD_UMASK = at(MKNOD_IN, "umask");
@@ -39,8 +41,10 @@ final class NameOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final SetIdCallers callers;
+  private final DirectoryNodes directories;
 
-  NameOperations(Vfs vfs, Replies replies, SetIdCallers callers) {
+  NameOperations(Vfs vfs, Replies replies, SetIdCallers callers, DirectoryNodes directories) {
+    this.directories = directories;
     this.vfs = vfs;
     this.replies = replies;
     this.callers = callers;
@@ -126,6 +130,8 @@ final class NameOperations {
     FileName oldName = FileName.of(name);
     InodeId from = exchange.node();
     InodeId to = exchange.nodes().inode(newParent);
+    Attributes moved = vfs.lastKnown(from, oldName);
+    Attributes exchanged = (flags & RENAME_EXCHANGE) == 0 ? null : vfs.lastKnown(to, newName);
     removing(
         exchange,
         () ->
@@ -133,6 +139,8 @@ final class NameOperations {
                 .flatMap(List::stream)
                 .toList(),
         who -> vfs.rename(from, oldName, to, newName, flags, who));
+    directories.renamed(moved, exchange.nodeId(), newParent);
+    directories.renamed(exchanged, newParent, exchange.nodeId());
     boolean _ = exchange.ok();
   }
 

@@ -8,6 +8,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.shared.error.Errno;
@@ -62,6 +63,7 @@ final class NodeOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final HeldLookups lookups;
+  private final DirectoryNodes directories;
   private final HandleTable<OpenFile> files;
   private final NamelessInodes nameless;
   private final SetIdCallers callers;
@@ -85,6 +87,7 @@ final class NodeOperations {
     this.refusedCreates = parts.refusedCreates();
     this.replies = replies;
     this.lookups = parts.lookups();
+    this.directories = parts.directories();
   }
 
   void lookup(Exchange exchange) {
@@ -92,7 +95,7 @@ final class NodeOperations {
     byte[] bytes = exchange.stringAt(0);
     if (FileName.isDots(bytes)) {
       boolean isSelf = bytes.length == 1 || parent.equals(exchange.nodes().root());
-      replies.entry(exchange, isSelf ? byNumber(parent) : vfs.parentOf(parent));
+      replies.byHandle(exchange, isSelf ? byNumber(parent) : vfs.parentOf(parent));
       return;
     }
     FileName name = FileName.of(bytes);
@@ -155,8 +158,13 @@ final class NodeOperations {
 
   /** Not answered. */
   void forget(Exchange exchange) {
-    lookups.forgotten(exchange.longAt(FORGET_COUNT));
-    nameless.forgotten(exchange.node());
+    forget(exchange.nodeId(), exchange.longAt(FORGET_COUNT));
+  }
+
+  private void forget(long node, long count) {
+    lookups.forgotten(count);
+    directories.forgotten(node, count);
+    nameless.forgotten(directories.ids().inode(node));
   }
 
   /** Not answered. */
@@ -165,8 +173,7 @@ final class NodeOperations {
     long offset = BATCH_FORGET_IN.byteSize();
     long end = exchange.bodyBytes();
     for (int i = 0; i < count && offset + FORGET_ONE.byteSize() <= end; i++) {
-      lookups.forgotten(exchange.longAt(offset + FORGET_ONE_COUNT));
-      nameless.forgotten(exchange.nodes().inode(exchange.longAt(offset + FORGET_ONE_NODE)));
+      forget(exchange.longAt(offset + FORGET_ONE_NODE), exchange.longAt(offset + FORGET_ONE_COUNT));
       offset += FORGET_ONE.byteSize();
     }
   }

@@ -11,8 +11,8 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.LockedPages;
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
@@ -69,7 +69,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private static final long PRUNED = at(NOTIFY_PRUNE_OUT, "count");
 
   private final Device device;
-  private final NodeIds nodes;
+  private final DirectoryNodes nodes;
   private final boolean expires;
 
   private final ExecutorService threads = NotificationPool.create("fuse-notify");
@@ -79,7 +79,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
    *
    * @param expires whether the kernel can expire a name without dropping it
    */
-  Notifications(Device device, NodeIds nodes, boolean expires) {
+  Notifications(Device device, DirectoryNodes nodes, boolean expires) {
     this.device = device;
     this.nodes = nodes;
     this.expires = expires;
@@ -107,16 +107,17 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
 
   /** False on kernels before Linux 6.18, which do not know the message. */
   private boolean prune(List<InodeId> inodes) {
+    List<Long> pruned = inodes.stream().flatMap(inode -> nodes.of(inode).stream()).toList();
     long first = OUT_HEADER.byteSize() + NOTIFY_PRUNE_OUT.byteSize();
-    long bytes = first + (long) inodes.size() * Long.BYTES;
+    long bytes = first + (long) pruned.size() * Long.BYTES;
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);
       message.set(JAVA_INT, LENGTH, (int) bytes);
       message.set(JAVA_INT, ERROR, Opcodes.NOTIFY_PRUNE);
-      message.set(JAVA_INT, OUT_HEADER.byteSize() + PRUNED, inodes.size());
+      message.set(JAVA_INT, OUT_HEADER.byteSize() + PRUNED, pruned.size());
       long at = first;
-      for (InodeId inode : inodes) {
-        message.set(JAVA_LONG, at, nodes.node(inode));
+      for (long node : pruned) {
+        message.set(JAVA_LONG, at, node);
         at += Long.BYTES;
       }
       return device.write(LibC.state(arena), message, bytes) == 0;
@@ -159,7 +160,8 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   public void expire(InodeId parent, FileName name) {
     if (expires) {
       sendAndWait(
-          () -> sendExpiry(parent, name.bytes()), "expiring '" + name + "' in inode " + parent);
+          () -> nodes.of(parent).forEach(node -> sendExpiry(node, name.bytes())),
+          "expiring '" + name + "' in inode " + parent);
     }
   }
 
@@ -190,37 +192,45 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   }
 
   /** The name ends with a NUL. */
-  private void sendExpiry(InodeId parent, byte[] name) {
+  private void sendExpiry(long parent, byte[] name) {
     long first = OUT_HEADER.byteSize() + NOTIFY_INVAL_ENTRY_OUT.byteSize();
     long bytes = first + name.length + 1;
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);
       message.set(JAVA_INT, LENGTH, (int) bytes);
       message.set(JAVA_INT, ERROR, Opcodes.NOTIFY_INVAL_ENTRY);
-      message.set(JAVA_LONG, OUT_HEADER.byteSize() + PARENT, nodes.node(parent));
+      message.set(JAVA_LONG, OUT_HEADER.byteSize() + PARENT, parent);
       message.set(JAVA_INT, OUT_HEADER.byteSize() + NAME_BYTES, name.length);
       message.set(JAVA_INT, OUT_HEADER.byteSize() + FLAGS, EXPIRE_ONLY);
       MemorySegment.copy(name, 0, message, JAVA_BYTE, first, name.length);
       int refused = device.write(LibC.state(arena), message, bytes);
       if (refused != 0 && refused != Errno.ENOENT.number()) {
-        LOG.warn("a dentry in inode {} was not expired: {}", parent, Errno.of(refused).words());
+        LOG.warn(
+            "a dentry in inode {} was not expired: {}",
+            nodes.ids().inode(parent),
+            Errno.of(refused).words());
       }
     }
   }
 
   /** False if the kernel does not know the inode. */
   boolean send(InodeId inode, long offset, long length) {
+    return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+  }
+
+  private boolean invalidate(long node, long offset, long length) {
     long bytes = OUT_HEADER.byteSize() + NOTIFY_INVAL_INODE_OUT.byteSize();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment message = arena.allocate(bytes, Long.BYTES);
       message.set(JAVA_INT, LENGTH, (int) bytes);
       message.set(JAVA_INT, ERROR, Opcodes.NOTIFY_INVAL_INODE);
-      message.set(JAVA_LONG, OUT_HEADER.byteSize() + INODE, nodes.node(inode));
+      message.set(JAVA_LONG, OUT_HEADER.byteSize() + INODE, node);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + OFFSET, offset);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + RANGE, length);
       int refused = device.write(LibC.state(arena), message, bytes);
       if (refused != 0 && refused != Errno.ENOENT.number()) {
-        LOG.warn("inode {} was not invalidated: {}", inode, Errno.of(refused).words());
+        LOG.warn(
+            "inode {} was not invalidated: {}", nodes.ids().inode(node), Errno.of(refused).words());
       }
       return refused == 0;
     }

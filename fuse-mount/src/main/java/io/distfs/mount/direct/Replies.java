@@ -8,17 +8,18 @@ import static io.distfs.mount.direct.KernelStructs.OPEN_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.mount.adapter.Beliefs;
-import io.distfs.mount.adapter.NodeIds;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 
 /**
  * Lays out answers that several operations give. Thread-safe.
  *
- * <p>The node number is the inode id and the generation always 0: ids are never reused.
+ * <p>The generation is always 0: a node ID never names another inode.
  */
 final class Replies {
   /** What st_blksize advises: tools read and write so much at once. */
@@ -76,7 +77,7 @@ final class Replies {
   private static final long KSTATFS_FRSIZE = at(KSTATFS, "frsize");
 
   private final Beliefs beliefs;
-  private final NodeIds nodes;
+  private final DirectoryNodes nodes;
   private final HeldLookups lookups;
 
   /**
@@ -84,7 +85,7 @@ final class Replies {
    *
    * @param beliefs how long it may answer by itself
    */
-  Replies(Beliefs beliefs, HeldLookups lookups, NodeIds nodes) {
+  Replies(Beliefs beliefs, HeldLookups lookups, DirectoryNodes nodes) {
     this.nodes = nodes;
     this.beliefs = beliefs;
     this.lookups = lookups;
@@ -92,19 +93,33 @@ final class Replies {
 
   /** Answers with an entry, which the kernel holds from then on. */
   void entry(Exchange exchange, Attributes attributes) {
-    writeEntry(exchange.body(), 0, attributes, false);
+    entry(exchange, attributes, lookedUp(exchange, attributes));
+  }
+
+  /** Responds to a lookup of "." or "..", with which the kernel resolves a file handle. */
+  void byHandle(Exchange exchange, Attributes attributes) {
+    InodeId inode = attributes.inode();
+    long node = inode.equals(exchange.node()) ? exchange.nodeId() : nodes.of(inode).getFirst();
+    entry(exchange, attributes, beliefs.byHandle(node, attributes));
+  }
+
+  private void entry(Exchange exchange, Attributes attributes, Beliefs.Entry entry) {
+    writeEntry(exchange.body(), 0, attributes, entry);
     boolean _ = send(exchange, ENTRY_OUT.byteSize());
+  }
+
+  private Beliefs.Entry lookedUp(Exchange exchange, Attributes attributes) {
+    return beliefs.lookedUp(exchange.nodeId(), exchange.pid(), attributes);
   }
 
   /** As {@link #entry} with what is known only from before: nothing of it may be believed. */
   void doubtful(Exchange exchange, Attributes attributes) {
-    writeEntry(exchange.body(), 0, attributes, 0, 0);
-    boolean _ = send(exchange, ENTRY_OUT.byteSize());
+    entry(exchange, attributes, beliefs.uncached(exchange.nodeId(), exchange.pid(), attributes));
   }
 
   /** Answers that a name does not exist; and will not for a while, where that may be believed. */
   void absent(Exchange exchange) {
-    long believedNanos = beliefs.absenceNanos();
+    long believedNanos = beliefs.absenceNanos(exchange.node());
     if (believedNanos == 0) {
       exchange.error(Errno.ENOENT);
       return;
@@ -117,7 +132,7 @@ final class Replies {
 
   /** Answers a create; false if the caller is gone, so that nobody will release the handle. */
   boolean created(Exchange exchange, Attributes attributes, long handle, int openFlags) {
-    writeEntry(exchange.body(), 0, attributes, false);
+    writeEntry(exchange.body(), 0, attributes, lookedUp(exchange, attributes));
     writeOpen(exchange.body(), ENTRY_OUT.byteSize(), handle, openFlags);
     return send(exchange, ENTRY_OUT.byteSize() + OPEN_OUT.byteSize());
   }
@@ -152,26 +167,16 @@ final class Replies {
   }
 
   /** Lays out an entry of a listing. */
-  void writeListed(Fields place, long base, Attributes attributes) {
-    writeEntry(place, base, attributes, true);
+  void writeListed(Fields place, long base, long parent, Attributes attributes) {
+    writeEntry(place, base, attributes, beliefs.listed(parent, attributes));
   }
 
-  private void writeEntry(Fields place, long base, Attributes attributes, boolean isListed) {
-    boolean isNamed = beliefs.isNamed(attributes.type(), isListed);
-    long believed = beliefs.nanosWithName(attributes, isNamed);
-    writeEntry(place, base, attributes, isNamed ? beliefs.entryNanos(believed) : 0, believed);
-  }
-
-  private void writeEntry(
-      Fields place, long base, Attributes attributes, long entryNanos, long believedNanos) {
-    place.putLong(base + ENTRY_NODE, nodes.node(attributes.inode()));
+  private static void writeEntry(
+      Fields place, long base, Attributes attributes, Beliefs.Entry entry) {
+    place.putLong(base + ENTRY_NODE, entry.node());
     place.putLong(base + ENTRY_GENERATION, 0);
-    putNanos(place, base + ENTRY_VALID, base + ENTRY_VALID_NANOS, entryNanos);
-    putNanos(
-        place,
-        base + ENTRY_ATTR_VALID,
-        base + ENTRY_ATTR_VALID_NANOS,
-        beliefs.attributeNanos(believedNanos));
+    putNanos(place, base + ENTRY_VALID, base + ENTRY_VALID_NANOS, entry.entryNanos());
+    putNanos(place, base + ENTRY_ATTR_VALID, base + ENTRY_ATTR_VALID_NANOS, entry.attributeNanos());
     write(place, base + ENTRY_ATTR, attributes);
   }
 

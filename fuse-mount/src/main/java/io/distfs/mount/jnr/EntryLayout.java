@@ -11,7 +11,7 @@ import io.distfs.shared.fs.Attributes;
  *   then double attr_timeout, double entry_timeout
  * </pre>
  *
- * The node number is the inode id and the generation always 0: ids are never reused.
+ * The generation is always 0: a node ID never names another inode.
  */
 final class EntryLayout {
   private static final long GENERATION = 8;
@@ -31,15 +31,14 @@ final class EntryLayout {
   }
 
   void write(long address, Attributes attributes) {
-    Memory.putLong(address, attributes.inode().value());
+    Beliefs.Entry entry =
+        beliefs.lookedUp(CurrentRequest.node(), CurrentRequest.thread(), attributes);
+    Memory.putLong(address, entry.node());
     Memory.putLong(address + GENERATION, 0);
     stat.write(address + STAT, attributes);
     long end = address + STAT + stat.bytes();
-    boolean isNamed = beliefs.isNamed(attributes.type(), false);
-    long believed = beliefs.nanosWithName(attributes, isNamed);
-    Memory.putDouble(end, beliefs.attributeNanos(believed) / NANOS_PER_SECOND);
-    Memory.putDouble(
-        end + Double.BYTES, isNamed ? beliefs.entryNanos(believed) / NANOS_PER_SECOND : 0);
+    Memory.putDouble(end, entry.attributeNanos() / NANOS_PER_SECOND);
+    Memory.putDouble(end + Double.BYTES, entry.entryNanos() / NANOS_PER_SECOND);
   }
 
   /** How long the kernel may answer by itself with attributes that come without a name. */

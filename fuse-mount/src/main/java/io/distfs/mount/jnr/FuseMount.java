@@ -4,6 +4,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.mount.adapter.BelievedNames;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
@@ -51,7 +52,8 @@ public final class FuseMount implements FuseAdapter {
     mountPoint = Arguments.string(arena, settings.mountPoint());
     long arguments = Arguments.of(arena, options(settings));
     channel = mounted(fuse.fuse_mount(mountPoint, arguments), settings);
-    kernel = new KernelPages(fuse, channel, settings.nodes());
+    DirectoryNodes directories = new DirectoryNodes(settings);
+    kernel = new KernelPages(fuse, channel, directories);
     leased = new LeasedKernel(vfs, settings, kernel::send);
     KilledCallers killed = new KilledCallers(new InterruptedAnswer(fuse, channel)::send);
     mapped = new MappedIo(vfs, leased, killed);
@@ -70,7 +72,7 @@ public final class FuseMount implements FuseAdapter {
     loop =
         new SessionLoop(
             new SessionLoop.Session(
-                fuse, session, channel, settings.nodes(), List.of(arena, operations)),
+                fuse, session, channel, directories, List.of(arena, operations)),
             locks,
             killed,
             calls,
@@ -168,13 +170,15 @@ public final class FuseMount implements FuseAdapter {
       Vfs vfs,
       LockThreads locks) {
     LibFuse fuse = pages.kernel().fuse();
-    Beliefs beliefs = pages.leased().beliefs(new BelievedNames(settings.entryTimeout()));
+    DirectoryNodes directories = pages.kernel().nodes();
+    Beliefs beliefs =
+        pages.leased().beliefs(new BelievedNames(settings.entryTimeout()), directories);
     Replies replies = new Replies(fuse, runtime, beliefs);
     Callers callers = new Callers(fuse);
     HandleTable<OpenFile> files = new HandleTable<>();
     OperationTable table = new OperationTable(runtime);
     new InodeOperations(vfs, replies, callers, files).register(table);
-    new NamespaceOperations(vfs, replies, callers).register(table);
+    new NamespaceOperations(vfs, replies, callers, directories).register(table);
     new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings))
         .register(table);
     new LockOperations(vfs, replies, files, locks).register(table);

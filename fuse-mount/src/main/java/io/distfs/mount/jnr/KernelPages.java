@@ -2,8 +2,8 @@ package io.distfs.mount.jnr;
 
 import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.LockedPages;
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -19,11 +19,11 @@ final class KernelPages implements LockedPages.KernelCache {
 
   private final LibFuse fuse;
   private final long channel;
-  private final NodeIds nodes;
+  private final DirectoryNodes nodes;
   private final ReentrantReadWriteLock open = new ReentrantReadWriteLock();
   private boolean closed;
 
-  KernelPages(LibFuse fuse, long channel, NodeIds nodes) {
+  KernelPages(LibFuse fuse, long channel, DirectoryNodes nodes) {
     this.nodes = nodes;
     this.fuse = fuse;
     this.channel = channel;
@@ -31,6 +31,10 @@ final class KernelPages implements LockedPages.KernelCache {
 
   LibFuse fuse() {
     return fuse;
+  }
+
+  DirectoryNodes nodes() {
+    return nodes;
   }
 
   @Override
@@ -46,18 +50,20 @@ final class KernelPages implements LockedPages.KernelCache {
 
   /** See {@link io.distfs.mount.adapter.LeasedKernel.Invalidation}. */
   boolean send(InodeId inode, long offset, long length) {
+    return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+  }
+
+  private boolean invalidate(long node, long offset, long length) {
     int result;
     open.readLock().lock();
     try {
-      result =
-          closed
-              ? 0
-              : fuse.fuse_lowlevel_notify_inval_inode(channel, nodes.node(inode), offset, length);
+      result = closed ? 0 : fuse.fuse_lowlevel_notify_inval_inode(channel, node, offset, length);
     } finally {
       open.readLock().unlock();
     }
     if (result != 0 && result != -Errno.ENOENT.number()) {
-      LOG.warn("the kernel kept its pages of inode {}: {}", inode, Errno.of(-result));
+      LOG.warn(
+          "the kernel kept its pages of inode {}: {}", nodes.ids().inode(node), Errno.of(-result));
     }
     return result == 0;
   }

@@ -1,6 +1,8 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.DirectoryNodes;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -15,8 +17,10 @@ final class NamespaceOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
+  private final DirectoryNodes directories;
 
-  NamespaceOperations(Vfs vfs, Replies replies, Callers callers) {
+  NamespaceOperations(Vfs vfs, Replies replies, Callers callers, DirectoryNodes directories) {
+    this.directories = directories;
     this.vfs = vfs;
     this.replies = replies;
     this.callers = callers;
@@ -92,6 +96,7 @@ final class NamespaceOperations {
         request,
         "rename",
         () -> {
+          Attributes moved = vfs.lastKnown(new InodeId(parent), name(name));
           vfs.rename(
               new InodeId(parent),
               name(name),
@@ -99,6 +104,7 @@ final class NamespaceOperations {
               name(newName),
               0,
               callers.of(request));
+          directories.renamed(moved, CurrentRequest.node(), CurrentRequest.newParent());
           replies.ok(request);
         });
   }

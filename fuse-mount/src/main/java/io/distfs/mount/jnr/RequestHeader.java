@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NodeIds;
 
@@ -13,9 +14,11 @@ import io.distfs.mount.adapter.NodeIds;
  */
 final class RequestHeader {
   private static final int LOOKUP = 1;
+  private static final int FORGET = 2;
   private static final int RENAME = 12;
   private static final int FLUSH = 25;
   private static final int INTERRUPT = 36;
+  private static final int BATCH_FORGET = 42;
   private static final long OPCODE = 4;
   private static final long UNIQUE = 8;
   private static final long NODE = 16;
@@ -28,13 +31,27 @@ final class RequestHeader {
     return Memory.getInt(request + OPCODE);
   }
 
-  /**
-   * Replaces the node IDs that can name the mount's root by inode numbers, for libfuse to pass on.
-   */
+  /** Replaces the node IDs that can name a directory by inode numbers, for libfuse to pass on. */
   static void translateNodes(long request, NodeIds nodes) {
     Memory.putLong(request + NODE, nodes.inode(node(request)).value());
-    if (opcode(request) == RENAME) { // its body begins with the new parent
-      Memory.putLong(request + BODY, nodes.inode(Memory.getLong(request + BODY)).value());
+    if (opcode(request) == RENAME) {
+      Memory.putLong(request + BODY, nodes.inode(newParent(request)).value());
+    }
+  }
+
+  /** The target directory of a rename, with which its body begins; 0 for other requests. */
+  static long newParent(long request) {
+    return opcode(request) == RENAME ? Memory.getLong(request + BODY) : 0;
+  }
+
+  /** FORGET has a count. BATCH_FORGET has 8 bytes, then pairs of node ID and count. */
+  static void passOnForgets(long request, int bytes, DirectoryNodes nodes) {
+    if (opcode(request) == FORGET) {
+      nodes.forgotten(node(request), Memory.getLong(request + BODY));
+    } else if (opcode(request) == BATCH_FORGET) {
+      for (long at = BODY + Long.BYTES; at + 2 * Long.BYTES <= bytes; at += 2 * Long.BYTES) {
+        nodes.forgotten(Memory.getLong(request + at), Memory.getLong(request + at + Long.BYTES));
+      }
     }
   }
 

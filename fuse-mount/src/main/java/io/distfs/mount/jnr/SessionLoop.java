@@ -2,8 +2,8 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.trace.CallTrace;
+import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.KilledCallers;
-import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.shared.error.Errno;
@@ -58,7 +58,8 @@ final class SessionLoop {
    * @param channel address of libfuse's channel
    * @param keptAlive whose native memory libfuse points to
    */
-  record Session(LibFuse fuse, long address, long channel, NodeIds nodes, List<Object> keptAlive) {}
+  record Session(
+      LibFuse fuse, long address, long channel, DirectoryNodes nodes, List<Object> keptAlive) {}
 
   SessionLoop(
       Session session,
@@ -175,9 +176,11 @@ final class SessionLoop {
       killed.interrupted(RequestHeader.interrupted(request));
       locks.interrupted(RequestHeader.interrupted(request));
     }
-    RequestHeader.translateNodes(request, session.nodes());
+    CurrentRequest.begin(request);
+    session.nodes().requested(RequestHeader.pid(request), RequestHeader.node(request));
+    RequestHeader.passOnForgets(request, bytes, session.nodes());
+    RequestHeader.translateNodes(request, session.nodes().ids());
     long unique = RequestHeader.unique(request);
-    CurrentRequest.begin(unique);
     calls.begin(
         RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));
     slot.begin(unique, RequestHeader.pid(request), RequestHeader.asks(request));
