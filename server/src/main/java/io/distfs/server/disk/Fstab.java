@@ -36,7 +36,7 @@ final class Fstab {
         .lines()
         .map(line -> line.strip().split("\\s+", -1))
         .filter(fields -> fields.length > 1 && !fields[0].startsWith("#"))
-        .map(fields -> fields[1].replace("\\040", " ").replace("\\011", "\t"))
+        .map(fields -> MountTable.unescaped(fields[1]))
         .map(point -> point.replaceAll("/+", "/"))
         .filter(
             point ->

@@ -37,7 +37,8 @@ final class WriteProbe {
   }
 
   /**
-   * Writes if that is due, and again at the next tick after a failure. Returns the second error.
+   * Writes if that is due, and again at the next tick after a failure. Returns the second fault in
+   * a row.
    */
   Optional<String> tick(Write write) {
     if (++ticks % PERIOD_TICKS != 0 && !hasFailed) {
@@ -48,10 +49,10 @@ final class WriteProbe {
       hasFailed = false;
       return Optional.empty();
     } catch (IOException e) {
-      String reason = Reasons.of(e);
-      boolean again = hasFailed;
-      hasFailed = !again && !String.valueOf(e.getMessage()).matches(PASSING);
-      return again ? Optional.of(reason) : Optional.empty();
+      boolean isFault = !String.valueOf(e.getMessage()).matches(PASSING);
+      boolean again = isFault && hasFailed;
+      hasFailed = isFault && !again;
+      return again ? Optional.of(Reasons.of(e)) : Optional.empty();
     }
   }
 }

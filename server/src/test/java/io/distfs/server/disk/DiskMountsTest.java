@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -27,6 +28,8 @@ final class DiskMountsTest {
       /dev/sda2 none swap sw
         /dev/sdb\t/mnt/d1/\txfs\tnofail\r
       /dev/sdc /mnt/d2 xfs nofail
+      /dev/sdf /mnt/a\\134b xfs nofail
+      /dev/sdg /mnt/no\\escape xfs nofail
       /dev/sdd /mnt/my\\040disk xfs nofail
       """
           .getBytes(StandardCharsets.ISO_8859_1);
@@ -37,6 +40,7 @@ final class DiskMountsTest {
     "/mnt/d1, /mnt/d1",
     "/mnt/d1/distfs, /mnt/d1",
     "/mnt/my disk, /mnt/my disk",
+    "/mnt/a\\b, /mnt/a\\b",
     "/mnt/d2,",
     "/mnt/d10,"
   })
@@ -90,6 +94,19 @@ final class DiskMountsTest {
     assertThat(verdicts("Input/output error", Integer.MAX_VALUE)).isNotEmpty();
     assertThat(verdicts("Input/output error", 1)).isEmpty();
     assertThat(verdicts("No space left on device", Integer.MAX_VALUE)).isEmpty();
+  }
+
+  @Test
+  void passingErrorAfterAFaultCondemnsNoDisk() {
+    WriteProbe probe = new WriteProbe();
+    Iterator<String> errors = List.of("Input/output error", "Too many open files").iterator();
+    WriteProbe.Write write =
+        () -> {
+          throw new IOException(errors.next());
+        };
+    while (errors.hasNext()) {
+      assertThat(probe.tick(write)).isEmpty();
+    }
   }
 
   private static List<String> verdicts(String error, int failures) {

@@ -7,9 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The mounts that this process sees, as {@code /proc/self/mounts} lists them. Immutable. */
 public final class MountTable {
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
   private static final Path TABLE = Path.of("/proc/self/mounts");
   private static final int FIELDS_MIN = 4;
 
@@ -92,17 +95,15 @@ public final class MountTable {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /** proc(5): space, tab, newline and backslash stand as {@code \ooo}. */
-  static String unescaped(String field) {
-    StringBuilder text = new StringBuilder(field.length());
-    for (int i = 0; i < field.length(); i++) {
-      if (field.charAt(i) == '\\' && i + 3 < field.length()) {
-        text.append((char) Integer.parseInt(field.substring(i + 1, i + 4), 8));
-        i += 3;
-      } else {
-        text.append(field.charAt(i));
-      }
-    }
-    return text.toString();
+  /**
+   * proc(5), fstab(5): space, tab, newline and backslash stand as {@code \ooo}. Any other backslash
+   * is kept, since people write fstab by hand.
+   */
+  public static String unescaped(String field) {
+    return ESCAPE
+        .matcher(field)
+        .replaceAll(
+            code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 }
