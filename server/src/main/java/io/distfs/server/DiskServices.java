@@ -6,9 +6,13 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.DiskCommands;
 import io.distfs.server.disk.DiskMover;
 import io.distfs.server.disk.Disks;
+import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.security.LeaderRelay;
 import io.distfs.shared.error.Errno;
@@ -52,6 +56,7 @@ final class DiskServices {
       ServerSettings settings,
       DataFolder folder,
       MetadataState state,
+      RollbackGuard guard,
       Metrics metrics,
       Closing closing) {
     Disks disks =
@@ -61,6 +66,7 @@ final class DiskServices {
                 new Disks.Parts(
                     folder.layout(),
                     folder.self().uuid(),
+                    guard,
                     () -> settings.live().get().disks(),
                     () -> state.level() >= Level.DISKS,
                     (directory, holdsMetadata) -> BlockSpace.of(directory, holdsMetadata, settings),
@@ -70,6 +76,19 @@ final class DiskServices {
         .add("disk supervision", new Chores("distfs-disks"))
         .every(Disks.TICK, "supervising the disks", disks::tick);
     return new DiskArray(disks);
+  }
+
+  /** What the disks record of a running server's metadata. */
+  static RollbackGuard.Progress progress(MetadataState state, JRaftEngine raft) {
+    return new RollbackGuard.Progress(
+        () -> state.level() >= Level.RESILIENCE,
+        // With other servers, an entry can be applied before this server has fsynced it.
+        () -> Math.min(state.appliedIndex(), raft.durableIndex()),
+        () -> {
+          try (MetaStore.Snapshot snapshot = state.snapshot()) {
+            return new StateFacts(snapshot).nextBlock();
+          }
+        });
   }
 
   void schedule(Closing closing) {

@@ -8,6 +8,7 @@ import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.Reporter;
 import io.distfs.server.disk.DiskArray;
+import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.FirstContact;
 import io.distfs.server.membership.LogNotes;
@@ -53,6 +54,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -200,7 +202,15 @@ public final class ServerAssembly implements AutoCloseable {
             state,
             keys);
     state.locateBy(peers::address);
-    DiskArray blocks = openBlocks(folder, state);
+    JRaftEngine.prepare(folder.layout().raft(), state);
+    RollbackGuard guard =
+        new RollbackGuard(folder.layout(), self.uuid(), settings.live().get().disks());
+    long appliedAtStart = state.appliedIndex();
+    Optional<String> rollback = guard.detect(appliedAtStart);
+    if (rollback.isPresent()) {
+      throw RollbackGuard.refusal(rollback.get());
+    }
+    DiskArray blocks = openBlocks(folder, state, guard);
 
     // Pools, network, consensus.
     ServerPools pools = ServerPools.start(closing, metrics);
@@ -208,7 +218,6 @@ public final class ServerAssembly implements AutoCloseable {
     NettyRpcClient rpc = closing.add("rpc client", network.client(identity));
     RpcMetrics rpcMetrics = new RpcMetrics(metrics);
     rpc.measureWith(rpcMetrics);
-    JRaftEngine.prepare(folder.layout().raft(), state);
     OldCopies oldCopies = new OldCopies(folder, state, onFailure);
 
     Standing standing = new Standing(folder, peers::others, oldCopies, rpc, onFailure);
@@ -226,6 +235,7 @@ public final class ServerAssembly implements AutoCloseable {
                 rpc,
                 onFailure));
     oldCopies.logRead(raft.logEndAtStart());
+    guard.begin(Math.max(appliedAtStart, raft.logEndAtStart()), DiskServices.progress(state, raft));
 
     // Services.
     ReportBoard board = new ReportBoard(System::nanoTime);
@@ -397,8 +407,8 @@ public final class ServerAssembly implements AutoCloseable {
   }
 
   /** The tables of many block files take minutes after a crash: the others do not wait for that. */
-  private DiskArray openBlocks(DataFolder folder, MetadataState state) {
-    DiskArray blocks = DiskServices.open(settings, folder, state, metrics, closing);
+  private DiskArray openBlocks(DataFolder folder, MetadataState state, RollbackGuard guard) {
+    DiskArray blocks = DiskServices.open(settings, folder, state, guard, metrics, closing);
     var _ =
         blocks
             .opened()

@@ -32,6 +32,15 @@ public final class Renewal {
    * @param left the only server it begins with
    */
   public static void renew(MetaStore store, ClusterId cluster, ServerInfo left) {
+    renew(store, cluster, left, 0);
+  }
+
+  /**
+   * The same for a state that may have been renewed before, and has been put back since.
+   *
+   * @param nextBlock block IDs below this are known to have been granted
+   */
+  public static void renew(MetaStore store, ClusterId cluster, ServerInfo left, long nextBlock) {
     Records records = new Records(store);
     ClusterMap old = records.clusterMap();
     ClusterMap map =
@@ -40,7 +49,7 @@ public final class Renewal {
     former.add(old.cluster());
     Counters counters = records.counters();
     counters.nextInode += NUMBERS_SKIPPED;
-    counters.nextBlock += NUMBERS_SKIPPED;
+    counters.nextBlock = Math.max(counters.nextBlock, nextBlock) + NUMBERS_SKIPPED;
     counters.nextSession += NUMBERS_SKIPPED;
     counters.orphanSequence += NUMBERS_SKIPPED;
     // Without an entry the others would begin with an empty state, and not get this one.

@@ -114,6 +114,11 @@ public final class StateFacts {
         <= Limits.INLINE_TOTAL_BYTES_MAX;
   }
 
+  /** The first block ID that has not been granted. */
+  public long nextBlock() {
+    return records.counters().nextBlock;
+  }
+
   /** Blocks in the table. */
   public long blocks() {
     return records.counters().blocks;

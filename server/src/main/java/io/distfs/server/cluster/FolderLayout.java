@@ -14,6 +14,7 @@ import java.nio.file.Path;
  * blocks/        the block files, maybe on a disk of their own
  * blocks.txt     which block files there must be
  * disks.json     the disks, once there are others than blocks/
+ * runs.json      the runs of this server, which the progress marks of its disks name
  * admin          the socket that takes what changes the cluster
  * key.p12        by which other machines know this server; not there if only its own reaches it
  * neighbours.json the servers of other machines, until the state tells of them
@@ -106,6 +107,11 @@ public record FolderLayout(Path root) {
   /** {@code disks.json}. */
   public Path disks() {
     return root.resolve("disks.json");
+  }
+
+  /** {@code runs.json}. */
+  public Path runs() {
+    return root.resolve("runs.json");
   }
 
   /** {@code scrub.json}. */

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Recover from a permanent loss of quorum.",
+      "Recover from a permanent loss of quorum, or accept rolled-back metadata.",
       "By default, only prints the end of this server's log. Run it on each surviving"
           + " server, then add --as-new-cluster on the one with the newest log."
     },
@@ -77,7 +77,7 @@ final class RecoverCommand implements Callable<Integer> {
     DataFolder.Purpose purpose =
         join == null ? DataFolder.Purpose.RECOVER : DataFolder.Purpose.JOIN;
     try (DataFolder folder = DataFolder.open(settings.data(), purpose)) {
-      Recovery recovery = new Recovery(folder, settings.store());
+      Recovery recovery = new Recovery(folder, settings.store(), settings.live().get().disks());
       if (join != null) {
         join(recovery, folder, HostPort.parse(join));
       } else if (asNewCluster) {
@@ -97,6 +97,13 @@ final class RecoverCommand implements Callable<Integer> {
     ServerInfo self = folder.self();
     Recovery.Reach reach = recovery.reach();
     print("Server %s has %s.", self.id(), text(reach));
+    recovery
+        .rollback(reach)
+        .ifPresent(
+            evidence ->
+                print(
+                    "Warning: %s. The new cluster deletes the blocks that were written since.",
+                    evidence));
     for (ServerInfo silent : OtherServers.requireMinority(folder, recovery.members())) {
       print("Server %s at %s does not respond.", silent.id(), silent.address());
     }

@@ -1,5 +1,6 @@
 package io.distfs.server.disk;
 
+import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.block.medium.IoWatch;
@@ -61,6 +62,8 @@ final class Disk {
 
   /** Confined to the thread once that runs. */
   private @Nullable Object fingerprint;
+
+  private long probes;
 
   Disk(Path path, DiskContext context) {
     this.path = path;
@@ -166,6 +169,10 @@ final class Disk {
       }
       pause(Disks.TICK);
     }
+    OpenDisk last = open;
+    if (last != null && last.fault().isEmpty()) {
+      last.marks().update();
+    }
     detach();
   }
 
@@ -194,16 +201,18 @@ final class Disk {
 
   private OpenDisk take() throws IOException {
     UUID id = watch.get(admission::admit);
-    BlockStoreSettings sizes = watch.get(admission::sizes);
     DiskDirectory files = admission.files();
     sharesMetadataDisk = watch.get(() -> files.sharesFilesystemWith(context.parts.layout().root()));
+    BlockStoreSettings sizes = watch.get(() -> admission.sizes(sharesMetadataDisk));
+    MarkWriter marks = new MarkWriter(files.blocks(), context.parts.guard(), watch);
     WatchedDirectory directory =
         new WatchedDirectory(
             watch.get(() -> context.parts.directories().apply(files.blocks(), files.blockRecord())),
             watch);
     try {
       fingerprint = watch.get(admission::fingerprint);
-      return new OpenDisk(path, context, directory, sizes, id);
+      return new OpenDisk(
+          path, context, directory, BlockStore.openInBackground(directory, sizes, id), marks);
     } catch (IOException | RuntimeException | Error e) {
       directory.close();
       throw e;
@@ -252,21 +261,15 @@ final class Disk {
       }
       if (disk.isInService()) {
         writeProbe
-            .tick(() -> touch(blocks))
+            .tick(() -> watch.run(() -> WriteProbe.touch(blocks)))
             .ifPresent(why -> disk.fail("it takes no writes: " + why));
       }
     }
+    if (++probes % MarkWriter.PERIOD_TICKS == 0 && disk.isInService()) {
+      disk.marks().update();
+    }
     disk.readFreeSpace();
     disk.sample();
-  }
-
-  private void touch(Path directory) throws IOException {
-    boolean _ =
-        watch.get(
-            () -> {
-              WriteProbe.touch(directory);
-              return true;
-            });
   }
 
   /** Waits for the last user: a write that hung must not reach files that were opened again. */

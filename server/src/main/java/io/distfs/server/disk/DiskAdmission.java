@@ -59,14 +59,12 @@ record DiskAdmission(Path path, DiskContext context) {
         path.equals(DiskContext.BUILT_IN) ? context.parts.layout().root() : path);
   }
 
-  BlockStoreSettings sizes() throws IOException {
+  BlockStoreSettings sizes(boolean holdsMetadata) {
     Path blocks = files().blocks();
     return context
         .parts
         .sizes()
-        .of(
-            Files.isDirectory(blocks) ? blocks : files().root(),
-            files().sharesFilesystemWith(context.parts.layout().root()));
+        .of(Files.isDirectory(blocks) ? blocks : files().root(), holdsMetadata);
   }
 
   private UUID listedDisk(DiskDirectory directory) {

@@ -198,7 +198,7 @@ public final class DiskArray implements BlockStorage {
                 disk.call(
                     _ -> {
                       try (BlockWriter writer =
-                          disk.add(store -> store.begin(block, length, hint))) {
+                          disk.add(block, store -> store.begin(block, length, hint))) {
                         return writing.apply(writer);
                       }
                     }));
@@ -233,6 +233,7 @@ public final class DiskArray implements BlockStorage {
                     disk.call(
                         _ ->
                             disk.add(
+                                block,
                                 store -> {
                                   writing.accept(store);
                                   return disk;

@@ -63,7 +63,7 @@ public final class DiskChoice {
               && !disk.equals(order.getFirst())) { // it would hold the first one's threads
             throw new FsException(Errno.EAGAIN, "the only disk with space is not responding");
           }
-          return disk.add(store -> store.begin(block, length, hint));
+          return disk.add(block, store -> store.begin(block, length, hint));
         });
   }
 

@@ -60,6 +60,7 @@ public final class Disks implements AutoCloseable {
    * What the disks are made from.
    *
    * @param server the UUID of the data directory
+   * @param guard admits disks by their progress marks
    * @param configured the current value of {@code disks}: absolute, normalized paths
    * @param isEnabled whether the cluster has reached the feature level
    * @param directories opens block files, given their directory and record
@@ -67,6 +68,7 @@ public final class Disks implements AutoCloseable {
   public record Parts(
       FolderLayout layout,
       UUID server,
+      RollbackGuard guard,
       Supplier<List<Path>> configured,
       BooleanSupplier isEnabled,
       Sizes sizes,

@@ -2,7 +2,6 @@ package io.distfs.server.disk;
 
 import io.distfs.server.block.BlockStatistics;
 import io.distfs.server.block.BlockStore;
-import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.block.medium.WatchedDirectory;
 import io.distfs.shared.error.Errno;
@@ -12,7 +11,6 @@ import io.distfs.shared.metrics.MeasuredPool;
 import io.distfs.shared.metrics.Metrics;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,6 +41,7 @@ final class OpenDisk {
   private final DiskContext context;
   private final WatchedDirectory directory;
   private final BlockStore store;
+  private final MarkWriter marks;
   private final MeasuredPool readers = pool("distfs-block-read-", READS_QUEUED_MAX);
   private final MeasuredPool writers = pool("distfs-block-write-", BlockStore.WRITERS_MAX);
 
@@ -60,17 +59,18 @@ final class OpenDisk {
   private volatile String drainObstacle = "";
   private long errorsCounted;
 
-  /** Begins to open the store, and takes over the directory. */
+  /** Takes over a store that is being opened in that directory. */
   OpenDisk(
       Path path,
       DiskContext context,
       WatchedDirectory directory,
-      BlockStoreSettings sizes,
-      UUID id) {
+      BlockStore store,
+      MarkWriter marks) {
     this.path = path;
     this.context = context;
     this.directory = directory;
-    store = BlockStore.openInBackground(directory, sizes, id);
+    this.store = store;
+    this.marks = marks;
     store.onDamage(
         block -> {
           if (isInService()) {
@@ -111,6 +111,10 @@ final class OpenDisk {
       throw unavailable();
     }
     return readers;
+  }
+
+  MarkWriter marks() {
+    return marks;
   }
 
   Executor writers() {
@@ -225,12 +229,13 @@ final class OpenDisk {
   }
 
   /** Runs what brings a block here, so that a drain either counts or refuses it (ENOSPC). */
-  <T> T add(Function<BlockStore, T> work) {
+  <T> T add(BlockId block, Function<BlockStore, T> work) {
     adding.incrementAndGet();
     try {
       if (!acceptsBlocks()) {
         throw new FsException(Errno.ENOSPC, "disk " + path + " takes no new blocks");
       }
+      marks.cover(block);
       return use(work);
     } finally {
       adding.decrementAndGet();

@@ -165,6 +165,11 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return logEndAtStart;
   }
 
+  /** The log is fsynced at least up to this entry; 0 until this member has written to it. */
+  public long durableIndex() {
+    return disk.durableIndex();
+  }
+
   private void followGroup(Configuration group) {
     groupSize = group.size();
     disk.follow(group.size());

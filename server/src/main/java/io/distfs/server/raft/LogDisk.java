@@ -29,6 +29,7 @@ final class LogDisk {
   private volatile int servers;
   private final LongSupplier nanoClock;
   private volatile long beganNanos = IDLE;
+  private volatile long durableIndex;
 
   /**
    * @param servers how many vote
@@ -45,6 +46,14 @@ final class LogDisk {
 
   Timer writes() {
     return writes;
+  }
+
+  long durableIndex() {
+    return durableIndex;
+  }
+
+  void setDurableIndex(long index) {
+    durableIndex = index;
   }
 
   void writeBegan() {

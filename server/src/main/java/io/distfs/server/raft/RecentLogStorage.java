@@ -59,6 +59,7 @@ final class RecentLogStorage extends LogStore {
       recent.set(slot(entry.getId().getIndex()), entry);
     }
     if (written > 0) {
+      disk.setDurableIndex(entries.get(written - 1).getId().getIndex());
       forgetLong(entries.get(written - 1).getId().getIndex());
     }
     return written;
@@ -78,6 +79,7 @@ final class RecentLogStorage extends LogStore {
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
+    disk.setDurableIndex(Math.min(disk.durableIndex(), lastIndexKept));
     boolean truncated = super.truncateSuffix(lastIndexKept);
     forget();
     return truncated;
@@ -85,6 +87,7 @@ final class RecentLogStorage extends LogStore {
 
   @Override
   public boolean reset(long nextLogIndex) {
+    disk.setDurableIndex(0);
     boolean emptied = super.reset(nextLogIndex);
     forget();
     return emptied;

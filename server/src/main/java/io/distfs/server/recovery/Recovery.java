@@ -3,6 +3,7 @@ package io.distfs.server.recovery;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.NextFolder;
+import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.Members;
@@ -12,6 +13,7 @@ import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.NewGroup;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.StoppedMember;
+import io.distfs.server.replication.ReclaimRecord;
 import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -49,9 +52,16 @@ public final class Recovery {
   private final DataFolder folder;
   private final FolderLayout layout;
   private final StoreSettings settings;
+  private final List<Path> disks;
 
   /** Recovery of a folder; the settings are those of the server. */
   public Recovery(DataFolder folder, StoreSettings settings) {
+    this(folder, settings, List.of());
+  }
+
+  /** The same with the value of {@code disks}, which older metadata may not list. */
+  public Recovery(DataFolder folder, StoreSettings settings, List<Path> disks) {
+    this.disks = disks;
     this.folder = folder;
     this.layout = folder.layout();
     this.settings = settings;
@@ -94,6 +104,15 @@ public final class Recovery {
     }
   }
 
+  /** See {@link RollbackGuard#detect}. */
+  public Optional<String> rollback(Reach reach) {
+    return guard().detect(reach.index());
+  }
+
+  private RollbackGuard guard() {
+    return new RollbackGuard(layout, folder.self().uuid(), disks);
+  }
+
   private void requireState() {
     if (!Files.isDirectory(layout.meta())) {
       throw new FsException(
@@ -111,16 +130,25 @@ public final class Recovery {
   public ClusterMap asNewCluster() {
     requireState();
     NextFolder next = NextFolder.of(folder);
+    RollbackGuard guard = guard();
     ClusterMap born =
         withReplayedCopy(
             next,
             store -> {
               ClusterMap map = places(new StateFacts(store));
-              Renewal.renew(store, map.cluster(), Objects.requireNonNull(map.server(self())));
+              Renewal.renew(
+                  store,
+                  map.cluster(),
+                  Objects.requireNonNull(map.server(self())),
+                  guard.nextBlock());
+              // A record from a lost future would skip the deletions that get its numbers again.
+              long done = ReclaimRecord.open(layout.reclaimed()).sequence();
+              writeReclaimed(next, Math.min(done, new StateFacts(store).newestReclaim(self())));
               MetadataState state = MetadataState.open(store, map, Level.HIGHEST);
               NewGroup.begin(RaftSettings.of(self(), map, next.layout().raft()), state);
               return map;
             });
+    guard.accept(next.layout());
     next.commit(born, Level.HIGHEST, folder.self());
     return born;
   }
@@ -235,11 +263,18 @@ public final class Recovery {
     Neighbours.write(next.layout().neighbours(), cluster.local().keyed());
     try (RocksDbMetaStore store = RocksDbMetaStore.open(next.layout().meta(), settings)) {
       JRaftEngine.prepare(next.layout().raft(), MetadataState.open(store, map, level));
-      // Its queue of deletions begins anew there.
-      DurableFile.replace(next.layout().reclaimed(), "0\n".getBytes(StandardCharsets.US_ASCII));
+    }
+    writeReclaimed(next, 0); // its queue of deletions begins anew there
+    guard().accept(next.layout());
+    next.commit(map, level, folder.self());
+  }
+
+  private static void writeReclaimed(NextFolder next, long sequence) {
+    try {
+      DurableFile.replace(
+          next.layout().reclaimed(), (sequence + "\n").getBytes(StandardCharsets.US_ASCII));
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "writing " + next.layout().root() + ": " + e, e);
     }
-    next.commit(map, level, folder.self());
   }
 }

@@ -39,7 +39,7 @@ public final class ReclaimRecord {
   }
 
   /** Nothing up to this row is carried out again. */
-  synchronized long sequence() {
+  public synchronized long sequence() {
     return sequence;
   }
 

@@ -52,6 +52,7 @@ final class TestDisks implements AutoCloseable {
   final UUID server = UUID.randomUUID();
   volatile List<Path> configured = List.of();
   volatile boolean enabled = true;
+  volatile long nextBlock;
 
   /** Writes and fsyncs of block files on these disks fail, or wait. */
   final Set<Path> broken = ConcurrentHashMap.newKeySet();
@@ -68,12 +69,15 @@ final class TestDisks implements AutoCloseable {
   }
 
   private void open() {
+    RollbackGuard guard = new RollbackGuard(new FolderLayout(data), server, configured);
+    guard.begin(0, new RollbackGuard.Progress(() -> true, () -> 0, () -> nextBlock));
     array =
         new DiskArray(
             new Disks(
                 new Disks.Parts(
                     new FolderLayout(data),
                     server,
+                    guard,
                     () -> configured,
                     () -> enabled,
                     (_, _) -> new BlockStoreSettings(8 * FILE_BYTES, FILE_BYTES, 4096, 0),

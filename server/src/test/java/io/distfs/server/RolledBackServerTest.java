@@ -1,0 +1,178 @@
+package io.distfs.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.Formatter;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.recovery.Recovery;
+import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.file.DirectoryTree;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.FreePort;
+import io.distfs.shared.transport.OtherUsers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A single server whose data directory is put back to an older state, unlike its disk. */
+class RolledBackServerTest {
+  private static final Duration SOON = Duration.ofSeconds(30);
+  private static final ServerId ONLY = new ServerId(1);
+
+  @TempDir private Path folder;
+  private final HostPort address = FreePort.next();
+  private List<Path> disks = List.of();
+  private @Nullable ServerAssembly server;
+
+  private Path data() {
+    return folder.resolve("data");
+  }
+
+  private void format(int level, boolean withDisk) throws IOException {
+    Formatter.format(data(), Formatter.newCluster(List.of(address), 1, Instant.EPOCH), level, ONLY);
+    disks = withDisk ? List.of(Files.createDirectory(folder.resolve("disk"))) : List.of();
+  }
+
+  private void start() {
+    LiveSettings live = new LiveSettings(SOON, "", Duration.ZERO, disks);
+    ServerSettings settings =
+        new ServerSettings(
+            data(), address, 64 << 20, 16 << 20, StoreSettings.DEFAULT, SOON, OtherUsers.REFUSED);
+    server = ServerAssembly.start(settings.withLive(() -> live), _ -> {});
+    await().atMost(SOON).until(server::isReady);
+  }
+
+  @AfterEach
+  void stop() {
+    if (server != null) {
+      server.close();
+      server = null;
+    }
+  }
+
+  private BlockId write(String name) {
+    try (TestClient client = new TestClient(List.of(address))) {
+      client.open();
+      byte[] bytes = content(name);
+      BlockId block = client.grantBlock();
+      List<ServerId> holders = client.writeBlock(block, bytes, address, List.of()).forced();
+      assertThat(client.commit(client.create(name), block, bytes, holders, 1).errno())
+          .isEqualTo(Errno.OK);
+      return block;
+    }
+  }
+
+  private static byte[] content(String name) {
+    return name.repeat(4096).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private void assertReadable(BlockId block, String name) {
+    try (TestClient client = new TestClient(List.of(address))) {
+      assertThat(client.readBlock(address, block, 0, content(name).length))
+          .isEqualTo(content(name));
+    }
+  }
+
+  private BlockId runAndWrite(String name) {
+    start();
+    BlockId block = write(name);
+    stop();
+    return block;
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    DirectoryTree.delete(to);
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
+
+  private void acceptRollback() {
+    try (DataFolder held = DataFolder.open(data(), DataFolder.Purpose.RECOVER)) {
+      new Recovery(held, StoreSettings.DEFAULT, disks).asNewCluster();
+    }
+  }
+
+  private void assertRefused() {
+    assertThatThrownBy(this::start).hasMessageContainingAll("rolled back", "--as-new-cluster");
+  }
+
+  @Test
+  void rollbackIsRefusedAndCanBeUndone() throws IOException {
+    format(Level.HIGHEST, true);
+    runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    BlockId newer = runAndWrite("new");
+    copy(data(), folder.resolve("newest"));
+
+    copy(folder.resolve("image"), data());
+    assertRefused();
+    assertRefused();
+
+    copy(folder.resolve("newest"), data());
+    start();
+    assertReadable(newer, "new");
+  }
+
+  @Test
+  void acceptedRollbackReusesNoBlockIdEvenIfItIsRepeated() throws IOException {
+    format(Level.HIGHEST, true);
+    BlockId old = runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    BlockId newest = runAndWrite("new");
+
+    for (int round = 0; round < 2; round++) {
+      copy(folder.resolve("image"), data());
+      assertRefused();
+      acceptRollback();
+      BlockId next = runAndWrite("new");
+      assertThat(next.value()).isGreaterThan(newest.value());
+      newest = next;
+    }
+    start();
+    assertReadable(old, "old");
+  }
+
+  @Test
+  void blocksInTheDataDirectoryExposeOlderMetadataButNotAnOlderStateWithItsLog()
+      throws IOException {
+    format(Level.HIGHEST, false);
+    runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    BlockId newer = runAndWrite("new");
+
+    copy(folder.resolve("image/meta"), data().resolve("meta")); // as a crash leaves it
+    start();
+    assertReadable(newer, "new");
+    stop();
+
+    copy(folder.resolve("image/meta"), data().resolve("meta"));
+    copy(folder.resolve("image/raft"), data().resolve("raft"));
+    assertRefused();
+  }
+
+  @Test
+  void nothingIsRecordedBelowTheFeatureLevel() throws IOException {
+    format(Level.RESILIENCE - 1, false);
+    runAndWrite("old");
+    assertThat(data().resolve("runs.json")).doesNotExist();
+    assertThat(data().resolve("blocks/PROGRESS")).doesNotExist();
+  }
+}
