@@ -32,6 +32,30 @@ tests:
         exp_samples:
           - {labels: '{alertname="DistfsNoLeader"}', value: 1}
           - {labels: '{alertname="DistfsTargetDown"}', value: 1}
+  - name: the leader runs but cannot be scraped
+    interval: 1m
+    input_series:
+      - {series: 'distfs_raft_is_leader{job="distfs",instance="b"}', values: '0x9'}
+      - {series: 'distfs_health_check{job="distfs",instance="b",code="NO_LEADER"}', values: '0x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="DistfsLeaderNotScraped"}', value: 1}
+  - name: the alert names the server that is down
+    interval: 1m
+    input_series:
+      - {series: 'distfs_health_check{job="distfs",instance="a",code="SERVER_DOWN"}', values: '1x9'}
+      - {series: 'distfs_server_up{job="distfs",instance="a",server="1",host="a"}', values: '1x9'}
+      - {series: 'distfs_server_up{job="distfs",instance="a",server="2",host="b"}', values: '0x9'}
+    alert_rule_test:
+      - alertname: DistfsServerDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: distfs, severity: warning}
+            exp_annotations:
+              summary: "A server has not reported for 5 s; server 2 on b"
+              description: "Run 'distfs health'; start it, or replace it with 'distfs-server join --replace'."
   - name: elections and slow commits
     interval: 1m
     input_series:

@@ -1,14 +1,17 @@
 # Prometheus alert rules. Scrape all servers of a cluster in one job whose name begins with "distfs".
+# Mounts that are scraped belong in a job with another name.
 # Cluster metrics move with the leader, so the rules aggregate by job.
 groups:
   - name: distfs
     rules:
       - alert: DistfsNoLeader
-        expr: max by (job) (distfs_raft_is_leader) == 0
+        expr: >
+          max by (job) (distfs_raft_is_leader) == 0 unless min by (job) (distfs_health_check{code="NO_LEADER"}) == 0
+          or max by (job) (up{job=~"distfs.*"}) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The cluster has no leader"
+          summary: "The cluster has no leader, or none of its servers responds"
           description: "Run 'distfs health'; start a majority of the servers; if they are lost, see 'distfs-server recover'."
       - alert: DistfsBlocksLost
         expr: max by (job) (distfs_health_check{code="BLOCKS_LOST"}) == 1
@@ -57,7 +60,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A server has not reported for 5 s"
+          summary: 'A server has not reported for 5 s{{ range printf "distfs_server_up{job=%q} == 0" $labels.job | query }}; server {{ .Labels.server }} on {{ .Labels.host }}{{ end }}'
           description: "Run 'distfs health'; start it, or replace it with 'distfs-server join --replace'."
       - alert: DistfsServerStarting
         expr: max by (job) (distfs_health_check{code="SERVER_STARTING"}) == 1
@@ -178,6 +181,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
           description: "Check the process and its http setting."
+      - alert: DistfsLeaderNotScraped
+        expr: max by (job) (distfs_raft_is_leader) == 0 and min by (job) (distfs_health_check{code="NO_LEADER"}) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader is not scraped, so no other health alert can fire"
+          description: "Add every server to the job, and check the leader's http setting."
       - alert: DistfsFrequentElections
         expr: max by (job) (changes(distfs_raft_term[15m])) > 4
         for: 0s

@@ -1,6 +1,7 @@
 package io.distfs.server;
 
 import io.distfs.server.cluster.ClusterService;
+import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
@@ -12,9 +13,13 @@ import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.shared.dump.ProcessDump;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.health.MetadataDisk;
+import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.Vitals;
+import io.distfs.shared.http.Route;
 import io.distfs.shared.http.WebResponse;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
@@ -23,6 +28,7 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.HealthCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -32,6 +38,7 @@ import java.util.stream.Stream;
 /** Wires the health checks, and the metrics of Raft and the cluster. */
 final class MonitoringServices {
   private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final String HEALTH_PATH = "/api/v1/health";
 
   private final ServerCore core;
   private final DiskArray blocks;
@@ -68,7 +75,8 @@ final class MonitoringServices {
                 this::ownVitals,
                 core.rpc(),
                 System::nanoTime));
-    core.routes().put("/api/v1/health", _ -> WebResponse.json(health.report().json()));
+    cluster.observeWith(state -> health.observations(state, core.peers()::host));
+    core.routes().put(HEALTH_PATH, _ -> WebResponse.json(health.report().json()));
     dashboard = new Dashboard(cluster::state, health::report, core.rpc());
     core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
@@ -86,6 +94,19 @@ final class MonitoringServices {
     core.maintenance().addActivities(health::diskActivities);
   }
 
+  /** Until a new server has heard from the others it has no services, but must not look healthy. */
+  static void reportNoLeader(DataFolder folder, Metrics metrics, Map<String, Route> routes) {
+    ClusterState alone = new ClusterState(folder.map(), folder.self().id(), null, List.of());
+    routes.put(
+        HEALTH_PATH,
+        _ -> WebResponse.json(Health.evaluate(alone, List.of(), Observations.NONE).json()));
+    exportLeadership(metrics, () -> false); // the later value is added to it
+  }
+
+  private static void exportLeadership(Metrics metrics, BooleanSupplier leads) {
+    metrics.gauge("raft_is_leader", "1 on the leader.", () -> leads.getAsBoolean() ? 1 : 0);
+  }
+
   private Vitals ownVitals() {
     return core.parts()
         .vitals(vitals.get().withDisks(blocks.disks().status()).withMetadataDisk(metadataDisk()));
@@ -101,7 +122,7 @@ final class MonitoringServices {
   }
 
   private void exportRaft(Metrics metrics, JRaftEngine raft) {
-    metrics.gauge("raft_is_leader", "1 on the leader.", () -> raft.isLeader() ? 1 : 0);
+    exportLeadership(metrics, raft::isLeader);
     metrics.gauge(
         "raft_has_leader", "1 if this server knows a leader.", () -> raft.leader() == null ? 0 : 1);
     metrics.gauge("raft_term", "The term of the last known leader.", raft::term);

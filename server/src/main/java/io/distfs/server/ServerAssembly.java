@@ -123,6 +123,7 @@ public final class ServerAssembly implements AutoCloseable {
       network = new ServerNetwork(settings, folder.layout());
       if (folder.isNew() && folder.isOneOfSeveral()) {
         network.requireAddress(formatted); // the others know no other to begin with
+        MonitoringServices.reportNoLeader(folder, metrics, routes);
         contact = contact(folder);
       } else {
         contact = null;

@@ -5,9 +5,8 @@ import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.HealthClient;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.health.HealthCheck;
-import io.distfs.shared.health.HealthReport;
-import io.distfs.shared.health.Severity;
+import io.distfs.shared.health.Health;
+import io.distfs.shared.health.Observations;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
 import java.io.IOException;
@@ -44,41 +43,29 @@ final class StatusCommand implements Callable<Integer> {
       if (wait) {
         await(client);
       }
-      ClusterState state = client.clusterState();
-      ClusterView view = new ClusterView(state, activities(client, state));
-      options.print(view::statusJson, () -> view.statusText(health(client)));
+      ClusterView view = view(client);
+      options.print(view::statusJson, view::statusText);
       return view.problems().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
     }
   }
 
-  private static HealthReport health(AdminClient client) {
+  private static ClusterView view(AdminClient client) {
+    ClusterState state = client.clusterState();
     try {
-      return HealthClient.ask(client);
+      List<Activity> activities =
+          state.hasLeader() ? new MaintenanceClient(client).status().activities() : List.of();
+      return new ClusterView(state, activities, HealthClient.ask(client, state));
     } catch (FsException e) {
-      return new HealthReport(
+      // What could not be checked must not pass for healthy.
+      List<Activity> failure =
           List.of(
-              new HealthCheck(
-                  "UNKNOWN",
-                  Severity.WARNING,
-                  "the leader did not report its health checks (" + e.detail() + ")",
-                  "run 'distfs health'")));
-    }
-  }
-
-  private static List<Activity> activities(AdminClient client, ClusterState state) {
-    if (state.reports().isEmpty()) {
-      return List.of(); // no leader has responded, which the view reports
-    }
-    try {
-      return new MaintenanceClient(client).status().activities();
-    } catch (FsException e) {
-      return List.of(
-          new Activity(
-              "leader",
-              "the leader did not report its background work: " + e.detail(),
-              0,
-              -1,
-              true));
+              new Activity(
+                  "leader",
+                  "the leader did not report its health and background work: " + e.detail(),
+                  0,
+                  -1,
+                  true));
+      return new ClusterView(state, failure, Health.evaluate(state, failure, Observations.NONE));
     }
   }
 

@@ -3,6 +3,7 @@ package io.distfs.cli.doctor;
 import io.distfs.cli.doctor.Findings.Code;
 import io.distfs.cli.place.MountControl;
 import io.distfs.cli.place.Mounts;
+import io.distfs.cli.view.ClusterView;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
 import io.distfs.shared.ProductVersion;
@@ -11,7 +12,6 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfiguredProgram;
 import io.distfs.shared.config.ConfiguredProgram.Resources;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.json.JsonText;
 import io.distfs.shared.libc.Accounts;
@@ -151,8 +151,7 @@ public final class Doctor {
     String directory = "servers/" + server.toString().replaceAll("[^\\w.-]", "_");
     if (!state.reports().isEmpty()) {
       bundle.add(
-          directory + "/servers.json",
-          () -> JsonText.of(new ClusterSummary(state, List.of()).serversJson()));
+          directory + "/servers.json", () -> JsonText.of(new ClusterView(state).serversJson()));
     }
     if (ServersHere.isHere(server)) {
       bundle.add(directory + "/metrics.txt", () -> ask(state, MessageKind.METRICS));

@@ -6,7 +6,7 @@ import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
-import io.distfs.shared.id.ServerId;
+import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
@@ -30,17 +30,19 @@ public final class ClusterView {
   private final ClusterState state;
   private final List<Activity> activities;
   private final ClusterSummary summary;
+  private final ServerNames names;
 
-  /** The view of one server's answer, best the leader's. */
+  /** The view of one server's answer, best the leader's, with the health that it alone shows. */
   public ClusterView(ClusterState state) {
-    this(state, List.of());
+    this(state, List.of(), Health.evaluate(state, List.of(), Observations.NONE));
   }
 
-  /** The same with the background work of the cluster. */
-  public ClusterView(ClusterState state, List<Activity> activities) {
+  /** The same with the background work of the cluster and the findings of {@code distfs health}. */
+  public ClusterView(ClusterState state, List<Activity> activities, HealthReport health) {
     this.state = state.asOthersReachIt();
     this.activities = List.copyOf(activities);
-    this.summary = new ClusterSummary(state, activities);
+    this.summary = new ClusterSummary(state, activities, health);
+    this.names = new ServerNames(state);
   }
 
   /** The JSON of {@code distfs status}. */
@@ -55,22 +57,16 @@ public final class ClusterView {
 
   /** What is wrong, a sentence each; empty if all is well. */
   public List<String> problems() {
-    return Health.problems(state, activities);
+    return Health.problems(summary.health());
   }
 
-  /** {@code distfs status} for people, with what the state alone says of the cluster's health. */
+  /** {@code distfs status} for people. */
   public String statusText() {
-    return statusText(Health.evaluate(state, activities, Observations.NONE));
-  }
-
-  /** {@code distfs status} for people, with the findings of {@code distfs health}. */
-  public String statusText(HealthReport health) {
     StringBuilder text = new StringBuilder();
     line(text, "cluster", state.map().cluster().toString());
     line(text, "epoch", Long.toString(state.map().epoch()));
     line(text, "replicas", Integer.toString(state.map().replicas()));
-    ServerInfo leader = summary.leader();
-    line(text, "leader", leader == null ? "none" : leader.id() + " at " + leader.address());
+    line(text, "leader", leader());
     line(text, "servers", summary.aliveCount() + " alive of " + state.map().servers().size());
     if (summary.voters().size() < state.local().servers().size()) {
       line(text, "voters", summary.votersAliveCount() + " alive of " + summary.voters().size());
@@ -79,16 +75,18 @@ public final class ClusterView {
     if (!versions.isEmpty()) {
       line(text, "version", versions + ", level " + state.local().level() + next());
     }
-    line(
-        text,
-        "blocks",
-        Units.bytes(summary.usedBytes()) + " of " + Units.bytes(summary.totalBytes()) + " raw");
+    if (state.hasLeader()) {
+      line(
+          text,
+          "blocks",
+          Units.bytes(summary.usedBytes()) + " of " + Units.bytes(summary.totalBytes()) + " raw");
+    }
     String copies = copies();
     if (!copies.isEmpty()) {
       line(text, "copies", copies);
     }
     for (WaitingServer waiting : state.local().waiting()) {
-      line(text, "joining", WaitingView.text(waiting));
+      line(text, "joining", WaitingView.text(waiting, names));
     }
     for (AwaitedMount mount : state.local().awaited()) {
       line(text, "awaited", AwaitedView.text(mount));
@@ -98,16 +96,24 @@ public final class ClusterView {
         line(text, activity.name(), ActivityView.text(activity));
       }
     }
-    List<String> problems = problems();
-    line(text, "health", problems.isEmpty() ? health.status().word() : "degraded");
-    problems.forEach(problem -> text.append("  ").append(problem).append('\n'));
-    for (HealthCheck check : health.checks()) {
-      // The state is older than the report, so a degrading finding may be worded anew there.
-      if (problems.isEmpty() || !Health.isDegrading(check)) {
-        text.append("  ").append(Health.sentence(check)).append('\n');
-      }
+    String severity = summary.health().status().word();
+    line(text, "health", problems().isEmpty() ? severity : "degraded (" + severity + ")");
+    for (HealthCheck check : summary.health().checks()) {
+      text.append("  ").append(Health.sentence(check)).append('\n');
     }
     return text.toString();
+  }
+
+  private String leader() {
+    ServerInfo leader = summary.leader();
+    if (leader == null) {
+      return "none";
+    }
+    return leader.id()
+        + " at "
+        + leader.address()
+        + names.location(leader.id())
+        + (state.hasLeader() ? "" : ", not responding");
   }
 
   /** A silent server may come back with what it has: nothing is copied because of it. */
@@ -120,8 +126,7 @@ public final class ClusterView {
     String silent =
         state.map().servers().stream()
             .filter(this::isSilent)
-            .map(ServerInfo::id)
-            .map(ServerId::toString)
+            .map(server -> server.id() + names.location(server.id()))
             .collect(Collectors.joining(", "));
     return repair.text()
         + (silent.isEmpty() ? "" : ", counting those on unresponsive server " + silent);
@@ -139,7 +144,7 @@ public final class ClusterView {
   public String serversText() {
     TextTable table =
         new TextTable(
-            "ID", "ADDRESS", "STATE", "ROLE", "USED", "TOTAL", "BLOCKS", "APPLIED", "SEEN",
+            "ID", "ADDRESS", "STATE", "ROLE", "USED", "TOTAL", "BLOCKS", "APPLIED", "SEEN", "HOST",
             "DOMAIN");
     for (ServerInfo server : state.map().servers()) {
       ClusterState.Member member = summary.member(server.id());
@@ -147,13 +152,14 @@ public final class ClusterView {
         table.row(
             id(server),
             server.address().toString(),
-            condition(server, "unknown"),
+            condition(server, unreported(server)),
             summary.role(server),
             "-",
             "-",
             "-",
             "-",
-            "never",
+            state.hasLeader() ? "never" : "-",
+            host(server),
             domain(server));
       } else {
         table.row(
@@ -166,12 +172,13 @@ public final class ClusterView {
             Units.count(member.report().blocks()),
             Units.count(member.report().appliedIndex()),
             Units.age(member.ageMillis()) + " ago",
+            host(server),
             domain(server));
       }
     }
     StringBuilder text = new StringBuilder(table.render());
     for (WaitingServer waiting : state.local().waiting()) {
-      text.append(WaitingView.text(waiting)).append('\n');
+      text.append(WaitingView.text(waiting, names)).append('\n');
     }
     return text.toString();
   }
@@ -209,6 +216,13 @@ public final class ClusterView {
         .orElse(reported);
   }
 
+  private String unreported(ServerInfo server) {
+    if (summary.isAlive(server.id())) {
+      return "alive";
+    }
+    return state.observation(server.id()).responds() == null ? "unknown" : "dead";
+  }
+
   private static String condition(ClusterState.Member member) {
     if (!member.alive()) {
       return "dead";
@@ -223,6 +237,11 @@ public final class ClusterView {
   private @Nullable RepairView repair() {
     RepairStatus repair = state.local().repair();
     return repair == null ? null : new RepairView(repair);
+  }
+
+  private String host(ServerInfo server) {
+    String host = state.observation(server.id()).host();
+    return host.isEmpty() ? "-" : Printable.of(host);
   }
 
   private static String domain(ServerInfo server) {

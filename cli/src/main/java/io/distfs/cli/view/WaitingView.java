@@ -1,5 +1,6 @@
 package io.distfs.cli.view;
 
+import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.WaitingServer;
 
@@ -8,12 +9,9 @@ final class WaitingView {
   private WaitingView() {}
 
   /** One line. */
-  static String text(WaitingServer waiting) {
+  static String text(WaitingServer waiting, ServerNames names) {
     ServerId replaces = waiting.replaces();
-    return "server "
-        + waiting.server()
-        + " at "
-        + waiting.address()
+    return names.of(waiting.server(), waiting.address())
         + (replaces == null || replaces.equals(waiting.server())
             ? ""
             : ", in place of server " + replaces + ",")

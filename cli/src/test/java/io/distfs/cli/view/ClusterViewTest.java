@@ -16,8 +16,10 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.wire.ClusterCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -54,9 +56,11 @@ final class ClusterViewTest {
   @Test
   void statusDoesNotSayOkBesideAFindingOfHealth() {
     HealthCheck full = new HealthCheck("SPACE_FULL", Severity.CRITICAL, "1 % free", "add some");
-    ClusterView view = view(ONE, report(ONE, 10), report(TWO, 900));
-    assertThat(view.statusText(new HealthReport(List.of(full))))
-        .endsWith("health    critical\n  1 % free: add some\n");
+    ClusterState state =
+        new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10), report(TWO, 900)));
+    ClusterView view = new ClusterView(state, List.of(), new HealthReport(List.of(full)));
+
+    assertThat(view.statusText()).endsWith("health    critical\n  1 % free: add some\n");
     assertThat(view.problems()).as("what decides the exit status").isEmpty();
   }
 
@@ -183,6 +187,44 @@ final class ClusterViewTest {
         .singleElement()
         .asString()
         .contains("has not reported to the leader");
+  }
+
+  @Test
+  void withoutALeaderServersAreShownAsTheRespondingOneFindsThem() {
+    ClusterState state =
+        new ClusterState(MAP, ONE, null, List.of())
+            .withObservations(
+                List.of(
+                    new ServerObservation(ONE, "a", true, false),
+                    new ServerObservation(TWO, "b\033", false, false)));
+    ClusterView view =
+        new ClusterView(
+            ClusterCodec.decodeState(
+                ClusterCodec.encodeState(state, ClusterCodec.encodeQuestion())));
+
+    assertThat(view.statusText()).contains("1 alive of 2", "degraded (critical)");
+    assertThat(view.serversText())
+        .containsPattern("7401 +alive .* a +rack")
+        .containsPattern("7402 +dead")
+        .doesNotContain("\033");
+    assertThat(view.serversJson().getFirst())
+        .containsEntry("host", "a")
+        .containsEntry("alive", true);
+  }
+
+  @Test
+  void messagesNameHostAndFailureDomain() {
+    ClusterState state =
+        new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10), report(TWO, 12_000)))
+            .withObservations(
+                List.of(
+                    new ServerObservation(ONE, "a", null, false),
+                    new ServerObservation(TWO, "b\033", null, false)));
+
+    assertThat(new ClusterView(state).statusText())
+        .contains(
+            "leader    1 at 127.0.0.1:7401 (host a, domain rack)",
+            "server 2 at 127.0.0.1:7402 (host b?, domain rack) has not reported");
   }
 
   @Test

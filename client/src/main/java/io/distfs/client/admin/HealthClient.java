@@ -22,7 +22,11 @@ public final class HealthClient {
    * @throws FsException EHOSTDOWN if no server responds
    */
   public static HealthReport ask(AdminClient client) {
-    ClusterState state = client.clusterState();
+    return ask(client, client.clusterState());
+  }
+
+  /** The findings of the server that has just returned this state. */
+  public static HealthReport ask(AdminClient client, ClusterState state) {
     ServerInfo server = state.map().server(state.answering());
     try {
       if (server != null) {
@@ -31,7 +35,7 @@ public final class HealthClient {
       }
     } catch (FsException e) {
       // The state suffices for older servers, and to say that there is no leader.
-      if (e.errno() != Errno.EOPNOTSUPP && !state.reports().isEmpty()) {
+      if (e.errno() != Errno.EOPNOTSUPP && state.hasLeader()) {
         throw e;
       }
     }

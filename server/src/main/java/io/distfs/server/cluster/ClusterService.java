@@ -7,12 +7,14 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.ClusterCodec;
 import java.util.List;
+import java.util.function.Function;
 
 /** Answers for the cluster as this server sees it, and takes the servers' reports. Thread-safe. */
 public final class ClusterService {
@@ -21,6 +23,7 @@ public final class ClusterService {
   private final RaftEngine raft;
   private final ReportBoard board;
   private final Exchange exchange;
+  private volatile Function<ClusterState, List<ServerObservation>> observer = _ -> List.of();
 
   /** Where the servers of the newest cluster map are. */
   public interface Directions {
@@ -48,7 +51,14 @@ public final class ClusterService {
   /** The cluster as this server sees it, with the addresses that work on this machine. */
   public ClusterState state() {
     List<ClusterState.Member> reports = raft.isLeader() ? board.members() : List.of();
-    return new ClusterState(map.seenHere(), self, raft.leader(), reports, exchange.local());
+    ClusterState state =
+        new ClusterState(map.seenHere(), self, raft.leader(), reports, exchange.local());
+    return state.withObservations(observer.apply(state));
+  }
+
+  /** Sets what adds the observations to a state. It must not block. */
+  public void observeWith(Function<ClusterState, List<ServerObservation>> source) {
+    observer = source;
   }
 
   /** {@code CLUSTER}: any server answers, only the leader knows of reports. */

@@ -43,7 +43,7 @@ public final class Dashboard {
   private final LeaderReader leader;
   private final History history = new History();
   private final Cached<ClusterSummary> summary;
-  private final Cached<HealthReport> health;
+
   private final Cached<List<SessionInfo>> mounts;
   private final Cached<List<LockInfo>> locks;
   private final Cached<List<QuotaRow>> quotas;
@@ -54,8 +54,8 @@ public final class Dashboard {
   public Dashboard(Supplier<ClusterState> own, Supplier<HealthReport> health, RpcClient rpc) {
     LeaderReader reader = new LeaderReader(own, rpc);
     this.leader = reader;
-    this.health = cached(health);
-    this.summary = cached(reader::summary);
+
+    this.summary = cached(() -> reader.summary(health));
     this.mounts = cached(() -> reader.inspector().mounts());
     this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
     this.quotas = new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, System::nanoTime);
@@ -107,7 +107,7 @@ public final class Dashboard {
     parts.put("status", cluster.thenApply(ClusterSummary::statusJson));
     parts.put("servers", cluster.thenApply(ClusterSummary::serversJson));
     parts.put("disks", disks.load().thenApply(DiskSurvey::json));
-    parts.put("health", health.load().thenApply(HealthReport::json));
+    parts.put("health", cluster.thenApply(loaded -> loaded.health().json()));
     parts.put("mounts", mounts.load().thenApply(Dashboard::mountsJson));
     parts.put("locks", locks.load().thenApply(loaded -> locksJson(loaded, withPaths)));
     parts.put(

@@ -7,6 +7,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.health.ClusterSummary;
+import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Printable;
@@ -44,13 +45,14 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   /** The leader's view, or this server's own if there is none. */
-  ClusterSummary summary() {
+  ClusterSummary summary(Supplier<HealthReport> health) {
     try {
       return new ClusterSummary(
           ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion())),
-          activities());
+          activities(),
+          health.get());
     } catch (FsException _) {
-      return new ClusterSummary(own.get(), List.of()); // its lack of reports shows as NO_LEADER
+      return new ClusterSummary(own.get(), List.of(), health.get());
     }
   }
 

@@ -1,12 +1,15 @@
 package io.distfs.server.monitor;
 
 import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.DiskStatus;
-import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.metrics.Metrics;
@@ -16,6 +19,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,21 +48,21 @@ public final class ClusterMetrics {
         cluster::health);
     cluster.filesystem();
     cluster.replicas();
+    cluster.servers();
     cluster.voters();
     cluster.dataServices();
     cluster.disks();
   }
 
-  /** A server without a leader can judge nothing else, and exports only that code. */
+  /** Every server says whether the cluster has a leader, and only the leader judges the rest. */
   private void health(Metrics.Samples out) {
     HealthMonitor.Sample sample = monitor.last();
     if (sample == null) {
       return;
     }
-    HealthReport report =
-        Health.evaluate(sample.state(), sample.maintenance().activities(), sample.observed());
+    HealthReport report = sample.report();
     for (HealthCode code :
-        report.has(HealthCode.NO_LEADER)
+        sample.figures() == null || report.has(HealthCode.NO_LEADER)
             ? EnumSet.of(HealthCode.NO_LEADER)
             : EnumSet.allOf(HealthCode.class)) {
       out.add(report.has(code) ? 1 : 0, code.name(), code.severity().word());
@@ -126,6 +130,50 @@ public final class ClusterMetrics {
                   .forEach(each -> out.add(0, Metrics.label(each)));
               state.local().servers().forEach(server -> out.add(1, Metrics.label(server.state())));
             }));
+  }
+
+  private void servers() {
+    List<String> labels = List.of("server", "address", "host", "domain");
+    metrics.gauges(
+        "server_info",
+        "Always 1; the labels describe the server that is scraped.",
+        labels,
+        out -> {
+          HealthMonitor.Sample sample = monitor.last();
+          if (sample != null) {
+            addServers(sample, out, sample.state().answering()::equals, _ -> true);
+          }
+        });
+    metrics.gauges(
+        "server_up",
+        "1 while the server reports to the leader.",
+        labels,
+        source(
+            sample -> sample,
+            (sample, out) ->
+                addServers(
+                    sample,
+                    out,
+                    _ -> true,
+                    new ClusterSummary(sample.state(), List.of(), sample.report())::isAlive)));
+  }
+
+  private static void addServers(
+      HealthMonitor.Sample sample,
+      Metrics.Samples out,
+      Predicate<ServerId> which,
+      Predicate<ServerId> value) {
+    ClusterState state = sample.state().asOthersReachIt();
+    for (ServerInfo server : state.map().servers()) {
+      if (which.test(server.id())) {
+        out.add(
+            value.test(server.id()) ? 1 : 0,
+            server.id().toString(),
+            server.address().toString(),
+            state.observation(server.id()).host(),
+            server.failureDomain());
+      }
+    }
   }
 
   private void voters() {

@@ -11,12 +11,15 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.message.ServerObservation;
+import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
@@ -25,6 +28,7 @@ import io.distfs.shared.wire.HealthCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +37,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +52,10 @@ import org.slf4j.LoggerFactory;
 public final class HealthMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(2);
+
+  /** Short enough for the request that waits for it. */
+  private static final Duration FIRST_POLL_LIMIT = Duration.ofSeconds(1);
+
   private static final int DISK_LINES_MAX = 8;
   private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -73,12 +83,23 @@ public final class HealthMonitor {
       RpcClient rpc,
       LongSupplier nanoClock) {}
 
-  /** One round's result; without figures unless this server leads. */
+  /**
+   * One round's result.
+   *
+   * @param observed {@link Observations#NONE} on a follower whose leader responds
+   * @param figures null unless this server leads
+   * @param report on a follower, the leader's
+   */
   record Sample(
       ClusterState state,
       MaintenanceStatus maintenance,
       Observations observed,
-      @Nullable LeaderFigures figures) {}
+      @Nullable LeaderFigures figures,
+      HealthReport report) {
+    boolean hasPolled() {
+      return !observed.servers().isEmpty();
+    }
+  }
 
   /** Over these parts, which stay the caller's. */
   public HealthMonitor(Parts parts) {
@@ -89,23 +110,33 @@ public final class HealthMonitor {
   /** One round, every few seconds. */
   public void run() {
     ClusterState state = parts.state().get();
-    boolean leads = state.answering().equals(state.leader());
     Duration repairIdle = repairIdle(state.local().repair());
-    if (!leads && state.leader() != null) {
-      last = null;
-      return;
-    }
+    HealthReport leaders = leadersReport(state);
     try {
-      LeaderFigures figures = leads ? parts.figures().get() : null;
       last =
-          new Sample(
-              state,
-              leads ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN,
-              observe(state, repairIdle, figures),
-              figures);
+          leaders == null
+              ? sample(state, repairIdle, REQUEST_LIMIT)
+              : new Sample(state, MaintenanceStatus.UNKNOWN, Observations.NONE, null, leaders);
     } catch (NotLeaderException _) {
       last = null;
     }
+  }
+
+  private Sample sample(ClusterState state, Duration repairIdle, Duration limit) {
+    LeaderFigures figures = leads(state) ? parts.figures().get() : null;
+    MaintenanceStatus maintenance =
+        leads(state) ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN;
+    Observations observed = observe(state, repairIdle, figures, limit);
+    return new Sample(
+        state,
+        maintenance,
+        observed,
+        figures,
+        Health.evaluate(state, maintenance.activities(), observed));
+  }
+
+  private static boolean leads(ClusterState state) {
+    return state.answering().equals(state.leader());
   }
 
   private Duration repairIdle(@Nullable RepairStatus repair) {
@@ -119,13 +150,14 @@ public final class HealthMonitor {
   }
 
   private Observations observe(
-      ClusterState state, Duration repairIdle, @Nullable LeaderFigures figures) {
+      ClusterState state, Duration repairIdle, @Nullable LeaderFigures figures, Duration limit) {
     Map<ServerId, CompletableFuture<Observations.Polled>> polls = new TreeMap<>();
     state
         .map()
         .servers()
         .forEach(
-            server -> polls.put(server.id(), poll(server, server.id().equals(state.answering()))));
+            server ->
+                polls.put(server.id(), poll(server, server.id().equals(state.answering()), limit)));
     List<Observations.Polled> polled = new ArrayList<>();
     Set<ServerId> unreachable = new HashSet<>();
     polls.forEach(
@@ -150,7 +182,8 @@ public final class HealthMonitor {
         figures == null ? 0 : figures.freeBytes());
   }
 
-  private CompletableFuture<Observations.Polled> poll(ServerInfo server, boolean isSelf) {
+  private CompletableFuture<Observations.Polled> poll(
+      ServerInfo server, boolean isSelf, Duration limit) {
     long asked = System.currentTimeMillis();
     CompletableFuture<Vitals> vitals =
         isSelf
@@ -158,10 +191,7 @@ public final class HealthMonitor {
             : parts
                 .rpc()
                 .question(
-                    server.address(),
-                    MessageKind.VITALS,
-                    HealthCodec.encodeVitalsRequest(),
-                    REQUEST_LIMIT)
+                    server.address(), MessageKind.VITALS, HealthCodec.encodeVitalsRequest(), limit)
                 .thenApply(HealthCodec::decodeVitals);
     return vitals.thenApply(
         told -> new Observations.Polled(server.id(), told, asked, System.currentTimeMillis()));
@@ -181,7 +211,8 @@ public final class HealthMonitor {
                             disk ->
                                 new Activity(
                                     "disk",
-                                    disk.describe("server " + polled.server()),
+                                    disk.describe(
+                                        new ServerNames(sample.state()).of(polled.server())),
                                     disk.state() == DiskStatus.State.DRAINING
                                         ? disk.usedBytes()
                                         : 0,
@@ -191,18 +222,55 @@ public final class HealthMonitor {
             .toList();
   }
 
-  /** Null on a follower. */
+  /** What this server knows of the servers of a state, as of the last round. Does not block. */
+  public List<ServerObservation> observations(
+      ClusterState state, Function<ServerId, String> hosts) {
+    Sample sample = last;
+    Map<ServerId, Boolean> responds = new HashMap<>();
+    if (sample != null && !state.hasLeader() && sample.hasPolled()) {
+      sample
+          .state()
+          .map()
+          .servers()
+          .forEach(
+              server ->
+                  responds.put(
+                      server.id(), !sample.observed().unreachable().contains(server.id())));
+    }
+    return Stream.concat(
+            state.map().servers().stream().map(ServerInfo::id),
+            state.local().waiting().stream().map(WaitingServer::server))
+        .distinct()
+        .map(id -> new ServerObservation(id, hosts.apply(id), responds.get(id), false))
+        .toList();
+  }
+
+  /** Null before the first round, and for a round after losing the leadership. */
   @Nullable Sample last() {
     return last;
   }
 
-  /** This server's own view, as {@code HEALTH} returns it. */
+  /** This server's own view, as {@code HEALTH} returns it. May block for a second. */
   public HealthReport ownReport() {
+    ClusterState state = parts.state().get();
     Sample sample = last;
-    return Health.evaluate(
-        parts.state().get(),
-        sample == null ? List.of() : sample.maintenance().activities(),
-        sample == null ? Observations.NONE : sample.observed());
+    try {
+      // A round from before an election lacks what a leader checks, or who is down without one.
+      boolean isCurrent =
+          sample != null && sample.hasPolled() && (sample.figures() != null) == leads(state);
+      if (!isCurrent && (leads(state) || state.leader() == null)) {
+        return sample(state, Duration.ZERO, FIRST_POLL_LIMIT).report();
+      }
+      return Health.evaluate(
+          state,
+          leads(state) ? parts.maintenance().get().activities() : List.of(),
+          sample == null ? Observations.NONE : sample.observed());
+    } catch (NotLeaderException _) {
+      return Health.evaluate(
+          new ClusterState(state.map(), state.answering(), null, List.of(), state.local()),
+          List.of(),
+          Observations.NONE);
+    }
   }
 
   /**
@@ -210,16 +278,22 @@ public final class HealthMonitor {
    * Blocks.
    */
   public HealthReport report() {
-    ClusterState state = parts.state().get();
+    HealthReport leaders = leadersReport(parts.state().get());
+    return leaders == null ? ownReport() : leaders;
+  }
+
+  /** Null unless another server leads and responds. */
+  private @Nullable HealthReport leadersReport(ClusterState state) {
     ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
+    if (leader == null || leads(state)) {
+      return null;
+    }
     try {
-      if (leader != null && !leader.id().equals(state.answering())) {
-        return relay(leader.address()).join();
-      }
+      return relay(leader.address()).join();
     } catch (CompletionException e) {
       LOG.debug("the leader does not report its health: {}", Reasons.of(e.getCause()));
+      return null;
     }
-    return ownReport();
   }
 
   private synchronized CompletableFuture<HealthReport> relay(HostPort leader) {

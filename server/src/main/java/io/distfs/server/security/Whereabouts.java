@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * server's address on its own machine; its key comes with the one for all others. Thread-safe.
  */
 public final class Whereabouts implements Peers {
+  private static final String LOOPBACK = "127\\.[\\d.]+|::1|localhost";
+  private static final String OWN_HOST =
+      MachineName.tidy(MachineName.own(HostPort.parse("localhost")));
+
   /** Stands in a map for a server whose address went with its key. Never resolves (RFC 6761). */
   private static final HostPort UNKNOWN =
       new HostPort("key-removed.invalid", HostPort.DEFAULT_PORT);
@@ -100,6 +105,17 @@ public final class Whereabouts implements Peers {
   /** The cluster map with the addresses that other machines use: the one for messages and logs. */
   public ClusterMap announced() {
     return KeyedServer.locate(seenHere(), keyed());
+  }
+
+  /** The name of a server's machine, as its key records it; empty if unknown. */
+  public String host(ServerId server) {
+    String recorded = keys.machines().get(server);
+    HostPort address = address(server);
+    // Without a key, only its own machine reaches it.
+    boolean isHere =
+        server.equals(own.server())
+            || (recorded == null && address != null && address.host().matches(LOOPBACK));
+    return isHere ? OWN_HOST : Objects.requireNonNullElse(recorded, "");
   }
 
   /** Of all servers that are known. */

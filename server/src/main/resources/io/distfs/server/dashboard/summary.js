@@ -78,7 +78,7 @@ function servers({status, servers, disks}) {
   const voters = servers.filter(server => server.role !== 'joining' && server.voter !== false);
   const votes = Math.min(voters.length, VOTERS_MAX); // only a leader says which servers are learners
   const quorum = Math.floor(votes / 2) + 1;
-  if (!hasReports(servers)) return tile('Servers', 'critical', 'No leader', note(`a quorum needs ${quorum} of ${plural(votes, 'voter')}`));
+  if (!hasReports(servers)) return tile('Servers', 'critical', 'No leader', note(`${status.serversAlive} of ${status.servers} up`), note(`a quorum needs ${quorum} of ${plural(votes, 'voter')}`));
   const alive = voters.filter(server => server.alive).length;
   const failed = disks?.filter(disk => ['missing', 'failing'].includes(disk.state)).length;
   return tile('Servers', failed || status.serversAlive < status.servers ? 'warning' : '', `${status.serversAlive} of ${status.servers} up`,

@@ -16,13 +16,14 @@ const ACTIVITY_COLUMNS = {
 const fill = ({usedBytes, totalBytes}) =>
   totalBytes ? element('div', '', `${bytes(usedBytes)} of ${bytes(totalBytes)}`, bar(usedBytes, totalBytes)) : null;
 
-const DISK_COLUMNS = {
+const diskColumns = servers => ({
   'Server': disk => disk.server,
+  'Host': disk => servers.find(server => server.id === disk.server)?.host,
   'State': disk => badge({ok: 'ok', draining: 'warning'}[disk.state] ?? 'critical', disk.state),
   'Path': disk => disk.path,
   'Used': fill,
   'Detail': disk => disk.detail || null,
-};
+});
 
 const MOUNT_COLUMNS = {
   'Host': mount => mount.host,
@@ -56,15 +57,15 @@ const LOCK_COLUMNS = {
   'Session': lock => lock.session,
 };
 
-export function showTables({server, status, servers, disks, mounts, quotas, locks, unavailable}) {
+export function showTables({status, servers, disks, mounts, quotas, locks, unavailable}) {
   const isKnown = hasReports(servers);
   const list = (id, rows, columns, empty) => {
     if (!rows) show(id, note(`Unknown: ${unavailable[id] ?? 'the cluster has no leader'}.`));
     else if (!rows.length) show(id, note(empty));
     else show(id, table(rows.slice(0, ROWS_MAX), columns), rows.length > ROWS_MAX ? note(`Only the first ${ROWS_MAX} are shown.`) : '');
   };
-  list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each.id === server)));
-  list('disks', disks?.sort((a, b) => (a.state === 'ok') - (b.state === 'ok')), DISK_COLUMNS, 'No server reports a disk.');
+  list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each)));
+  list('disks', disks?.sort((a, b) => (a.state === 'ok') - (b.state === 'ok')), diskColumns(servers), 'No server reports a disk.');
   list('activities', isKnown && status.activities, ACTIVITY_COLUMNS, 'Repair, scrub and compaction have nothing to report.');
   list('mounts', mounts?.sort(troubledThenBusiest), MOUNT_COLUMNS, 'Nothing is mounted.');
   list('quotas', isKnown && quotas, QUOTA_COLUMNS, 'No quotas are set.');
@@ -77,6 +78,7 @@ const troubledThenBusiest = (a, b) =>
 const serverColumns = state => ({
   'Server': server => `${server.id}${['leader', 'learner'].includes(server.role) ? ` (${server.role})` : ''}`,
   'State': state,
+  'Host': server => server.host,
   'Address': server => server.address,
   'Domain': server => server.failureDomain || '–',
   'Used': fill,
@@ -84,7 +86,7 @@ const serverColumns = state => ({
   'Last seen': server => age(server.lastSeenMillis),
 });
 
-const ownView = isSelf => isSelf ? badge('ok', 'up') : badge('unknown', 'unknown');
+const ownView = ({alive, responds}) => alive ? badge('ok', 'up') : responds === false ? badge('critical', 'down') : badge('unknown', 'unknown');
 
 function serverState(server) {
   if (server.role === 'joining') return badge('warning', `joining: awaits ${server.waitsFor.replace('-', ' ')}`);

@@ -17,8 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Totals and JSON of a cluster's state, for the command line and the HTTP API. Immutable. */
-public record ClusterSummary(ClusterState state, List<Activity> activities) {
+/**
+ * Totals and JSON of a cluster's state, for the command line and the HTTP API. Immutable.
+ *
+ * @param health the only source of the verdict
+ */
+public record ClusterSummary(ClusterState state, List<Activity> activities, HealthReport health) {
 
   /** Shows the servers at their advertised addresses. */
   public ClusterSummary {
@@ -35,6 +39,7 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     json.put("replicas", state.map().replicas());
     json.put("leader", leader == null ? null : leader.id().value());
     json.put("leaderAddress", leader == null ? null : leader.address().toString());
+    json.put("leaderHost", leader == null ? null : host(leader.id()));
     json.put("serversAlive", aliveCount());
     json.put("servers", state.map().servers().size());
     json.put("votersAlive", voters().isEmpty() ? null : votersAliveCount());
@@ -45,12 +50,13 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     json.put("rawUsedBytes", usedBytes());
     RepairStatus repair = state.local().repair();
     json.put("repair", repair == null ? null : json(repair));
-    json.put("waiting", state.local().waiting().stream().map(ClusterSummary::json).toList());
+    json.put("waiting", state.local().waiting().stream().map(this::json).toList());
     json.put("awaited", state.local().awaited().stream().map(ClusterSummary::json).toList());
     json.put("activities", activities.stream().map(ClusterSummary::json).toList());
-    List<String> problems = Health.problems(state, activities);
+    List<String> problems = Health.problems(health);
     json.put("healthy", problems.isEmpty());
     json.put("problems", problems);
+    json.put("health", health.json());
     return json;
   }
 
@@ -62,11 +68,13 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
       json.put("id", server.id().value());
       json.put("uuid", server.uuid().toString());
       json.put("address", server.address().toString());
+      json.put("host", host(server.id()));
       json.put("role", role(server));
       json.put("weight", server.weight());
       json.put("failureDomain", server.failureDomain());
       ClusterState.Member member = member(server.id());
-      json.put("alive", member != null && member.alive());
+      json.put("alive", isAlive(server.id()));
+      json.put("responds", state.observation(server.id()).responds());
       json.put("state", status(server).map(ClusterSummary::word).orElse(null));
       json.put("voter", status(server).map(ServerStatus::voter).orElse(null));
       if (member != null) {
@@ -141,9 +149,24 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     return voters().stream().filter(ServerStatus::isUp).count();
   }
 
-  /** The number of servers that have reported recently. */
+  /** Whether a server has reported recently, or without a leader, has responded. */
+  public boolean isAlive(ServerId id) {
+    ClusterState.Member member = member(id);
+    return member == null
+        ? !state.hasLeader()
+            && (id.equals(state.answering())
+                || Boolean.TRUE.equals(state.observation(id).responds()))
+        : member.alive();
+  }
+
+  /** The number of servers known to be alive. */
   public long aliveCount() {
-    return state.reports().stream().filter(ClusterState.Member::alive).count();
+    return state.map().servers().stream().filter(server -> isAlive(server.id())).count();
+  }
+
+  private @Nullable String host(ServerId id) {
+    String host = state.observation(id).host();
+    return host.isEmpty() ? null : host;
   }
 
   /** Raw capacity. */
@@ -156,11 +179,12 @@ public record ClusterSummary(ClusterState state, List<Activity> activities) {
     return state.reports().stream().mapToLong(member -> member.report().usedBytes()).sum();
   }
 
-  private static Map<String, @Nullable Object> json(WaitingServer waiting) {
+  private Map<String, @Nullable Object> json(WaitingServer waiting) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     ServerId replaces = waiting.replaces();
     json.put("id", waiting.server().value());
     json.put("address", waiting.address().toString());
+    json.put("host", host(waiting.server()));
     json.put("role", "joining");
     json.put("alive", waiting.reason() != WaitingServer.Reason.START);
     json.put("replaces", replaces == null ? null : replaces.value());

@@ -1,6 +1,5 @@
 package io.distfs.shared.health;
 
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.id.ServerId;
@@ -51,11 +50,13 @@ public final class Health {
           .collect(Collectors.toUnmodifiableSet());
 
   private final ClusterState state;
+  private final ServerNames names;
   private final Observations observed;
   private final List<HealthCheck> found = new ArrayList<>();
 
   private Health(ClusterState state, Observations observed) {
     this.state = state.asOthersReachIt();
+    this.names = new ServerNames(state);
     this.observed = observed;
   }
 
@@ -63,7 +64,7 @@ public final class Health {
   public static HealthReport evaluate(
       ClusterState state, List<Activity> activities, Observations observed) {
     Health health = new Health(state, observed);
-    if (state.leader() == null || state.reports().isEmpty()) {
+    if (!state.hasLeader()) {
       health.noLeader();
     } else {
       state.map().servers().forEach(server -> health.server(server.id()));
@@ -80,15 +81,12 @@ public final class Health {
   }
 
   /** The findings that make {@code distfs status} degraded, a sentence each. */
-  public static List<String> problems(ClusterState state, List<Activity> activities) {
-    return evaluate(state, activities, Observations.NONE).checks().stream()
-        .filter(Health::isDegrading)
-        .map(Health::sentence)
-        .toList();
+  public static List<String> problems(HealthReport report) {
+    return report.checks().stream().filter(Health::isDegrading).map(Health::sentence).toList();
   }
 
   /** Whether a finding makes {@code distfs status} degraded. */
-  public static boolean isDegrading(HealthCheck check) {
+  private static boolean isDegrading(HealthCheck check) {
     return DEGRADING.contains(check.code());
   }
 
@@ -102,8 +100,7 @@ public final class Health {
   }
 
   private String name(ServerId id) {
-    ServerInfo server = state.map().server(id);
-    return "server " + id + (server == null ? "" : " at " + server.address());
+    return names.of(id);
   }
 
   private void noLeader() {
@@ -129,8 +126,11 @@ public final class Health {
         && 2 * (down.size() + 1) >= voters.size()) {
       add(
           HealthCode.QUORUM_AT_RISK,
-          "only %d of %d voters are up, so the next failure of one stops the cluster (down: server %s)"
-              .formatted(voters.size() - down.size(), voters.size(), ids(down.stream())));
+          "only %d of %d voters are up, so the next failure of one stops the cluster (down: %s)"
+              .formatted(
+                  voters.size() - down.size(),
+                  voters.size(),
+                  down.stream().map(this::name).collect(Collectors.joining(", "))));
     }
   }
 
@@ -163,8 +163,7 @@ public final class Health {
         && server.reason() == WaitingServer.Reason.START) {
       add(
           HealthCode.SERVER_DOWN,
-          "server %s at %s has not rejoined since the recovery"
-              .formatted(server.server(), server.address()));
+          names.of(server.server(), server.address()) + " has not rejoined since the recovery");
     }
   }
 
@@ -285,8 +284,7 @@ public final class Health {
 
   private void mount(AwaitedMount mount) {
     String name =
-        new String(mount.name().toByteArray(), StandardCharsets.UTF_8)
-            .replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+        ServerNames.printable(new String(mount.name().toByteArray(), StandardCharsets.UTF_8));
     add(
         HealthCode.MOUNT_UNRESPONSIVE,
         "mount %s (session %s) has been unresponsive for %s, and others may wait for it"

@@ -38,6 +38,38 @@ public record ClusterState(
         KeyedServer.locate(map, local.keyed()), answering, leader, reports, local);
   }
 
+  /** The same with what the responding server has observed. */
+  public ClusterState withObservations(List<ServerObservation> observations) {
+    return new ClusterState(
+        map,
+        answering,
+        leader,
+        reports,
+        new Local(
+            local.level,
+            local.plan,
+            local.adminSocket,
+            local.repair,
+            local.keyed,
+            local.waiting,
+            local.awaited,
+            local.servers,
+            observations));
+  }
+
+  /** Whether this is the view of a leader, which alone has reports. */
+  public boolean hasLeader() {
+    return leader != null && !reports.isEmpty();
+  }
+
+  /** What has been observed of a server; nothing if the responding one is older than 0.3.0. */
+  public ServerObservation observation(ServerId server) {
+    return local.observations.stream()
+        .filter(each -> each.server().equals(server))
+        .findFirst()
+        .orElseGet(() -> new ServerObservation(server, "", null, false));
+  }
+
   /**
    * The answering server's own.
    *
@@ -49,6 +81,7 @@ public record ClusterState(
    * @param waiting those that are to come into the map
    * @param awaited mounts that others may have to wait for; empty unless the leader answers
    * @param servers the state of each server; empty unless a leader with self-healing answers
+   * @param observations one for each server, joining ones included
    */
   public record Local(
       int level,
@@ -58,12 +91,27 @@ public record ClusterState(
       List<KeyedServer> keyed,
       List<WaitingServer> waiting,
       List<AwaitedMount> awaited,
-      List<ServerStatus> servers) {
+      List<ServerStatus> servers,
+      List<ServerObservation> observations) {
     public Local {
       keyed = List.copyOf(keyed);
       waiting = List.copyOf(waiting);
       awaited = List.copyOf(awaited);
       servers = List.copyOf(servers);
+      observations = List.copyOf(observations);
+    }
+
+    /** Without observations. */
+    public Local(
+        int level,
+        @Nullable LevelPlan plan,
+        String adminSocket,
+        @Nullable RepairStatus repair,
+        List<KeyedServer> keyed,
+        List<WaitingServer> waiting,
+        List<AwaitedMount> awaited,
+        List<ServerStatus> servers) {
+      this(level, plan, adminSocket, repair, keyed, waiting, awaited, servers, List.of());
     }
 
     /** Without the states of the servers. */

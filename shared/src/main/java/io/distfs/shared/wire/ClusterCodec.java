@@ -11,6 +11,7 @@ import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ReportReply;
+import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.StateSum;
@@ -43,6 +44,7 @@ public final class ClusterCodec {
   private static final int WAITING = 6;
   private static final int AWAITED = 7;
   private static final int SERVER_STATES = 8;
+  private static final int OBSERVATIONS = 9;
 
   private ClusterCodec() {}
 
@@ -188,6 +190,9 @@ public final class ClusterCodec {
     if (!local.servers().isEmpty()) {
       fields.put(SERVER_STATES, field -> HealingCodec.writeStatuses(field, local.servers()));
     }
+    if (!local.observations().isEmpty()) {
+      fields.put(OBSERVATIONS, field -> HealthCodec.writeObservations(field, local.observations()));
+    }
     fields.write(writer);
     for (ClusterState.Member member : state.reports()) {
       fields(member.report()).write(writer);
@@ -203,6 +208,8 @@ public final class ClusterCodec {
     List<AwaitedMount> awaited = fields.get("awaited mounts", AWAITED, LeaseCodec::readAwaited);
     List<ServerStatus> servers =
         fields.get("server states", SERVER_STATES, HealingCodec::readStatuses);
+    List<ServerObservation> observations =
+        fields.get("observations", OBSERVATIONS, HealthCodec::readObservations);
     return new ClusterState.Local(
         level == null ? 0 : level,
         fields.get("next level", NEXT_LEVEL, ClusterCodec::readPlan),
@@ -211,7 +218,8 @@ public final class ClusterCodec {
         keyed == null ? List.of() : keyed,
         waiting == null ? List.of() : waiting,
         awaited == null ? List.of() : awaited,
-        servers == null ? List.of() : servers);
+        servers == null ? List.of() : servers,
+        observations == null ? List.of() : observations);
   }
 
   private static ClusterState readState(WireReader reader) {

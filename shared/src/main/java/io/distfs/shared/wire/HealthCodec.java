@@ -1,11 +1,14 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.MetadataDisk;
 import io.distfs.shared.health.Severity;
 import io.distfs.shared.health.Vitals;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.ServerObservation;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -20,6 +23,8 @@ public final class HealthCodec {
   private static final byte WITH_METADATA_DISK = 2;
   private static final int DISKS_MAX = 255;
   private static final int DISK_BYTES_MIN = 3 * Short.BYTES + 2 * Long.BYTES;
+
+  private static final int OBSERVATION_BYTES_MIN = 2 * Short.BYTES + 3;
 
   private HealthCodec() {}
 
@@ -111,6 +116,32 @@ public final class HealthCodec {
                     ? null
                     : new MetadataDisk(
                         reader.u63("free"), reader.u63("total"), reader.flag("low"))));
+  }
+
+  static void writeObservations(WireWriter writer, List<ServerObservation> observations) {
+    writer.count16("observations", observations.size(), 2 * ClusterMap.SERVERS_MAX);
+    for (ServerObservation observation : observations) {
+      IdCodec.write(writer, observation.server());
+      writer.text("host", observation.host());
+      writer.flag(observation.responds() != null);
+      writer.flag(Boolean.TRUE.equals(observation.responds()));
+      writer.flag(observation.slow());
+    }
+  }
+
+  static List<ServerObservation> readObservations(WireReader reader) {
+    return Decoding.readAll(
+        reader,
+        reader.count16("observations", 2 * ClusterMap.SERVERS_MAX, OBSERVATION_BYTES_MIN),
+        HealthCodec::readObservation);
+  }
+
+  private static ServerObservation readObservation(WireReader reader) {
+    ServerId server = IdCodec.readServer(reader);
+    String host = reader.text("host");
+    boolean polled = reader.flag("polled");
+    boolean responds = reader.flag("responds");
+    return new ServerObservation(server, host, polled ? responds : null, reader.flag("slow"));
   }
 
   private static void writeDisk(WireWriter writer, DiskStatus disk) {
