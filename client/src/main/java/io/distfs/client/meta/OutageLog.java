@@ -16,7 +16,7 @@ final class OutageLog {
   /**
    * To be called again and again.
    *
-   * @param silentNanos how long ago a server was heard
+   * @param silentNanos for how long a keep-alive has been awaited
    */
   void look(long silentNanos) {
     if (silentNanos > TOLD_AFTER_NANOS) {

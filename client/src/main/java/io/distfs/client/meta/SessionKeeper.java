@@ -75,6 +75,10 @@ final class SessionKeeper {
   @GuardedBy("lock")
   private long lastSent;
 
+  /** When the first keep-alive after {@link #aliveSince} was due. */
+  @GuardedBy("lock")
+  private long awaitedSince;
+
   @GuardedBy("lock")
   private int sessionMillis = SESSION_MILLIS_ASSUMED;
 
@@ -172,7 +176,9 @@ final class SessionKeeper {
       session = current;
       long now = clock.nanos();
       long tenth = sessionMillis * 1_000_000L / 10;
-      silent = aliveSince == 0 ? 0 : now - aliveSince;
+      // Not since the last answer: with a long session timeout, none is due for a minute.
+      boolean isAwaited = aliveSince != 0 && awaitedSince - aliveSince > 0;
+      silent = isAwaited ? now - awaitedSince : 0;
       over = now - aliveSince > sessionMillis * 900_000L;
       if (over && !askedLate && now - lastSent > STOOD_STILL_NANOS) {
         askedLate = true;
@@ -184,6 +190,7 @@ final class SessionKeeper {
               && now - lastSent >= Math.min(tenth, RETRY_NANOS);
       if (due) {
         lastSent = now;
+        awaitedSince = isAwaited ? awaitedSince : now;
       }
     } finally {
       lock.unlock();
@@ -315,6 +322,7 @@ final class SessionKeeper {
     try {
       current = session;
       aliveSince = sentNanos;
+      awaitedSince = sentNanos;
       askedLate = false;
     } finally {
       lock.unlock();

@@ -3,6 +3,10 @@ package io.distfs.client.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeClock;
@@ -20,12 +24,15 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The session of a client: how it is kept, and what becomes of the client when it is lost. */
 class SessionKeeperTest {
@@ -111,6 +118,34 @@ class SessionKeeperTest {
                 assertThat(caller.waits).hasPositiveValue(); // else nobody takes requests meanwhile
               }
             });
+  }
+
+  @Test
+  void outageIsLoggedOnceAndSoIsItsEnd() {
+    Logger logger = (Logger) LoggerFactory.getLogger(OutageLog.class);
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent line) {
+            lines.add(line.getFormattedMessage());
+          }
+        };
+    appender.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(appender);
+    try {
+      killServersUntilTheSessionIsLost();
+      assertThat(lines).singleElement().asString().startsWith("no server has responded for");
+
+      IntStream.rangeClosed(1, 3).forEach(cluster::revive);
+      await()
+          .untilAsserted(
+              () -> assertThat(lines).hasSize(2).last().asString().contains("respond again"));
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(null);
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.SessionIdentity;
+import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
@@ -36,8 +37,8 @@ public final class InspectService {
   private static final Logger LOG = LoggerFactory.getLogger(InspectService.class);
   private static final int PAGE_SESSIONS = 128;
 
-  /** Every kind of client has missed a keep-alive by then. */
-  private static final long UNRESPONSIVE_MILLIS = 10_000;
+  /** How long a keep-alive may be overdue: a failover takes less. */
+  private static final long OVERDUE_MILLIS_MAX = 8_000;
 
   private final MetadataService.Parts parts;
   private final LockService locks;
@@ -88,13 +89,17 @@ public final class InspectService {
     StateFacts facts = new StateFacts(snapshot);
     Map<SessionId, Long> late = leases.with(table -> table.awaited(now()));
     Map<SessionId, Timestamp> stale = facts.staleSessions();
+    SessionTerm term = facts.sessionTerm();
+    long timeoutMillis = term == null ? parts.session().toMillis() : term.kept(parts.clock().get());
+    // A client without leases sends a keep-alive every tenth of the timeout.
+    long unresponsiveMillis = timeoutMillis / 10 + OVERDUE_MILLIS_MAX;
     List<SessionInfo> page = new ArrayList<>();
     for (SessionIdentity identity : facts.sessions()) {
       SessionId id = identity.session();
       if (id.compareTo(after) > 0 && page.size() < PAGE_SESSIONS) {
         long silentMillis = silentMillis(id, stale.get(id));
         boolean isLate =
-            silentMillis >= UNRESPONSIVE_MILLIS || (late != null && late.containsKey(id));
+            silentMillis >= unresponsiveMillis || (late != null && late.containsKey(id));
         MountReports.Entry entry = reports.of(id);
         page.add(
             new SessionInfo(
