@@ -9,6 +9,7 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.monitor.ClusterMetrics;
+import io.distfs.server.monitor.EventService;
 import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.JRaftEngine;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
 /** Wires the health checks, and the metrics of Raft and the cluster. */
 final class MonitoringServices {
   private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final Duration EVENTS_PERIOD = Duration.ofMillis(500);
   private static final String HEALTH_PATH = "/api/v1/health";
 
   private final ServerCore core;
@@ -45,6 +47,7 @@ final class MonitoringServices {
   private final DiskWatch dataDisk;
   private final OwnVitals vitals;
   private final HealthMonitor health;
+  private final EventService events;
   private final Dashboard dashboard;
   private final Supplier<LeaderFigures> figures;
 
@@ -77,7 +80,16 @@ final class MonitoringServices {
                 System::nanoTime));
     cluster.observeWith(state -> health.observations(state, core.peers()::host));
     core.routes().put(HEALTH_PATH, _ -> WebResponse.json(health.report().json()));
-    dashboard = new Dashboard(cluster::state, health::report, core.rpc());
+    events =
+        new EventService(
+            new EventService.Parts(
+                health,
+                core.raft(),
+                core.board(),
+                core.rpc(),
+                core.folder().layout().events(),
+                core.folder().map().cluster()));
+    dashboard = new Dashboard(cluster::state, health::report, events::events, core.rpc());
     core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
@@ -149,7 +161,14 @@ final class MonitoringServices {
     Chores monitor = closing.add("monitor", new Chores("distfs-monitor"));
     monitor.every(PERIOD, "sampling the disk's health", () -> vitals.sample(System.nanoTime()));
     monitor.every(PERIOD, "checking the cluster's health", health::run);
-    monitor.every(History.PERIOD, "sampling the charts", () -> dashboard.sample(figures));
+    monitor.every(
+        History.PERIOD,
+        "sampling the charts",
+        () -> dashboard.sample(figures, core.raft().commits(), core.raft().logWrites()));
+    // Saving them may hang with the disk, which the health checks must still report.
+    closing
+        .add("events", new Chores("distfs-events"))
+        .every(EVENTS_PERIOD, "recording events", events::run);
   }
 
   Map<MessageKind, RequestHandler> adminHandlers() {
@@ -165,7 +184,9 @@ final class MonitoringServices {
         MessageKind.VITALS,
         this::serveVitals,
         MessageKind.HISTORY,
-        PooledHandler.ofHeaders(core.pools().readers(), _ -> dashboard.encodedHistory()),
+        PooledHandler.ofHeaders(core.pools().readers(), dashboard::encodedHistory),
+        MessageKind.EVENTS,
+        PooledHandler.ofHeaders(core.pools().readers(), events::respond),
         MessageKind.HEALTH,
         PooledHandler.ofHeaders(
             core.pools().readers(), _ -> HealthCodec.encodeReport(health.ownReport())));

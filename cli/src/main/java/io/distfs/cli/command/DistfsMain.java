@@ -28,6 +28,7 @@ public final class DistfsMain {
       List.of(
           StatusCommand.class,
           HealthCommand.class,
+          EventsCommand.class,
           ServersCommand.class,
           DisksCommand.class,
           CopiesCommand.class,

@@ -23,6 +23,7 @@ import java.nio.file.Path;
  * survived       ID of the cluster, if it kept its quorum although a server recovered it
  * reclaimed      up to where deletions are done for ever
  * scrub.json     how far the periodic scrub is
+ * events.json    the history of the cluster's events
  * agreed         all servers of the cluster begin together, and this one had not voted then
  * began          this server may have voted: without raft/ and meta/ it must not begin again
  * next/          what is to take the places of these, while the folder is recovered
@@ -112,6 +113,11 @@ public record FolderLayout(Path root) {
   /** {@code runs.json}. */
   public Path runs() {
     return root.resolve("runs.json");
+  }
+
+  /** {@code events.json}. */
+  public Path events() {
+    return root.resolve("events.json");
   }
 
   /** {@code scrub.json}. */

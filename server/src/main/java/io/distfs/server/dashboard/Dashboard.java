@@ -3,6 +3,7 @@ package io.distfs.server.dashboard;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.http.Route;
@@ -14,6 +15,7 @@ import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
+import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
@@ -35,12 +37,16 @@ public final class Dashboard {
   private static final Logger LOG = LoggerFactory.getLogger(Dashboard.class);
   private static final int LOCKS_MAX = 1000;
   private static final int QUOTAS_MAX = 10;
+  private static final int PAGE_EVENTS_MAX = 20;
   private static final Duration DISKS_LIMIT = Duration.ofSeconds(1);
 
   // For figures that make the leader scan a table.
   private static final Duration SCAN_LIFETIME = Duration.ofSeconds(30);
 
   private final LeaderReader leader;
+  private final Supplier<List<ClusterEvent>> events;
+  private final MeanTime commits = new MeanTime();
+  private final MeanTime logWrites = new MeanTime();
   private final History history = new History();
   private final Cached<ClusterSummary> summary;
 
@@ -51,7 +57,12 @@ public final class Dashboard {
   private final Map<String, Cached<Object>> figures;
 
   /** {@code own} is this server's view of the cluster. */
-  public Dashboard(Supplier<ClusterState> own, Supplier<HealthReport> health, RpcClient rpc) {
+  public Dashboard(
+      Supplier<ClusterState> own,
+      Supplier<HealthReport> health,
+      Supplier<List<ClusterEvent>> events,
+      RpcClient rpc) {
+    this.events = events;
     LeaderReader reader = new LeaderReader(own, rpc);
     this.leader = reader;
 
@@ -88,6 +99,9 @@ public final class Dashboard {
     routes.put("/api/v1/status", _ -> WebResponse.json(summary.get().statusJson()));
     routes.put("/api/v1/servers", _ -> WebResponse.json(summary.get().serversJson()));
     routes.put("/api/v1/disks", _ -> WebResponse.json(disks.get().json()));
+    routes.put(
+        "/api/v1/events",
+        _ -> WebResponse.json(events.get().stream().map(ClusterEvent::json).toList()));
     routes.put("/api/v1/mounts", _ -> WebResponse.json(mountsJson(mounts.get())));
     routes.put(
         "/api/v1/locks",
@@ -125,6 +139,9 @@ public final class Dashboard {
             unavailable.put(name, e.detail());
           }
         });
+    json.put(
+        "events",
+        events.get().reversed().stream().limit(PAGE_EVENTS_MAX).map(ClusterEvent::json).toList());
     json.put("unavailable", unavailable);
     return json;
   }
@@ -138,7 +155,9 @@ public final class Dashboard {
   }
 
   /** Extends the charts if this server leads. Call every {@link History#PERIOD}. */
-  public void sample(Supplier<LeaderFigures> space) {
+  public void sample(Supplier<LeaderFigures> space, Timer commitTimes, Timer logTimes) {
+    History.Latency latency =
+        new History.Latency(commits.micros(commitTimes), logWrites.micros(logTimes));
     ClusterState state = leader.own().get();
     if (!state.answering().equals(state.leader())) {
       history.clear();
@@ -157,14 +176,17 @@ public final class Dashboard {
           Instant.now().getEpochSecond(),
           totals,
           now.totalBytes() == 0 ? -1 : now.totalBytes() - now.freeBytes(),
-          repair == null ? -1 : repair.bytesToCopy());
+          repair == null ? -1 : repair.bytesToCopy(),
+          latency);
     } catch (FsException | NotLeaderException e) {
       LOG.debug("no sample for the charts: {}", Reasons.of(e)); // usual around an election
     }
   }
 
   /** The reply to HISTORY. */
-  public ByteBuffer encodedHistory() {
-    return HistoryCodec.encode(history.samples());
+  public ByteBuffer encodedHistory(ByteBuffer request) {
+    return request.hasRemaining()
+        ? HistoryCodec.encodeWithLatency(history.samples())
+        : HistoryCodec.encode(history.samples());
   }
 }

@@ -19,7 +19,17 @@ public final class History {
   static final int SAMPLES_MAX = (int) Duration.ofHours(1).dividedBy(PERIOD);
 
   /** One point in time; a negative size is unknown. */
-  record Sample(long seconds, Traffic perSecond, long usedBytes, long repairBytes) {}
+  record Sample(
+      long seconds, Traffic perSecond, long usedBytes, long repairBytes, Latency latency) {
+    Sample with(Latency known) {
+      return new Sample(seconds, perSecond, usedBytes, repairBytes, known);
+    }
+  }
+
+  /** The leader's mean times since the sample before; negative if it was idle. */
+  record Latency(long commitMicros, long logFsyncMicros) {
+    static final Latency UNKNOWN = new Latency(-1, -1);
+  }
 
   @GuardedBy("this")
   private final Deque<Sample> samples = new ArrayDeque<>();
@@ -32,7 +42,11 @@ public final class History {
    * missed.
    */
   synchronized void add(
-      long seconds, Map<SessionId, Traffic> totals, long usedBytes, long repairBytes) {
+      long seconds,
+      Map<SessionId, Traffic> totals,
+      long usedBytes,
+      long repairBytes,
+      Latency latency) {
     samples.removeIf(sample -> sample.seconds() >= seconds); // the clock was set back
     long elapsed = samples.isEmpty() ? PERIOD.toSeconds() : seconds - samples.getLast().seconds();
     Traffic rates = Traffic.NONE;
@@ -43,7 +57,7 @@ public final class History {
           rates.plus(total.getValue().perSecondSince(before, TimeUnit.SECONDS.toNanos(elapsed)));
     }
     lastTotals = Map.copyOf(totals);
-    samples.addLast(new Sample(seconds, rates, usedBytes, repairBytes));
+    samples.addLast(new Sample(seconds, rates, usedBytes, repairBytes, latency));
     if (samples.size() > SAMPLES_MAX) {
       samples.removeFirst();
     }

@@ -15,7 +15,26 @@ final class HistoryCodec {
 
   private HistoryCodec() {}
 
+  /** Asks for the latencies too, which servers of version 0.2.0 ignore. */
+  static ByteBuffer encodeRequest() {
+    return ByteBuffer.wrap(new byte[] {1});
+  }
+
+  /** Without the latencies, which servers of version 0.2.0 would refuse. */
   static ByteBuffer encode(List<History.Sample> samples) {
+    return write(samples).toBuffer();
+  }
+
+  static ByteBuffer encodeWithLatency(List<History.Sample> samples) {
+    WireWriter out = write(samples);
+    for (History.Sample sample : samples) {
+      out.i64(sample.latency().commitMicros());
+      out.i64(sample.latency().logFsyncMicros());
+    }
+    return out.toBuffer();
+  }
+
+  private static WireWriter write(List<History.Sample> samples) {
     WireWriter out = new WireWriter();
     out.count16("samples", samples.size(), History.SAMPLES_MAX);
     for (History.Sample sample : samples) {
@@ -26,7 +45,7 @@ final class HistoryCodec {
       out.i64(sample.usedBytes());
       out.i64(sample.repairBytes());
     }
-    return out.toBuffer();
+    return out;
   }
 
   static List<History.Sample> decode(ByteBuffer bytes) {
@@ -35,7 +54,14 @@ final class HistoryCodec {
     for (int left = in.count16("samples", History.SAMPLES_MAX, SAMPLE_BYTES); left > 0; left--) {
       samples.add(
           new History.Sample(
-              in.i64(), new Traffic(in.i64(), in.i64(), in.i64()), in.i64(), in.i64()));
+              in.i64(),
+              new Traffic(in.i64(), in.i64(), in.i64()),
+              in.i64(),
+              in.i64(),
+              History.Latency.UNKNOWN));
+    }
+    if (in.remaining() > 0) {
+      samples.replaceAll(sample -> sample.with(new History.Latency(in.i64(), in.i64())));
     }
     in.end();
     return samples;
@@ -44,12 +70,21 @@ final class HistoryCodec {
   /** One array per series, as the charts take them. */
   static Map<String, List<Long>> json(List<History.Sample> samples) {
     return Map.of(
-        "seconds", samples.stream().map(History.Sample::seconds).toList(),
-        "operationsPerSecond", samples.stream().map(each -> each.perSecond().operations()).toList(),
-        "readBytesPerSecond", samples.stream().map(each -> each.perSecond().readBytes()).toList(),
+        "seconds",
+        samples.stream().map(History.Sample::seconds).toList(),
+        "operationsPerSecond",
+        samples.stream().map(each -> each.perSecond().operations()).toList(),
+        "readBytesPerSecond",
+        samples.stream().map(each -> each.perSecond().readBytes()).toList(),
         "writtenBytesPerSecond",
-            samples.stream().map(each -> each.perSecond().writtenBytes()).toList(),
-        "usedBytes", samples.stream().map(History.Sample::usedBytes).toList(),
-        "repairBytes", samples.stream().map(History.Sample::repairBytes).toList());
+        samples.stream().map(each -> each.perSecond().writtenBytes()).toList(),
+        "commitMicros",
+        samples.stream().map(each -> each.latency().commitMicros()).toList(),
+        "logFsyncMicros",
+        samples.stream().map(each -> each.latency().logFsyncMicros()).toList(),
+        "usedBytes",
+        samples.stream().map(History.Sample::usedBytes).toList(),
+        "repairBytes",
+        samples.stream().map(History.Sample::repairBytes).toList());
   }
 }

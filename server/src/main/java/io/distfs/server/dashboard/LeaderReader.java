@@ -71,7 +71,7 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   List<History.Sample> history() {
-    return HistoryCodec.decode(ask(MessageKind.HISTORY, ByteBuffer.allocate(0)));
+    return HistoryCodec.decode(ask(MessageKind.HISTORY, HistoryCodec.encodeRequest()));
   }
 
   FilesystemStatistics space() {

@@ -91,6 +91,7 @@ public final class HealthMonitor {
    * @param report on a follower, the leader's
    */
   record Sample(
+      long takenNanos,
       ClusterState state,
       MaintenanceStatus maintenance,
       Observations observed,
@@ -116,7 +117,13 @@ public final class HealthMonitor {
       last =
           leaders == null
               ? sample(state, repairIdle, REQUEST_LIMIT)
-              : new Sample(state, MaintenanceStatus.UNKNOWN, Observations.NONE, null, leaders);
+              : new Sample(
+                  parts.nanoClock().getAsLong(),
+                  state,
+                  MaintenanceStatus.UNKNOWN,
+                  Observations.NONE,
+                  null,
+                  leaders);
     } catch (NotLeaderException _) {
       last = null;
     }
@@ -128,6 +135,7 @@ public final class HealthMonitor {
         leads(state) ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN;
     Observations observed = observe(state, repairIdle, figures, limit);
     return new Sample(
+        parts.nanoClock().getAsLong(),
         state,
         maintenance,
         observed,

@@ -1,7 +1,7 @@
 // The charts of the leader's history, drawn by uPlot.
 
 import {byId, element} from './dom.js';
-import {bytes, clock, count, perSecond} from './format.js';
+import {bytes, clock, count, micros, perSecond} from './format.js';
 
 const HEIGHT = 140;
 const SPAN_SECONDS_MIN = 60;
@@ -10,6 +10,7 @@ const BINARY = {steps: Array.from({length: 60}, (_, power) => 2 ** power), top: 
 const CHARTS = [
   {title: 'Throughput', format: perSecond(bytes), ...BINARY, series: {readBytesPerSecond: 'Read', writtenBytesPerSecond: 'Written'}},
   {title: 'Operations', format: perSecond(count), top: 10, series: {operationsPerSecond: 'All mounts'}},
+  {title: 'Latency', format: micros, top: 1000, sparse: true, series: {commitMicros: 'Commit', logFsyncMicros: 'Log fsync'}},
   {title: 'Space used', format: bytes, ...BINARY, series: {usedBytes: 'Used'}},
   {title: 'Repair backlog', format: bytes, ...BINARY, series: {repairBytes: 'To copy'}},
 ];
@@ -70,7 +71,7 @@ function options(chart, width) {
         width: 2,
         stroke: () => colour(COLOURS[index]),
         fill: () => `${colour(COLOURS[index])}1a`,
-        points: {show: false},
+        points: {show: Boolean(chart.sparse), size: 4}, // a sample between two idle ones has no line
       })),
     ],
   };

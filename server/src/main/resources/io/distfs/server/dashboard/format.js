@@ -18,8 +18,12 @@ export const duration = orDash(seconds => {
   return seconds < 6000 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 });
 
+export const micros = orDash(value => value < 1e6 ? `${count(value / 1000)}\u00a0ms` : `${count(value / 1e6)}\u00a0s`);
+
 export const age = orDash(millis => millis < 3000 ? 'now' : `${duration(millis / 1000)} ago`);
 
 export const clock = orDash(seconds => new Date(seconds * 1000).toLocaleTimeString('en-GB'));
+
+export const dateTime = seconds => new Date(seconds * 1000).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'medium'});
 
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;

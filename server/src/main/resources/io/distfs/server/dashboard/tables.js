@@ -1,7 +1,7 @@
-// The lists of servers, disks, background work, mounts, quotas and locks.
+// The lists of servers, disks, events, background work, mounts, quotas and locks.
 
 import {badge, bar, element, note, show, table} from './dom.js';
-import {age, bytes, count, duration, perSecond} from './format.js';
+import {age, bytes, count, dateTime, duration, perSecond} from './format.js';
 import {hasReports} from './summary.js';
 
 const ROWS_MAX = 50;
@@ -38,6 +38,12 @@ const MOUNT_COLUMNS = {
   'Last seen': mount => age(mount.lastSeenMillis),
 };
 
+const EVENT_COLUMNS = {
+  'Time': event => element('time', '', dateTime(event.seconds)),
+  'Event': event => badge(event.severity, ['raised', 'cleared'].includes(event.kind) ? `${event.code} ${event.kind}` : event.kind),
+  'Message': event => event.message,
+};
+
 const usage = (format, used, limit) => limit ? `${format(used)} of ${format(limit)}` : format(used);
 
 const QUOTA_COLUMNS = {
@@ -57,7 +63,7 @@ const LOCK_COLUMNS = {
   'Session': lock => lock.session,
 };
 
-export function showTables({status, servers, disks, mounts, quotas, locks, unavailable}) {
+export function showTables({status, servers, disks, mounts, quotas, locks, events, unavailable}) {
   const isKnown = hasReports(servers);
   const list = (id, rows, columns, empty) => {
     if (!rows) show(id, note(`Unknown: ${unavailable[id] ?? 'the cluster has no leader'}.`));
@@ -66,6 +72,7 @@ export function showTables({status, servers, disks, mounts, quotas, locks, unava
   };
   list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each)));
   list('disks', disks?.sort((a, b) => (a.state === 'ok') - (b.state === 'ok')), diskColumns(servers), 'No server reports a disk.');
+  list('events', events, EVENT_COLUMNS, 'No events are recorded.');
   list('activities', isKnown && status.activities, ACTIVITY_COLUMNS, 'Repair, scrub and compaction have nothing to report.');
   list('mounts', mounts?.sort(troubledThenBusiest), MOUNT_COLUMNS, 'Nothing is mounted.');
   list('quotas', isKnown && quotas, QUOTA_COLUMNS, 'No quotas are set.');

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what is wrong with a cluster, for commands, dashboard and metrics alike. Pure. */
 public final class Health {
@@ -52,7 +53,10 @@ public final class Health {
   private final ClusterState state;
   private final ServerNames names;
   private final Observations observed;
-  private final List<HealthCheck> found = new ArrayList<>();
+  private final List<Finding> found = new ArrayList<>();
+
+  /** Whose findings are being added. */
+  private @Nullable ServerId examined;
 
   private Health(ClusterState state, Observations observed) {
     this.state = state.asOthersReachIt();
@@ -63,21 +67,36 @@ public final class Health {
   /** Evaluates one server's view, which must be the leader's if there is one that responds. */
   public static HealthReport evaluate(
       ClusterState state, List<Activity> activities, Observations observed) {
+    return new HealthReport(
+        findings(state, activities, observed).stream().map(Finding::check).toList());
+  }
+
+  /** As {@link #evaluate}, with what each finding applies to. */
+  public static List<Finding> findings(
+      ClusterState state, List<Activity> activities, Observations observed) {
     Health health = new Health(state, observed);
     if (!state.hasLeader()) {
       health.noLeader();
     } else {
-      state.map().servers().forEach(server -> health.server(server.id()));
-      state.local().waiting().forEach(health::waiting);
+      state
+          .map()
+          .servers()
+          .forEach(server -> health.examine(server.id(), () -> health.server(server.id())));
+      state
+          .local()
+          .waiting()
+          .forEach(server -> health.examine(server.server(), () -> health.waiting(server)));
       health.quorum();
       health.blocks();
       health.space();
       health.versions();
-      observed.servers().forEach(health::vitals);
+      observed
+          .servers()
+          .forEach(polled -> health.examine(polled.server(), () -> health.vitals(polled)));
       state.local().awaited().forEach(health::mount);
       activities.forEach(health::activity);
     }
-    return new HealthReport(health.found);
+    return List.copyOf(health.found);
   }
 
   /** The findings that make {@code distfs status} degraded, a sentence each. */
@@ -96,7 +115,17 @@ public final class Health {
   }
 
   private void add(HealthCode code, String message) {
-    found.add(code.finding(message));
+    add(code, "", message);
+  }
+
+  private void add(HealthCode code, String object, String message) {
+    found.add(new Finding(code.finding(message), examined, object));
+  }
+
+  private void examine(ServerId server, Runnable checks) {
+    examined = server;
+    checks.run();
+    examined = null;
   }
 
   private String name(ServerId id) {
@@ -254,8 +283,8 @@ public final class Health {
     }
     for (DiskStatus disk : vitals.disks()) {
       switch (disk.state()) {
-        case MISSING -> add(HealthCode.DISK_MISSING, disk.describe(who));
-        case FAILING -> add(HealthCode.DISK_FAILING, disk.describe(who));
+        case MISSING -> add(HealthCode.DISK_MISSING, disk.path(), disk.describe(who));
+        case FAILING -> add(HealthCode.DISK_FAILING, disk.path(), disk.describe(who));
         case OK, DRAINING -> {}
       }
     }
@@ -287,6 +316,7 @@ public final class Health {
         ServerNames.printable(new String(mount.name().toByteArray(), StandardCharsets.UTF_8));
     add(
         HealthCode.MOUNT_UNRESPONSIVE,
+        "mount " + name,
         "mount %s (session %s) has been unresponsive for %s, and others may wait for it"
             .formatted(name, mount.session(), time(mount.lateMillis())));
   }

@@ -39,6 +39,7 @@ final class KeyRules {
           MessageKind.SERVER_ADMIN,
           MessageKind.SERVER_REPORT,
           MessageKind.HEALTH,
+          MessageKind.EVENTS,
           MessageKind.VITALS,
           MessageKind.HISTORY,
           MessageKind.RAFT);
@@ -58,6 +59,7 @@ final class KeyRules {
           MessageKind.BLOCK_READV,
           MessageKind.VITALS,
           MessageKind.HEALTH,
+          MessageKind.EVENTS,
           MessageKind.ACTIVITIES,
           MessageKind.VERIFY,
           MessageKind.MOUNT_REPORT,

@@ -92,6 +92,8 @@ public enum MessageKind {
   HEALTH(70),
   /** Asks a server for its clock and the state of its disk. */
   VITALS(71),
+  /** Asks a server for the history of the cluster's events. */
+  EVENTS(72),
   /** The samples of the dashboard's charts. */
   HISTORY(79),
   /** A range of a replica as it is, damaged or not, with the checksums of the whole block. */

@@ -17,6 +17,7 @@ final class ReadOnlyRequests {
           BLOCK_LOCATE,
           VITALS,
           HEALTH,
+          EVENTS,
           ACTIVITIES,
           INSPECT,
           SERVER_LOAD,

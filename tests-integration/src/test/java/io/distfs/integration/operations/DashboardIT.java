@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.admin.AdminSession;
+import io.distfs.client.machine.Machine;
 import io.distfs.integration.harness.Browser;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
@@ -48,7 +49,7 @@ final class DashboardIT {
           "http://127.0.0.1:"
               + (HostPort.parse(followers.getFirst().address()).port() + 1000)
               + "/";
-      browser.resize(1200, 1300);
+      browser.resize(1200, 2000);
       browser.open(url);
       checkHealthy(browser, cluster, url);
       checkKeyboardAndPhone(browser);
@@ -72,6 +73,7 @@ final class DashboardIT {
           "2 of 3 voters up",
           "1 disk missing",
           "the next failure stops");
+      awaitText(browser, "#events", "DISK_MISSING raised", "/d2", "down");
       screenshot(browser, "degraded");
 
       leader.kill();
@@ -84,6 +86,8 @@ final class DashboardIT {
           leader.address());
       awaitText(browser, "#tiles", "No leader", "only a leader counts replicas");
       awaitText(browser, "#mounts", "Unknown");
+      awaitText(browser, "#tiles", "1 of 3 up");
+      awaitText(browser, "#events", "leaderless", "DISK_MISSING raised");
       screenshot(browser, "leaderless");
       assertThat(browser.errors()).isEmpty();
 
@@ -125,7 +129,9 @@ final class DashboardIT {
       awaitText(browser, "#tiles", "3 replicas", "% full", "3 of 3 up", "1 active");
       awaitText(browser, "#mounts", "host" + MARKUP, "/mnt/" + MARKUP);
       awaitText(browser, "#locks", "/file" + MARKUP, "held");
-      awaitText(browser, "#charts", "Throughput", "B/s");
+      awaitText(browser, "#charts", "Throughput", "B/s", "Latency", "Commit", "Log fsync");
+      awaitText(browser, "#servers", Machine.hostName());
+      awaitText(browser, "#events", "elected", "is the leader of term");
       assertThat(browser.evaluate("document.querySelectorAll('main img').length")).isEqualTo("0");
       assertThat(browser.evaluate("/\\p{Bidi_Control}/u.test(document.body.textContent)"))
           .isEqualTo("false");
@@ -169,7 +175,7 @@ final class DashboardIT {
         .atMost(LIMIT)
         .until(() -> browser.evaluate("document.documentElement.scrollWidth"), "360"::equals);
     screenshot(browser, "phone");
-    browser.resize(1200, 1300);
+    browser.resize(1200, 2000);
   }
 
   private static void awaitText(Browser browser, String selector, String... expected) {
