@@ -123,8 +123,15 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "A server's fsyncs have taken over 1 s for a minute"
+          summary: 'A disk is slow{{ range printf "distfs_server_slow{job=%q} == 1" $labels.job | query }}; server {{ .Labels.server }} on {{ .Labels.host }}{{ end }}'
           description: "Run 'distfs health'; check the disk and what else uses it, or replace it."
+      - alert: DistfsServerSlow
+        expr: max by (job) (distfs_health_check{code="SERVER_SLOW"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A server responds far more slowly than its peers{{ range printf "distfs_server_slow{job=%q} == 1" $labels.job | query }}; server {{ .Labels.server }} on {{ .Labels.host }}{{ end }}'
+          description: "Run 'distfs health'; check its network, CPU load and memory."
       - alert: DistfsMountUnresponsive
         expr: max by (job) (distfs_health_check{code="MOUNT_UNRESPONSIVE"}) == 1
         for: 1m

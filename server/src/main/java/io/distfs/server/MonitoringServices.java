@@ -17,11 +17,13 @@ import io.distfs.shared.dump.ProcessDump;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.MetadataDisk;
 import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
@@ -29,6 +31,7 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.HealthCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -121,7 +124,28 @@ final class MonitoringServices {
 
   private Vitals ownVitals() {
     return core.parts()
-        .vitals(vitals.get().withDisks(blocks.disks().status()).withMetadataDisk(metadataDisk()));
+        .vitals(
+            vitals
+                .get()
+                .withDisks(blocks.disks().status())
+                .withMetadataDisk(metadataDisk())
+                .withTimes(times()));
+  }
+
+  private List<OperationTimes> times() {
+    List<OperationTimes> times =
+        new ArrayList<>(List.of(times("", "log fsync", core.raft().logWrites())));
+    blocks
+        .disks()
+        .timers()
+        .forEach(
+            (disk, timers) ->
+                timers.forEach((operation, timer) -> times.add(times(disk, operation, timer))));
+    return times;
+  }
+
+  private static OperationTimes times(String disk, String operation, Timer timer) {
+    return new OperationTimes(disk, operation, timer.count(), timer.nanos());
   }
 
   private MetadataDisk metadataDisk() {

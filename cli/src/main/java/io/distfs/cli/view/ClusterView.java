@@ -165,7 +165,7 @@ public final class ClusterView {
         table.row(
             id(server),
             server.address().toString(),
-            condition(server, condition(member)),
+            condition(server, condition(member, state.observation(server.id()).isSlow())),
             summary.role(server),
             Units.bytes(member.report().usedBytes()),
             Units.bytes(member.report().totalBytes()),
@@ -223,14 +223,17 @@ public final class ClusterView {
     return state.observation(server.id()).responds() == null ? "unknown" : "dead";
   }
 
-  private static String condition(ClusterState.Member member) {
+  private static String condition(ClusterState.Member member, boolean isSlow) {
     if (!member.alive()) {
       return "dead";
     }
     if (member.report().diskFull()) {
       return "full";
     }
-    return member.report().opening() ? "opening" : "alive";
+    if (member.report().opening()) {
+      return "opening";
+    }
+    return isSlow ? "slow" : "alive";
   }
 
   /** Null if the leader does not know yet, or is older than repair. */

@@ -16,7 +16,9 @@ public record DiskTable(DiskSurvey survey) {
                 table.row(
                     server.toString(),
                     disk.path(),
-                    disk.state().word(),
+                    disk.state() == DiskStatus.State.OK && survey.isSlow(server, disk)
+                        ? "slow"
+                        : disk.state().word(),
                     size(disk, disk.usedBytes()),
                     size(disk, disk.totalBytes()),
                     disk.detail());

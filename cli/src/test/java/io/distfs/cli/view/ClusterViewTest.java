@@ -195,8 +195,8 @@ final class ClusterViewTest {
         new ClusterState(MAP, ONE, null, List.of())
             .withObservations(
                 List.of(
-                    new ServerObservation(ONE, "a", true, false),
-                    new ServerObservation(TWO, "b\033", false, false)));
+                    new ServerObservation(ONE, "a", true, List.of()),
+                    new ServerObservation(TWO, "b\033", false, List.of())));
     ClusterView view =
         new ClusterView(
             ClusterCodec.decodeState(
@@ -218,8 +218,8 @@ final class ClusterViewTest {
         new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10), report(TWO, 12_000)))
             .withObservations(
                 List.of(
-                    new ServerObservation(ONE, "a", null, false),
-                    new ServerObservation(TWO, "b\033", null, false)));
+                    new ServerObservation(ONE, "a", null, List.of()),
+                    new ServerObservation(TWO, "b\033", null, List.of())));
 
     assertThat(new ClusterView(state).statusText())
         .contains(

@@ -360,10 +360,10 @@ public final class AdminClient implements AutoCloseable {
   }
 
   DiskSurvey disks() {
-    List<ServerInfo> all = clusterState().map().servers();
-    prepareFor(all.stream().map(ServerInfo::address).toList());
+    ClusterState state = clusterState();
+    prepareFor(state.map().servers().stream().map(ServerInfo::address).toList());
     return DiskSurvey.take(
-        all,
+        state,
         (server, request) -> rpc.question(server, MessageKind.VITALS, request, ELSEWHERE_LIMIT));
   }
 

@@ -76,7 +76,7 @@ public final class BlockClient implements AutoCloseable {
     this.deadline = deadline;
     this.health = new ServerHealth(clock);
     this.writer = new BlockWriter(calls, health, placement, maps);
-    this.local = localReads ? new LocalBlocks(calls, maps::get, clock) : null;
+    this.local = localReads ? new LocalBlocks(calls, maps::get, clock, health) : null;
     this.reader = new BlockReader(calls, health, maps, local);
     this.vectors = new VectorReader(calls, health, maps, clock);
   }

@@ -120,12 +120,18 @@ final class BlockReader {
         .anyMatch(server -> !block.servers().contains(server) && health.live(server));
   }
 
-  /** Live ones first, the least asked first among them, taking turns. */
+  /**
+   * Live ones first and slow ones last of those, the least asked first among them, taking turns.
+   */
   private List<ServerId> replicas(BlockInfo block) {
     List<ServerId> servers = new ArrayList<>(block.servers());
     Collections.rotate(servers, turn.getAndIncrement() & 0xFF);
+    // Fixed before the sort, which other threads' reads must not disturb.
+    List<ServerId> slow =
+        servers.stream().filter(server -> health.isSlow(server, block.servers())).toList();
     servers.sort(
         Comparator.comparingInt((ServerId server) -> health.live(server) ? 0 : 1)
+            .thenComparing(slow::contains)
             .thenComparingInt(health::load));
     return servers;
   }
@@ -140,11 +146,17 @@ final class BlockReader {
       return null;
     }
     health.begin(server);
+    long began = health.readTimes().begin();
     try {
       var reply =
           calls.readBlock(info.address(), wanted.request(), deadline.leftAtMost(ATTEMPT_LIMIT));
-      return verified(server, wanted, Waiting.onTransfer(reply));
+      BlockRange range = verified(server, wanted, Waiting.onTransfer(reply));
+      health.readTimes().record(server, began);
+      return range;
     } catch (FsException e) {
+      if (e.errno() == Errno.ETIMEDOUT) {
+        health.readTimes().record(server, began);
+      }
       round.last = String.valueOf(e.getMessage());
       switch (e.errno()) {
         case ENOENT -> round.without++;

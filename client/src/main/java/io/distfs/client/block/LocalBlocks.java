@@ -73,6 +73,7 @@ final class LocalBlocks implements AutoCloseable {
   private final ServerCalls calls;
   private final Supplier<ClusterMap> maps;
   private final ClientClock clock;
+  private final ServerHealth health;
   private final LocalHosts hosts;
   private final LocalFiles files;
   private final ReadBuffers buffers;
@@ -87,7 +88,9 @@ final class LocalBlocks implements AutoCloseable {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("distfs-local-read-", 0).factory());
 
-  LocalBlocks(ServerCalls calls, Supplier<ClusterMap> maps, ClientClock clock) {
+  LocalBlocks(
+      ServerCalls calls, Supplier<ClusterMap> maps, ClientClock clock, ServerHealth health) {
+    this.health = health;
     this.calls = calls;
     this.maps = maps;
     this.clock = clock;
@@ -106,12 +109,15 @@ final class LocalBlocks implements AutoCloseable {
     if (question.isNew()) {
       ask(server, List.of(question));
     }
+    long began = health.readTimes().begin();
     boolean hasTime = deadline.leftNanos() > 2 * LIMIT.toNanos();
     try {
       BlockLocate.Place place =
           Waiting.on(
               question.place(), deadline.leftAtMost(LIMIT), "place of block " + block.block());
-      return finished(begin(block, offset, length, place), deadline.leftAtMost(LIMIT));
+      BlockRange range = finished(begin(block, offset, length, place), deadline.leftAtMost(LIMIT));
+      health.readTimes().record(server.id(), began);
+      return range;
     } catch (MismatchException e) {
       // The block was deleted and its place used again, or its copy here is damaged.
       LOG.info(
@@ -285,7 +291,10 @@ final class LocalBlocks implements AutoCloseable {
     ClusterMap map = maps.get();
     for (ServerId id : block.servers()) {
       ServerInfo server = map.server(id);
-      if (server != null && hosts.isHere(server.address().host()) && !isAside(id)) {
+      if (server != null
+          && hosts.isHere(server.address().host())
+          && !isAside(id)
+          && !health.isSlow(id, block.servers())) {
         return server;
       }
     }

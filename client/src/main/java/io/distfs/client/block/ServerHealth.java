@@ -20,6 +20,7 @@ final class ServerHealth {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ClientClock clock;
+  private final ReadTimes readTimes;
 
   @GuardedBy("lock")
   private final Map<ServerId, Long> suspectUntil = new HashMap<>();
@@ -36,6 +37,17 @@ final class ServerHealth {
 
   ServerHealth(ClientClock clock) {
     this.clock = clock;
+    this.readTimes = new ReadTimes(clock);
+  }
+
+  /** Where readers record how long they waited. */
+  ReadTimes readTimes() {
+    return readTimes;
+  }
+
+  /** Whether another of a block's replicas that is live should be read instead. */
+  boolean isSlow(ServerId server, List<ServerId> replicas) {
+    return readTimes.isSlow(server, replicas, this::live);
   }
 
   /** Whether nothing speaks against the server. */

@@ -14,6 +14,7 @@ import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -93,14 +94,19 @@ final class VectorReader {
     left.removeIf(item -> item.result != null || item.replicas.isEmpty());
     List<Call> round = new ArrayList<>();
     while (!left.isEmpty()) {
-      ServerInfo server = leastLoaded(left.getFirst().replicas);
+      Item first = left.getFirst();
+      ServerInfo server = leastLoaded(first.replicas);
       if (server == null) {
         left.removeFirst();
         continue;
       }
-      Predicate<Item> isHeld = item -> item.replicas.contains(server.id());
+      Predicate<Item> isHeld =
+          item ->
+              item.equals(first)
+                  || (item.replicas.contains(server.id())
+                      && !health.isSlow(server.id(), item.replicas));
       List<Item> held = left.stream().filter(isHeld).toList();
-      left.removeIf(isHeld);
+      left.removeAll(new HashSet<>(held));
       Deadline retry = unsupported.get(server.id());
       if (retry == null || retry.passed()) {
         round.add(call(server, held, limit));
@@ -119,6 +125,7 @@ final class VectorReader {
       ServerInfo server = maps.get().server(id);
       if (server != null
           && health.live(id)
+          && !health.isSlow(id, replicas)
           && (best == null || health.load(id) < health.load(best.id()))) {
         best = server;
       }
@@ -128,12 +135,15 @@ final class VectorReader {
 
   private Call call(ServerInfo server, List<Item> items, Duration limit) {
     List<BlockRead> ranges = items.stream().map(item -> item.slice.request()).toList();
+    long began = health.readTimes().begin();
     CompletableFuture<ServerCalls.VectorBytes> response =
         ranges.size() == 1
             ? calls
                 .readBlock(server.address(), ranges.getFirst(), limit)
                 .thenApply(VectorReader::asVector)
             : calls.readVector(server.address(), new VectorRead(ranges), limit);
+    // Not when it is received: responses are awaited one after another.
+    var _ = response.thenRun(() -> health.readTimes().record(server.id(), began));
     health.begin(server.id());
     return new Call(server.id(), items, response);
   }

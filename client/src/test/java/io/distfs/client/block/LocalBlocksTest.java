@@ -47,7 +47,8 @@ final class LocalBlocksTest {
 
   private final FakeClock clock = new FakeClock();
   private final FakeCluster cluster = new FakeCluster(1, "127.0.0.1");
-  private final LocalBlocks local = new LocalBlocks(cluster, cluster::map, clock);
+  private final ServerHealth health = new ServerHealth(clock);
+  private final LocalBlocks local = new LocalBlocks(cluster, cluster::map, clock, health);
   private final byte[] bytes = new byte[LENGTH];
   private Path file = Path.of("");
 
@@ -260,7 +261,7 @@ final class LocalBlocksTest {
   @Test
   void aServerElsewhereIsNotAsked() {
     FakeCluster far = new FakeCluster(1, "192.0.2.1"); // of no machine: RFC 5737
-    try (LocalBlocks none = new LocalBlocks(far, far::map, clock)) {
+    try (LocalBlocks none = new LocalBlocks(far, far::map, clock, new ServerHealth(clock))) {
       BlockInfo block = block(2);
       await()
           .during(Duration.ofMillis(300))
@@ -297,6 +298,23 @@ final class LocalBlocksTest {
   }
 
   @Test
+  void slowLocalDiskIsPassedOverWhileAnotherReplicaIsFaster() {
+    awaitHere();
+    BlockInfo only = block(2);
+    BlockInfo replicated = only.withServers(List.of(SERVER, new ServerId(2)), 2);
+    for (int i = 0; i < 2; i++) {
+      long began = health.readTimes().begin();
+      clock.advance(Duration.ofMillis(200));
+      health.readTimes().record(SERVER, began);
+    }
+
+    assertThat(read(replicated, 0, 10)).isNull();
+    assertThat(read(only, 0, 10)).isEqualTo(part(0, 10));
+    clock.advance(Duration.ofSeconds(4));
+    assertThat(read(replicated, 0, 10)).isEqualTo(part(0, 10));
+  }
+
+  @Test
   void oneServersPlacesAreNotTakenForAnothers() {
     FakeCluster two = new FakeCluster(2, "127.0.0.1");
     BlockInfo one = block(2);
@@ -307,7 +325,7 @@ final class LocalBlocksTest {
         .places(1)
         .put(one.block(), new BlockLocate.Place(one.block(), "/nowhere", PLACE, good.checksums()));
     two.blocks.places(2).put(one.block(), good);
-    try (LocalBlocks locals = new LocalBlocks(two, two::map, clock)) {
+    try (LocalBlocks locals = new LocalBlocks(two, two::map, clock, new ServerHealth(clock))) {
       await().until(() -> tried(locals, both, two));
       Deadline deadline = Deadline.in(clock, Duration.ofSeconds(30));
       try (BlockRange range = locals.read(both, 0, 10, deadline)) {

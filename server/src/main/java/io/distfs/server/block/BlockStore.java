@@ -548,6 +548,11 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     return context.counters().fsyncs;
   }
 
+  /** The durations of reads. */
+  public Timer readTimes() {
+    return context.counters().reads;
+  }
+
   /** Events so far. */
   public BlockStatistics statistics() {
     return context.counters().snapshot();

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +75,7 @@ public final class Dashboard {
         cached(
             () ->
                 DiskSurvey.take(
-                    own.get().map().servers(),
+                    withSlowDisks(own.get(), summary.load()),
                     (server, request) ->
                         rpc.question(server, MessageKind.VITALS, request, DISKS_LIMIT)));
     this.figures =
@@ -87,6 +88,15 @@ public final class Dashboard {
             new Cached<>(reader::snapshots, SCAN_LIFETIME, System::nanoTime),
             "history",
             cached(() -> HistoryCodec.json(reader.history())));
+  }
+
+  /** The leader's state names the slow disks, but the survey does not wait long for it. */
+  private static ClusterState withSlowDisks(
+      ClusterState own, CompletableFuture<ClusterSummary> leaders) {
+    return leaders
+        .thenApply(summary -> own.withObservations(summary.state().local().observations()))
+        .completeOnTimeout(own, DISKS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private static <T> Cached<T> cached(Supplier<T> loader) {

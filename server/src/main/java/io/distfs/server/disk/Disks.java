@@ -8,6 +8,7 @@ import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.DiskStatus;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
@@ -15,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -241,6 +244,20 @@ public final class Disks implements AutoCloseable {
   /** The durations of each disk's fsyncs. */
   public List<Timer> fsyncs() {
     return open().stream().map(disk -> disk.store().fsyncs()).toList();
+  }
+
+  /** The durations of reads and fsyncs, by the path in {@link #status} and by operation. */
+  public Map<String, Map<String, Timer>> timers() {
+    Map<String, Map<String, Timer>> timers = new HashMap<>();
+    for (Disk disk : disks) {
+      OpenDisk open = disk.open();
+      if (open != null) {
+        timers.put(
+            Printable.of(context.absolute(disk.path()).toString()),
+            Map.of("read", open.store().readTimes(), "fsync", open.store().fsyncs()));
+      }
+    }
+    return timers;
   }
 
   /** After the last {@link #tick}. */

@@ -156,6 +156,14 @@ public final class ClusterMetrics {
                     out,
                     _ -> true,
                     new ClusterSummary(sample.state(), List.of(), sample.report())::isAlive)));
+    metrics.gauges(
+        "server_slow",
+        "1 while the server or one of its disks is slow.",
+        labels,
+        source(
+            sample -> sample,
+            (sample, out) ->
+                addServers(sample, out, _ -> true, id -> sample.state().observation(id).isSlow())));
   }
 
   private static void addServers(

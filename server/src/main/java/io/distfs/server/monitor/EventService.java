@@ -4,7 +4,6 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.ClusterEvent;
-import io.distfs.shared.health.Health;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
@@ -99,9 +98,7 @@ public final class EventService {
         sample.observed().servers().stream()
             .map(Observations.Polled::server)
             .collect(Collectors.toSet()),
-        sample.hasPolled()
-            ? Health.findings(state, sample.maintenance().activities(), sample.observed())
-            : List.of());
+        sample.findings());
   }
 
   /** A follower asks the leader, and any other server asks all that it has polled. */

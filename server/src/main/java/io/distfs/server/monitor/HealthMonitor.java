@@ -8,10 +8,14 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.DiskStatus;
+import io.distfs.shared.health.Finding;
 import io.distfs.shared.health.Health;
+import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.ServerNames;
+import io.distfs.shared.health.Slowness;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
@@ -56,10 +60,13 @@ public final class HealthMonitor {
   /** Short enough for the request that waits for it. */
   private static final Duration FIRST_POLL_LIMIT = Duration.ofSeconds(1);
 
+  private static final Set<String> SLOW_CODES =
+      Set.of(HealthCode.DISK_SLOW.name(), HealthCode.SERVER_SLOW.name());
   private static final int DISK_LINES_MAX = 8;
   private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Parts parts;
+  private final SlowPeers slowPeers = new SlowPeers();
   private long repairBusyNanos;
   private volatile @Nullable Sample last;
 
@@ -89,6 +96,7 @@ public final class HealthMonitor {
    * @param observed {@link Observations#NONE} on a follower whose leader responds
    * @param figures null unless this server leads
    * @param report on a follower, the leader's
+   * @param findings those of the report; empty on a follower
    */
   record Sample(
       long takenNanos,
@@ -96,7 +104,8 @@ public final class HealthMonitor {
       MaintenanceStatus maintenance,
       Observations observed,
       @Nullable LeaderFigures figures,
-      HealthReport report) {
+      HealthReport report,
+      List<Finding> findings) {
     boolean hasPolled() {
       return !observed.servers().isEmpty();
     }
@@ -116,31 +125,55 @@ public final class HealthMonitor {
     try {
       last =
           leaders == null
-              ? sample(state, repairIdle, REQUEST_LIMIT)
+              ? sample(state, repairIdle, REQUEST_LIMIT, polled -> compare(state, polled))
               : new Sample(
                   parts.nanoClock().getAsLong(),
                   state,
                   MaintenanceStatus.UNKNOWN,
                   Observations.NONE,
                   null,
-                  leaders);
+                  leaders,
+                  List.of());
     } catch (NotLeaderException _) {
       last = null;
     }
   }
 
-  private Sample sample(ClusterState state, Duration repairIdle, Duration limit) {
+  private Sample sample(
+      ClusterState state, Duration repairIdle, Duration limit, Comparison comparison) {
     LeaderFigures figures = leads(state) ? parts.figures().get() : null;
     MaintenanceStatus maintenance =
         leads(state) ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN;
-    Observations observed = observe(state, repairIdle, figures, limit);
+    Observations observed = observe(state, repairIdle, figures, limit, comparison);
+    List<Finding> findings = Health.findings(state, maintenance.activities(), observed);
     return new Sample(
         parts.nanoClock().getAsLong(),
         state,
         maintenance,
         observed,
         figures,
-        Health.evaluate(state, maintenance.activities(), observed));
+        new HealthReport(findings.stream().map(Finding::check).toList()),
+        findings);
+  }
+
+  /** Finds what is slow among the servers that have responded. */
+  private interface Comparison extends Function<List<Observations.Polled>, List<Slowness>> {}
+
+  private List<Slowness> compare(ClusterState state, List<Observations.Polled> polled) {
+    Map<ServerId, List<OperationTimes>> totals = new HashMap<>();
+    for (Observations.Polled each : polled) {
+      List<OperationTimes> times = new ArrayList<>(each.vitals().times());
+      if (!each.server().equals(state.answering())) {
+        times.add(
+            new OperationTimes(
+                "",
+                OperationTimes.RESPONSE,
+                1,
+                TimeUnit.MILLISECONDS.toNanos(each.answeredMillis() - each.askedMillis())));
+      }
+      totals.put(each.server(), times);
+    }
+    return slowPeers.update(totals, parts.nanoClock().getAsLong());
   }
 
   private static boolean leads(ClusterState state) {
@@ -158,7 +191,11 @@ public final class HealthMonitor {
   }
 
   private Observations observe(
-      ClusterState state, Duration repairIdle, @Nullable LeaderFigures figures, Duration limit) {
+      ClusterState state,
+      Duration repairIdle,
+      @Nullable LeaderFigures figures,
+      Duration limit,
+      Comparison comparison) {
     Map<ServerId, CompletableFuture<Observations.Polled>> polls = new TreeMap<>();
     state
         .map()
@@ -187,7 +224,8 @@ public final class HealthMonitor {
         parts.voters().get(),
         repairIdle,
         figures == null ? 0 : figures.totalBytes(),
-        figures == null ? 0 : figures.freeBytes());
+        figures == null ? 0 : figures.freeBytes(),
+        comparison.apply(polled));
   }
 
   private CompletableFuture<Observations.Polled> poll(
@@ -245,11 +283,27 @@ public final class HealthMonitor {
                   responds.put(
                       server.id(), !sample.observed().unreachable().contains(server.id())));
     }
+    List<Finding> slow =
+        sample == null || !state.hasLeader()
+            ? List.of()
+            : sample.findings().stream()
+                .filter(finding -> SLOW_CODES.contains(finding.check().code()))
+                .toList();
     return Stream.concat(
             state.map().servers().stream().map(ServerInfo::id),
             state.local().waiting().stream().map(WaitingServer::server))
         .distinct()
-        .map(id -> new ServerObservation(id, hosts.apply(id), responds.get(id), false))
+        .map(
+            id ->
+                new ServerObservation(
+                    id,
+                    hosts.apply(id),
+                    responds.get(id),
+                    slow.stream()
+                        .filter(finding -> id.equals(finding.server()))
+                        .map(Finding::object)
+                        .distinct()
+                        .toList()))
         .toList();
   }
 
@@ -267,7 +321,7 @@ public final class HealthMonitor {
       boolean isCurrent =
           sample != null && sample.hasPolled() && (sample.figures() != null) == leads(state);
       if (!isCurrent && (leads(state) || state.leader() == null)) {
-        return sample(state, Duration.ZERO, FIRST_POLL_LIMIT).report();
+        return sample(state, Duration.ZERO, FIRST_POLL_LIMIT, _ -> List.of()).report();
       }
       return Health.evaluate(
           state,

@@ -19,7 +19,7 @@ const fill = ({usedBytes, totalBytes}) =>
 const diskColumns = servers => ({
   'Server': disk => disk.server,
   'Host': disk => servers.find(server => server.id === disk.server)?.host,
-  'State': disk => badge({ok: 'ok', draining: 'warning'}[disk.state] ?? 'critical', disk.state),
+  'State': disk => disk.slow && disk.state === 'ok' ? badge('warning', 'slow') : badge({ok: 'ok', draining: 'warning'}[disk.state] ?? 'critical', disk.state),
   'Path': disk => disk.path,
   'Used': fill,
   'Detail': disk => disk.detail || null,
@@ -71,7 +71,7 @@ export function showTables({status, servers, disks, mounts, quotas, locks, event
     else show(id, table(rows.slice(0, ROWS_MAX), columns), rows.length > ROWS_MAX ? note(`Only the first ${ROWS_MAX} are shown.`) : '');
   };
   list('servers', servers, serverColumns(each => isKnown ? serverState(each) : ownView(each)));
-  list('disks', disks?.sort((a, b) => (a.state === 'ok') - (b.state === 'ok')), diskColumns(servers), 'No server reports a disk.');
+  list('disks', disks?.sort((a, b) => (a.state === 'ok' && !a.slow) - (b.state === 'ok' && !b.slow)), diskColumns(servers), 'No server reports a disk.');
   list('events', events, EVENT_COLUMNS, 'No events are recorded.');
   list('activities', isKnown && status.activities, ACTIVITY_COLUMNS, 'Repair, scrub and compaction have nothing to report.');
   list('mounts', mounts?.sort(troubledThenBusiest), MOUNT_COLUMNS, 'Nothing is mounted.');
@@ -100,5 +100,6 @@ function serverState(server) {
   if (!server.alive) return badge('critical', 'down');
   if (server.diskFull) return badge('critical', 'disk full');
   if (server.opening) return badge('warning', 'starting');
-  return ['draining', 'drained', 'out'].includes(server.state) ? badge('warning', server.state) : badge('ok', 'up');
+  if (['draining', 'drained', 'out'].includes(server.state)) return badge('warning', server.state);
+  return server.slow ? badge('warning', 'slow') : badge('ok', 'up');
 }

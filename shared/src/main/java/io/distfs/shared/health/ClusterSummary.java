@@ -75,6 +75,7 @@ public record ClusterSummary(ClusterState state, List<Activity> activities, Heal
       ClusterState.Member member = member(server.id());
       json.put("alive", isAlive(server.id()));
       json.put("responds", state.observation(server.id()).responds());
+      json.put("slow", state.observation(server.id()).isSlow());
       json.put("state", status(server).map(ClusterSummary::word).orElse(null));
       json.put("voter", status(server).map(ServerStatus::voter).orElse(null));
       if (member != null) {

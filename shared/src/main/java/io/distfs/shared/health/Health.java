@@ -93,6 +93,7 @@ public final class Health {
       observed
           .servers()
           .forEach(polled -> health.examine(polled.server(), () -> health.vitals(polled)));
+      observed.slow().forEach(slow -> health.examine(slow.server(), () -> health.slow(slow)));
       state.local().awaited().forEach(health::mount);
       activities.forEach(health::activity);
     }
@@ -308,6 +309,24 @@ public final class Health {
       add(
           HealthCode.CLOCK_SKEW,
           "the clock of " + who + " differs from the leader's by " + time(polled.skewMillis()));
+    }
+  }
+
+  private void slow(Slowness slow) {
+    String who = name(slow.server());
+    String comparison =
+        " is slow: %d ms per %s, against %d ms on its peers"
+            .formatted(slow.millis(), slow.operation(), slow.peersMillis());
+    if (slow.operation().equals(OperationTimes.RESPONSE)) {
+      add(HealthCode.SERVER_SLOW, who + comparison);
+    } else {
+      add(
+          HealthCode.DISK_SLOW,
+          slow.disk(),
+          (slow.disk().isEmpty() ? "the metadata disk" : "disk " + slow.disk())
+              + " of "
+              + who
+              + comparison);
     }
   }
 

@@ -30,6 +30,7 @@ public enum HealthCode {
       Severity.WARNING,
       "check dmesg and smartctl; to replace it, run 'distfs heal --wait' and 'distfs disks forget'"),
   DISK_SLOW(Severity.WARNING, "check the disk and what else uses it, or replace it"),
+  SERVER_SLOW(Severity.WARNING, "check its network, CPU load and memory"),
   MOUNT_UNRESPONSIVE(
       Severity.WARNING, "check its host, or run 'distfs mounts evict' with its session"),
   CLOCK_SKEW(Severity.WARNING, "run NTP on all servers"),

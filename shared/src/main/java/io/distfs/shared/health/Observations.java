@@ -13,6 +13,7 @@ import java.util.Set;
  * @param voters as of the observer's log; empty if unknown
  * @param repairIdle how long replicas have been missing without one being made
  * @param totalBytes size of the filesystem; 0 if unknown
+ * @param slow at most one for each disk and server
  */
 public record Observations(
     List<Polled> servers,
@@ -20,7 +21,19 @@ public record Observations(
     Set<ServerId> voters,
     Duration repairIdle,
     long totalBytes,
-    long freeBytes) {
+    long freeBytes,
+    List<Slowness> slow) {
+  /** Where nothing is slow. */
+  public Observations(
+      List<Polled> servers,
+      Set<ServerId> unreachable,
+      Set<ServerId> voters,
+      Duration repairIdle,
+      long totalBytes,
+      long freeBytes) {
+    this(servers, unreachable, voters, repairIdle, totalBytes, freeBytes, List.of());
+  }
+
   /** Where only the cluster state is at hand. */
   public static final Observations NONE =
       new Observations(List.of(), Set.of(), Set.of(), Duration.ZERO, 0, 0);

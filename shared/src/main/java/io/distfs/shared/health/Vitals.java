@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskErrors since its start; 0 once the last one is an hour old
  * @param disks empty unless requested
  * @param metadataDisk null unless requested, and from servers older than 0.3.0
+ * @param times of its disks; sent only with {@code metadataDisk}
  */
 public record Vitals(
     long clockMillis,
@@ -17,19 +18,27 @@ public record Vitals(
     boolean isDiskSlow,
     boolean isScrubOverdue,
     List<DiskStatus> disks,
-    @Nullable MetadataDisk metadataDisk) {
+    @Nullable MetadataDisk metadataDisk,
+    List<OperationTimes> times) {
   /** Without disks. */
   public Vitals(long clockMillis, long diskErrors, boolean isDiskSlow, boolean isScrubOverdue) {
-    this(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, List.of(), null);
+    this(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, List.of(), null, List.of());
   }
 
   /** The same with these disks. */
   public Vitals withDisks(List<DiskStatus> own) {
-    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, own, metadataDisk);
+    return new Vitals(
+        clockMillis, diskErrors, isDiskSlow, isScrubOverdue, own, metadataDisk, times);
   }
 
   /** The same with this disk of the data directory. */
   public Vitals withMetadataDisk(@Nullable MetadataDisk own) {
-    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, disks, own);
+    return new Vitals(clockMillis, diskErrors, isDiskSlow, isScrubOverdue, disks, own, times);
+  }
+
+  /** The same with these times. */
+  public Vitals withTimes(List<OperationTimes> own) {
+    return new Vitals(
+        clockMillis, diskErrors, isDiskSlow, isScrubOverdue, disks, metadataDisk, own);
   }
 }

@@ -8,10 +8,12 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.wire.HealthCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +26,19 @@ import java.util.function.BiFunction;
  * The disks of a cluster, as each server reports its own. Needs no leader. Immutable.
  *
  * @param unknown why a server's disks are not listed
+ * @param slow the paths of the disks that the leader finds slow
  */
-public record DiskSurvey(Map<ServerId, List<DiskStatus>> disks, Map<ServerId, String> unknown) {
+public record DiskSurvey(
+    Map<ServerId, List<DiskStatus>> disks,
+    Map<ServerId, String> unknown,
+    Map<ServerId, List<String>> slow) {
   /** Asks all servers at once, by a function that sends a VITALS request, and waits for them. */
   public static DiskSurvey take(
-      List<ServerInfo> servers,
-      BiFunction<HostPort, ByteBuffer, CompletableFuture<ByteBuffer>> vitals) {
+      ClusterState state, BiFunction<HostPort, ByteBuffer, CompletableFuture<ByteBuffer>> vitals) {
     Map<ServerId, CompletableFuture<Vitals>> requests = new TreeMap<>();
-    for (ServerInfo server : servers) {
+    Map<ServerId, List<String>> slow = new HashMap<>();
+    for (ServerInfo server : state.map().servers()) {
+      slow.put(server.id(), state.observation(server.id()).slowParts());
       requests.put(
           server.id(),
           vitals
@@ -55,7 +62,13 @@ public record DiskSurvey(Map<ServerId, List<DiskStatus>> disks, Map<ServerId, St
             unknown.put(server, isOlder ? "it runs an older version" : Reasons.of(e.getCause()));
           }
         });
-    return new DiskSurvey(Collections.unmodifiableMap(disks), Collections.unmodifiableMap(unknown));
+    return new DiskSurvey(
+        Collections.unmodifiableMap(disks), Collections.unmodifiableMap(unknown), Map.copyOf(slow));
+  }
+
+  /** Whether a disk is far slower than its peers; false without a leader. */
+  public boolean isSlow(ServerId server, DiskStatus disk) {
+    return slow.getOrDefault(server, List.of()).contains(disk.path());
   }
 
   /** {@code distfs disks --json}. */
@@ -65,11 +78,12 @@ public record DiskSurvey(Map<ServerId, List<DiskStatus>> disks, Map<ServerId, St
     return rows;
   }
 
-  private static Map<String, Object> json(ServerId server, DiskStatus disk) {
+  private Map<String, Object> json(ServerId server, DiskStatus disk) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("server", server.value());
     json.put("path", disk.path());
     json.put("state", disk.state().word());
+    json.put("slow", isSlow(server, disk));
     json.put("usedBytes", disk.usedBytes());
     json.put("totalBytes", disk.totalBytes());
     json.put("detail", disk.detail());

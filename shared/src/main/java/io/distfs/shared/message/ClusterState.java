@@ -67,7 +67,7 @@ public record ClusterState(
     return local.observations.stream()
         .filter(each -> each.server().equals(server))
         .findFirst()
-        .orElseGet(() -> new ServerObservation(server, "", null, false));
+        .orElseGet(() -> new ServerObservation(server, "", null, List.of()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.id.ServerId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +9,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host the name of its machine; empty if unknown
  * @param responds whether it answered the last poll; null unless polled for want of a leader
- * @param slow whether the leader finds it, or one of its disks, slow
+ * @param slowParts the paths of the block disks that the leader finds slow; an empty one stands for
+ *     the server itself or its metadata disk
  */
 public record ServerObservation(
-    ServerId server, String host, @Nullable Boolean responds, boolean slow) {}
+    ServerId server, String host, @Nullable Boolean responds, List<String> slowParts) {
+  public ServerObservation {
+    slowParts = List.copyOf(slowParts);
+  }
+
+  /** Whether any part of it is slow. */
+  public boolean isSlow() {
+    return !slowParts.isEmpty();
+  }
+}

@@ -72,6 +72,11 @@ public final class Timer {
     return sumNanos.sum() / NANOS_PER_SECOND;
   }
 
+  /** Their sum, exactly. */
+  public long nanos() {
+    return sumNanos.sum();
+  }
+
   long[] counts() {
     return IntStream.range(0, buckets.length()).mapToLong(buckets::get).toArray();
   }

@@ -5,6 +5,7 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.MetadataDisk;
+import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.Severity;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
@@ -91,6 +92,7 @@ public final class HealthCodec {
       writer.u63("free", metadata.freeBytes());
       writer.u63("total", metadata.totalBytes());
       writer.flag(metadata.isLow());
+      writeTimes(writer, vitals.times());
     }
     return writer.toBuffer();
   }
@@ -114,8 +116,8 @@ public final class HealthCodec {
                         HealthCodec::readDisk),
                 reader.remaining() == 0
                     ? null
-                    : new MetadataDisk(
-                        reader.u63("free"), reader.u63("total"), reader.flag("low"))));
+                    : new MetadataDisk(reader.u63("free"), reader.u63("total"), reader.flag("low")),
+                readTimes(reader)));
   }
 
   static void writeObservations(WireWriter writer, List<ServerObservation> observations) {
@@ -125,7 +127,8 @@ public final class HealthCodec {
       writer.text("host", observation.host());
       writer.flag(observation.responds() != null);
       writer.flag(Boolean.TRUE.equals(observation.responds()));
-      writer.flag(observation.slow());
+      writer.count8("slow parts", observation.slowParts().size(), DISKS_MAX);
+      observation.slowParts().forEach(part -> MaintenanceCodec.writeLine(writer, part));
     }
   }
 
@@ -141,7 +144,42 @@ public final class HealthCodec {
     String host = reader.text("host");
     boolean polled = reader.flag("polled");
     boolean responds = reader.flag("responds");
-    return new ServerObservation(server, host, polled ? responds : null, reader.flag("slow"));
+    return new ServerObservation(
+        server,
+        host,
+        polled ? responds : null,
+        Decoding.readAll(
+            reader,
+            reader.count8("slow parts", DISKS_MAX, Short.BYTES),
+            part -> part.text("slow part")));
+  }
+
+  private static void writeTimes(WireWriter writer, List<OperationTimes> all) {
+    if (!all.isEmpty()) {
+      writer.count8("times", all.size(), DISKS_MAX);
+    }
+    for (OperationTimes times : all) {
+      MaintenanceCodec.writeLine(writer, times.disk());
+      writer.text("operation", times.operation());
+      writer.u63("count", times.count());
+      writer.u63("nanoseconds", times.nanos());
+    }
+  }
+
+  private static List<OperationTimes> readTimes(WireReader reader) {
+    int count =
+        reader.remaining() == 0
+            ? 0
+            : reader.count8("times", DISKS_MAX, 2 * (Short.BYTES + Long.BYTES));
+    return Decoding.readAll(
+        reader,
+        count,
+        each ->
+            new OperationTimes(
+                each.text("disk"),
+                each.text("operation"),
+                each.u63("count"),
+                each.u63("nanoseconds")));
   }
 
   private static void writeDisk(WireWriter writer, DiskStatus disk) {

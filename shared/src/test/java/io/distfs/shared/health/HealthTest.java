@@ -48,6 +48,7 @@ class HealthTest {
   private Duration repairIdle = Duration.ofSeconds(59);
   private long freeBytes = 150;
   private Vitals vitals = new Vitals(12_000, 0, false, false);
+  private List<Slowness> slow = List.of();
   private List<AwaitedMount> awaited = List.of();
   private List<WaitingServer> waiting = List.of();
   private List<ServerStatus> statuses = nineServers(Set.of(6, 7, 8, 9));
@@ -94,7 +95,8 @@ class HealthTest {
             Set.of(TWO),
             repairIdle,
             1000,
-            freeBytes));
+            freeBytes,
+            slow));
   }
 
   private void provoke(HealthCode code) {
@@ -122,6 +124,7 @@ class HealthTest {
           vitals =
               vitals.withDisks(List.of(new DiskStatus("/d", DiskStatus.State.FAILING, "", 0, 0)));
       case DISK_SLOW -> vitals = new Vitals(5_000, 0, true, false);
+      case SERVER_SLOW -> slow = List.of(new Slowness(TWO, "", OperationTimes.RESPONSE, 300, 1));
       case SCRUB_OVERDUE -> vitals = new Vitals(5_000, 0, false, true);
       case CLOCK_SKEW -> vitals = new Vitals(2_999, 0, false, false);
       case MOUNT_UNRESPONSIVE ->
@@ -179,6 +182,12 @@ class HealthTest {
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(all);
     assertThat(HealthCodec.decodeVitals(HealthCodec.encodeVitals(all, bytes(""))))
         .isEqualTo(sample);
+    Vitals timed = all.withTimes(List.of(new OperationTimes("/", "r", 7, 8)));
+    golden += "01" + "01002f" + "010072" + "0700000000000000" + "0800000000000000";
+    assertThat(HealthCodec.encodeVitals(timed)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(timed);
+    assertThat(HealthCodec.decodeVitals(HealthCodec.encodeVitals(timed, bytes("01"))))
+        .isEqualTo(withDisk);
     DiskRequest drain = new DiskRequest(DiskRequest.Action.DRAIN, new ServerId(2), "/");
     assertThat(MaintenanceCodec.encodeDiskRequest(drain))
         .isEqualTo(bytes("0500445241494e" + "0200" + "01002f"));

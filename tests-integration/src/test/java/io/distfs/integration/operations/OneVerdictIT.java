@@ -18,7 +18,9 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerParts;
 import io.distfs.shared.health.HealthCode;
+import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.Severity;
+import io.distfs.shared.health.Vitals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +32,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +53,7 @@ final class OneVerdictIT {
   @TempDir private Path folder;
   private volatile Duration healAfter = Duration.ofHours(1);
   private volatile List<Path> disks = List.of();
+  private volatile int slowServer;
 
   private LocalServers start(int count, int replicas) {
     return new LocalServers(
@@ -58,8 +65,14 @@ final class OneVerdictIT {
         .startAll();
   }
 
+  @Test
+  @Tag("full")
+  void fiveServersStopOneAfterAnother() throws IOException {
+    serversStopOneAfterAnother(5);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 5})
+  @ValueSource(ints = {1, 2, 3})
   void serversStopOneAfterAnother(int count) throws IOException {
     try (LocalServers cluster = start(count, Math.min(count, 3))) {
       // Either of two domains holds half of the voters.
@@ -111,6 +124,65 @@ final class OneVerdictIT {
     try (LocalServers cluster = start(1, 1)) {
       awaitVerdict(cluster, Set.of(HealthCode.DISK_MISSING));
     }
+  }
+
+  @Test
+  @Tag("full")
+  void serverAndItsDiskAreSlowForAWhile() throws IOException {
+    try (LocalServers cluster =
+        new LocalServers(
+                folder,
+                3,
+                3,
+                id -> new LiveSettings(healAfter, "rack-" + id, Duration.ZERO),
+                this::slowIfChosen)
+            .startAll()) {
+      slowServer = cluster.leader() % 3 + 1;
+      awaitVerdict(cluster, Set.of(HealthCode.SERVER_SLOW, HealthCode.DISK_SLOW));
+      assertThat(cluster.distfs("health").text())
+          .contains("server" + slowServer + "/blocks of server " + slowServer, "300 ms per read");
+      for (String command : List.of("servers", "disks")) {
+        assertThat(cluster.distfs(command).text().lines())
+            .filteredOn(line -> line.contains(" slow "))
+            .singleElement()
+            .asString()
+            .startsWith(slowServer + " ");
+        assertThat(
+                JSON.readTree(cluster.get(slowServer, "/api/v1/" + command))
+                    .findValuesAsText("slow"))
+            .containsOnlyOnce("true");
+      }
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.get(cluster.leader(), "/metrics"))
+                      .containsPattern("distfs_server_slow.*server=\"" + slowServer + "\"} 1"));
+
+      slowServer = 0;
+
+      awaitVerdict(cluster, Set.of());
+    }
+  }
+
+  /** A server that reports one read of each disk per poll, and if chosen is slow at both. */
+  private ServerParts slowIfChosen(int id) {
+    AtomicLong reads = new AtomicLong();
+    AtomicLong nanos = new AtomicLong();
+    return new ServerParts() {
+      @Override
+      public Vitals vitals(Vitals usual) {
+        long took = TimeUnit.MILLISECONDS.toNanos(id == slowServer ? 300 : 1);
+        LockSupport.parkNanos(took);
+        long count = reads.incrementAndGet();
+        long total = nanos.addAndGet(took);
+        return usual.withTimes(
+            usual.times().stream()
+                .filter(times -> times.operation().equals("read"))
+                .map(times -> new OperationTimes(times.disk(), "read", count, total))
+                .toList());
+      }
+    };
   }
 
   @Test

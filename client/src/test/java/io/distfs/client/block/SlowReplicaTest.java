@@ -1,0 +1,134 @@
+package io.distfs.client.block;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.fake.FakeClock;
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HoldsNothing;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.transport.Payload;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Readers avoid a replica while it is far slower than the others. */
+final class SlowReplicaTest {
+  private static final Duration DEADLINE = Duration.ofSeconds(8);
+
+  private final FakeClock clock = new FakeClock();
+  private final int[] millis = {1, 1, 1};
+  private final int[] requests = new int[3];
+  private final FakeCluster cluster =
+      new FakeCluster(3) {
+        @Override
+        public CompletableFuture<BlockBytes> readBlock(
+            HostPort to, BlockRead read, Duration deadline) {
+          serve(addresses().indexOf(to));
+          return super.readBlock(to, read, deadline);
+        }
+
+        @Override
+        public CompletableFuture<VectorBytes> readVector(
+            HostPort to, VectorRead read, Duration deadline) {
+          serve(addresses().indexOf(to));
+          return super.readVector(to, read, deadline);
+        }
+      };
+  private final MetadataClient metadata =
+      new MetadataClient(
+          cluster,
+          ClientClock.system(),
+          new MetadataClient.Settings(cluster.addresses(), DEADLINE, "test"),
+          new HoldsNothing());
+  private final BlockClient blocks =
+      new BlockClient(cluster, FakeCluster.placement(), cluster::map, clock, DEADLINE, false);
+
+  private void serve(int index) {
+    requests[index]++;
+    clock.advance(Duration.ofMillis(millis[index]));
+  }
+
+  @AfterEach
+  void close() {
+    blocks.close();
+    metadata.close(Duration.ofSeconds(2));
+  }
+
+  private BlockInfo write() {
+    metadata.connect();
+    try (Payload payload = Payload.of(ByteBuffer.allocate(10_000))) {
+      return blocks.write(metadata.session(), payload, new BlockPiece.Hint(InodeId.ROOT, 0, 0));
+    }
+  }
+
+  /** Returns how many of 90 reads went to each server. */
+  private int[] read(BlockInfo block) {
+    Arrays.fill(requests, 0);
+    for (int i = 0; i < 90; i++) {
+      blocks.read(block, 0, 100, DEADLINE).close();
+    }
+    return requests;
+  }
+
+  @Test
+  void slowReplicaIsAvoidedProbedAndUsedAgainOnceItIsFast() {
+    BlockInfo block = write();
+    millis[0] = 500;
+    assertThat(read(block)[0]).isEqualTo(2);
+    assertThat(read(block)[0]).isZero();
+
+    clock.advance(Duration.ofSeconds(10));
+    assertThat(read(block)[0]).as("probes").isOne();
+
+    millis[0] = 1;
+    clock.advance(Duration.ofSeconds(10));
+    assertThat(read(block)).containsExactly(30, 30, 30);
+  }
+
+  @Test
+  void uniformlySlowReplicasShareTheReads() {
+    BlockInfo block = write();
+    Arrays.fill(millis, 500);
+
+    assertThat(read(block)).containsExactly(30, 30, 30);
+  }
+
+  @Test
+  void slowReplicaServesWhenItIsTheLast() {
+    BlockInfo block = write();
+    millis[0] = 500;
+    read(block);
+    cluster.kill(2);
+    cluster.kill(3);
+
+    assertThat(read(block)[0]).isEqualTo(90);
+  }
+
+  @Test
+  void vectoredReadsAvoidItToo() {
+    BlockInfo block = write();
+    int usual = block.servers().getFirst().value() - 1;
+    millis[usual] = 500;
+
+    for (int i = 0; i < 30; i++) {
+      blocks
+          .tryRead(
+              List.of(new BlockSlice(block, 0, 100), new BlockSlice(block, 8192, 100)), DEADLINE)
+          .forEach(range -> Objects.requireNonNull(range).close());
+    }
+
+    assertThat(requests[usual]).isBetween(2, 4);
+  }
+}
