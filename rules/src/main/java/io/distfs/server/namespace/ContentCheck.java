@@ -11,8 +11,6 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.id.SnapshotIds;
-import io.distfs.shared.message.Answer;
 import io.distfs.shared.rules.AccessList;
 import java.util.HashSet;
 import java.util.Set;
@@ -108,11 +106,9 @@ final class ContentCheck {
     if (table == Table.INLINE) {
       inlineBytes += Pin.of(key, value).bytes();
     } else if (table == Table.EXTENT) {
-      InodeId file = HistoryKey.inode(key);
-      long snapshot = containment.newest(file, HistoryKey.last(key));
       checkExtent(
-          SnapshotIds.of(snapshot, file),
-          "an old version of file " + file,
+          HistoryExtents.file(containment, key, value),
+          "an old version of file " + HistoryKey.inode(key),
           HistoryKey.extent(key, value));
     }
   }
@@ -137,7 +133,8 @@ final class ContentCheck {
     return reserved;
   }
 
-  private void checkExtent(InodeId inode, String what, Extent extent) {
+  /** The inode is null for an extent that no file shows, whose data cannot be missed. */
+  private void checkExtent(@Nullable InodeId inode, String what, Extent extent) {
     BlockRecord block = records.resolve(extent.block());
     if (block == null) {
       inspection.problem(what + " names block " + extent.block() + ", not in the table");
@@ -150,7 +147,8 @@ final class ContentCheck {
               + extent.block()
               + ", which has "
               + block.info().logicalLength());
-    } else if (!inode.equals(lastLost)
+    } else if (inode != null
+        && !inode.equals(lastLost)
         && block.info().servers().stream()
             .allMatch(server -> isGone(server) || block.bad().contains(server))) {
       lastLost = inode;
@@ -168,14 +166,9 @@ final class ContentCheck {
 
   /** What people call the file. */
   private String path(InodeId inode, String otherwise) {
-    try {
-      return PathReader.path(new Records(new SnapshotReader(records.reader())), inode)
-              instanceof Answer.Bytes path
-          ? shortened(FileName.printable(path.bytes().toByteArray()))
-          : otherwise;
-    } catch (Refusal e) { // removed and still open, or its name is not found soon enough
-      return otherwise;
-    }
+    return PathReader.find(new Records(new SnapshotReader(records.reader())), inode)
+        .map(path -> shortened(FileName.printable(path.toByteArray())))
+        .orElse(otherwise);
   }
 
   /** Its end: that names the file, and a report has so much room for each. */

@@ -5,6 +5,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The live extents and those in {@link Table#HISTORY}; see {@link ExtentTable#withHistory}. */
@@ -33,18 +34,31 @@ final class HistoryExtents implements ExtentTable {
           check.run();
         }
         byte[] key = cursor.key();
-        if (HistoryKey.table(key) == Table.EXTENT) {
-          byte[] value = cursor.value();
-          long snapshot =
-              containment.newestBetween(
-                  HistoryKey.inode(key), Birth.of(value), HistoryKey.last(key));
-          if (snapshot > 0) {
-            visitor.accept(
-                SnapshotIds.of(snapshot, HistoryKey.inode(key)), HistoryKey.extent(key, value));
-          }
-        }
+        visitRow(containment, key, cursor::value, visitor);
       }
     }
+  }
+
+  /** Visits a history row if it is an extent that a snapshot shows. */
+  static void visitRow(
+      Containment containment,
+      byte[] key,
+      Supplier<byte[]> row,
+      BiConsumer<InodeId, Extent> visitor) {
+    if (HistoryKey.table(key) == Table.EXTENT) {
+      byte[] value = row.get();
+      InodeId file = file(containment, key, value);
+      if (file != null) {
+        visitor.accept(file, HistoryKey.extent(key, value));
+      }
+    }
+  }
+
+  /** A row's file in the newest snapshot that shows the row; null if it only waits to be purged. */
+  static @Nullable InodeId file(Containment containment, byte[] key, byte[] value) {
+    InodeId live = HistoryKey.inode(key);
+    long snapshot = containment.newestBetween(live, Birth.of(value), HistoryKey.last(key));
+    return snapshot > 0 ? SnapshotIds.of(snapshot, live) : null;
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -46,7 +45,9 @@ final class LostFileReader {
         key != null
             ? position(table, key)
             : table == Table.EXTENT ? position(Table.HISTORY, Keys.FIRST) : new byte[0];
-    return new Answer.LostFiles(found.stream().map(this::path).toList(), ByteString.wrap(next));
+    return new Answer.LostFiles(
+        found.stream().map(file -> PathReader.describe(records, file)).toList(),
+        ByteString.wrap(next));
   }
 
   private static byte[] position(Table table, byte[] key) {
@@ -63,10 +64,8 @@ final class LostFileReader {
         }
         if (table == Table.EXTENT) {
           note(new InodeId(Keys.numberAt(key, 0)), StoredExtents.decode(key, cursor.value()));
-        } else if (HistoryKey.table(key) == Table.EXTENT) {
-          InodeId file = HistoryKey.inode(key);
-          long snapshot = containment.newest(file, HistoryKey.last(key));
-          note(SnapshotIds.of(snapshot, file), HistoryKey.extent(key, cursor.value()));
+        } else {
+          HistoryExtents.visitRow(containment, key, cursor::value, this::note);
         }
       }
     }
@@ -78,14 +77,6 @@ final class LostFileReader {
     if (block.info().servers().stream()
         .noneMatch(server -> counts.test(server) && !block.bad().contains(server))) {
       found.add(file);
-    }
-  }
-
-  private ByteString path(InodeId file) {
-    try {
-      return ((Answer.Bytes) PathReader.path(records, file)).bytes();
-    } catch (Refusal _) { // removed and still open, or its name is not found soon enough
-      return ByteString.of("inode " + file);
     }
   }
 }

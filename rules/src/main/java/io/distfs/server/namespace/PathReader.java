@@ -7,6 +7,7 @@ import io.distfs.shared.message.Answer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,22 @@ final class PathReader {
       }
       place = place(records, NamespaceReader.inode(records, place.directory()));
     }
+  }
+
+  /**
+   * As {@link #path}; empty if it is removed and still open, or its name is not found soon enough.
+   */
+  static Optional<ByteString> find(Records records, InodeId id) {
+    try {
+      return Optional.of(((Answer.Bytes) path(records, id)).bytes());
+    } catch (Refusal _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Its path, or else its number. */
+  static ByteString describe(Records records, InodeId id) {
+    return find(records, id).orElseGet(() -> ByteString.of("inode " + id));
   }
 
   private static Place place(Records records, Inode inode) {

@@ -7,7 +7,6 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
-import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,14 +79,8 @@ public final class StoredExtents implements ExtentTable {
 
   /** A path of an inode for people; its number if it has no name, or none is found soon. */
   public String path(InodeId id) {
-    try {
-      return FileName.printable(
-          ((Answer.Bytes) PathReader.path(new Records(new SnapshotReader(records.reader())), id))
-              .bytes()
-              .toByteArray());
-    } catch (Refusal e) {
-      return "inode " + id;
-    }
+    return FileName.printable(
+        PathReader.describe(new Records(new SnapshotReader(records.reader())), id).toByteArray());
   }
 
   /** What overwrites have left of an extent that was read earlier. */

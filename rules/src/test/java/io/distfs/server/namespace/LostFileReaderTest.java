@@ -72,6 +72,9 @@ final class LostFileReaderTest {
     scenario.writeBlock(file, 0, 100);
     heal(new HealingChange.MarkBad(new LostCopies(THREE, List.of(block.block()))));
     assertThat(lost()).containsExactly("/.snapshots/s/old");
+
+    scenario.ok(new Mutation.DeleteSnapshot(InodeId.ROOT, FileName.of("s")));
+    assertThat(lost()).as("while its rows wait to be purged").isEmpty();
   }
 
   @Test
