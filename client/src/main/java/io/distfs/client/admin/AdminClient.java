@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  * Asks a cluster about itself, without a session: for the command line and for tests. Thread-safe;
  * every call blocks for at most its deadline.
  *
- * <p>Tries each server once, for a person wants an answer now: what none of them can say is an
- * {@link FsException} with what each of them said.
+ * <p>Tries each server once, unless all are silent and one is busy, for a person wants an answer
+ * now: what none of them can say is an {@link FsException} with what each of them said.
  */
 public final class AdminClient implements AutoCloseable {
   /** A server of this machine that has not answered by then counts as down. */
@@ -63,6 +63,9 @@ public final class AdminClient implements AutoCloseable {
 
   /** To another one, a name is looked up first, and TLS begins in a JVM that has just started. */
   private static final Duration ELSEWHERE_LIMIT = Duration.ofSeconds(10);
+
+  /** How long to keep asking while no server responds, but one accepts connections. */
+  private static final Duration BUSY_LIMIT = Duration.ofSeconds(15);
 
   /** The verifier reads the whole state: hours, for hundreds of millions of files. */
   private static final Duration VERIFY_LIMIT = Duration.ofDays(1);
@@ -100,17 +103,22 @@ public final class AdminClient implements AutoCloseable {
   /**
    * The cluster's state, from the leader if it answers, else from any server.
    *
-   * @throws FsException EHOSTDOWN if none answers
+   * @throws FsException EHOSTDOWN if none answers; only after 15 s if one accepts connections
    */
   public ClusterState clusterState() {
-    try {
-      return askAll();
-    } catch (FsException e) {
-      if (e.errno() != Errno.EHOSTDOWN || !machine.hasDiscoveredServer()) {
-        throw e;
+    long busyUntil = System.nanoTime() + BUSY_LIMIT.toNanos();
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return askAll();
+      } catch (FsException e) {
+        boolean isBusy =
+            servers.stream().anyMatch(rpc.link()::accepts) && System.nanoTime() - busyUntil < 0;
+        if (e.errno() != Errno.EHOSTDOWN
+            || !(isBusy || (isFirst && machine.hasDiscoveredServer()))) {
+          throw e;
+        }
+        LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
       }
-      LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
-      return askAll();
     }
   }
 

@@ -19,10 +19,6 @@ import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.LeaseCodec;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +33,6 @@ public final class AdminSession implements AutoCloseable {
   /** The leader may finish one round of 10 s before it starts this request's. */
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(25);
 
-  private static final int ACCEPT_MILLIS_MAX = 1_000;
   private static final int FLUSH_ATTEMPTS_MAX = 5;
 
   private final RpcClient rpc;
@@ -58,34 +53,10 @@ public final class AdminSession implements AutoCloseable {
     calls = new RpcServerCalls(rpc, machine::heard);
     metadata = new MetadataClient(calls, ClientClock.system(), settings, new NoOpenFiles());
     try {
-      connect(servers);
+      metadata.connect();
     } catch (FsException e) {
       close();
       throw e;
-    }
-  }
-
-  /** Gives up on a wrong address within seconds, but on a busy server only at the deadline. */
-  private void connect(List<HostPort> servers) {
-    try {
-      metadata.connect();
-    } catch (FsException e) {
-      if (e.errno() != Errno.ETIMEDOUT
-          || metadata.hasHeardFromAServer()
-          || servers.parallelStream().noneMatch(AdminSession::acceptsConnections)) {
-        throw e;
-      }
-      metadata.connect(ClientSettings.OPERATION_DEADLINE_DEFAULT, _ -> {});
-    }
-  }
-
-  private static boolean acceptsConnections(HostPort server) {
-    try (Socket socket = new Socket()) {
-      InetAddress host = InetAddress.getAllByName(server.host())[0];
-      socket.connect(new InetSocketAddress(host, server.port()), ACCEPT_MILLIS_MAX);
-      return true;
-    } catch (IOException _) {
-      return false; // the caller reports why its own attempt failed
     }
   }
 

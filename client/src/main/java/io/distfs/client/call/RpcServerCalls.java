@@ -245,6 +245,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   @Override
+  public boolean acceptsConnections(HostPort server) {
+    return rpc.link().accepts(server);
+  }
+
+  @Override
   public Uplink uplink() {
     return uplink;
   }

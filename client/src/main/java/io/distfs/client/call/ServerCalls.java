@@ -65,6 +65,11 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** Gives up a block no command will name. */
   CompletableFuture<Void> abandonBlock(HostPort to, BlockAbandon message, Duration deadline);
 
+  /** Internal: whether a server accepts connections, even if it has not responded yet. */
+  default boolean acceptsConnections(HostPort server) {
+    return false;
+  }
+
   /** Internal: the measurements of the uploads among these calls. */
   default Uplink uplink() {
     return new Uplink(new LinkMonitor());

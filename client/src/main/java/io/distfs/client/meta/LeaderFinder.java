@@ -151,7 +151,17 @@ final class LeaderFinder {
    * @param silence ends the waiting while no server at all has answered
    */
   HostPort await(Deadline silence, Deadline deadline) {
+    return await(silence, silence, deadline);
+  }
+
+  /**
+   * As {@link #await(Deadline, Deadline)}.
+   *
+   * @param busy replaces {@code silence} once a server has accepted a connection
+   */
+  HostPort await(Deadline silence, Deadline busy, Deadline deadline) {
     long answersBefore = answers.get();
+    boolean isBusy = false;
     while (true) {
       HostPort known = leader;
       if (known == null) {
@@ -162,7 +172,9 @@ final class LeaderFinder {
       }
       requireSameCluster();
       boolean answered = answers.get() != answersBefore;
-      Deadline end = answered ? deadline : silence;
+      isBusy |= seeds.stream().anyMatch(calls::acceptsConnections);
+      Deadline unanswered = isBusy ? busy : silence;
+      Deadline end = answered ? deadline : unanswered;
       if (end.passed()) {
         throw new FsException(
             Errno.ETIMEDOUT,

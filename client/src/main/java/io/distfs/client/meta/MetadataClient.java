@@ -148,7 +148,7 @@ public final class MetadataClient implements AutoCloseable {
    *     leads by the deadline of an operation
    */
   public void connect() {
-    connect(SILENCE_LIMIT, why -> LOG.debug("no server yet: {}", why));
+    connect(SILENCE_LIMIT, deadline, why -> LOG.debug("no server yet: {}", why));
   }
 
   /**
@@ -158,11 +158,16 @@ public final class MetadataClient implements AutoCloseable {
    * @param onWait told why, once, where this takes more than a moment
    */
   public void connect(Duration silenceMax, Consumer<String> onWait) {
+    connect(silenceMax, silenceMax, onWait);
+  }
+
+  private void connect(Duration silenceMax, Duration busyMax, Consumer<String> onWait) {
+    Deadline busy = Deadline.in(clock, busyMax);
     Deadline silence = Deadline.in(clock, silenceMax);
     Deadline end = silenceMax.compareTo(deadline) > 0 ? silence : Deadline.in(clock, deadline);
     HostPort leader = leaderSoon(silence, onWait);
     if (leader == null) {
-      leader = leaders.await(silence, end);
+      leader = leaders.await(silence, busy, end);
     }
     LOG.info("connected; leader is {}", leader);
     readOnly = keeper.session(end).readOnly;
@@ -240,11 +245,6 @@ public final class MetadataClient implements AutoCloseable {
   /** Returns when the owner has handled every session that has been lost. ETIMEDOUT. */
   public void awaitLossHandled() {
     keeper.awaitLossHandled();
-  }
-
-  /** Whether any server has ever responded. */
-  public boolean hasHeardFromAServer() {
-    return leaders.map() != null;
   }
 
   /** The leader last heard of, or null. */

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.HashedWheelTimer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +211,11 @@ final class ClientConnection implements Greeter.Listener {
   }
 
   @Override
+  public void accepted() {
+    link.accepting(to, true);
+  }
+
+  @Override
   public void ready(Channel open) {
     connecting = false;
     channel = open;
@@ -293,6 +300,10 @@ final class ClientConnection implements Greeter.Listener {
 
   @Override
   public void ended(FsException cause) {
+    link.accepting(
+        to,
+        cause.getCause() instanceof TimeoutException
+            || cause.getCause() instanceof SslHandshakeTimeoutException);
     if (channel == null) {
       long backoff =
           Math.min(

@@ -173,6 +173,8 @@ final class Connector {
         done -> {
           if (!done.isSuccess()) {
             end(listener, done.cause()); // told on another thread where there is no file descriptor
+          } else {
+            listener.accepted();
           }
         });
   }

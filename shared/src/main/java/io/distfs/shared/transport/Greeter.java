@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class Greeter extends ChannelInboundHandlerAdapter {
   /** Learns what becomes of a channel: ready at most once, in the end ended exactly once. */
   interface Listener {
     void ready(Channel channel);
+
+    /** The server's host has accepted the connection, and the server has yet to answer. */
+    default void accepted() {}
 
     /** A reply; the listener owns its payload. */
     void arrived(Frame reply);
@@ -85,10 +89,14 @@ final class Greeter extends ChannelInboundHandlerAdapter {
                 () -> {
                   if (state != State.READY) {
                     String missing = state == State.WAITS_FOR_HELLO ? "HELLO" : "owner found";
-                    end(
-                        context,
-                        Errno.EHOSTDOWN,
-                        "no " + missing + " in " + HELLO_MILLIS_MAX + " ms");
+                    String why =
+                        context.channel().remoteAddress()
+                            + ": no "
+                            + missing
+                            + " in "
+                            + HELLO_MILLIS_MAX
+                            + " ms";
+                    end(context, new FsException(Errno.EHOSTDOWN, why, new TimeoutException()));
                   }
                 },
                 HELLO_MILLIS_MAX,

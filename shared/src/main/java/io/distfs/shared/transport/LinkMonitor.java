@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What the connections of one client have observed about its network link. Thread-safe. */
 public final class LinkMonitor {
   private final Set<HostPort> localPeers = ConcurrentHashMap.newKeySet();
+  private final Set<HostPort> acceptingPeers = ConcurrentHashMap.newKeySet();
   private volatile boolean remote;
   private volatile long backlogNanos = System.nanoTime();
 
@@ -28,6 +29,19 @@ public final class LinkMonitor {
   /** Records whether a connection stays within the machine. */
   public void connected(HostPort peer, boolean local) {
     boolean _ = local ? localPeers.add(peer) : localPeers.remove(peer);
+  }
+
+  /**
+   * Whether the peer has accepted the last connection, and has neither closed it nor been refused.
+   * If such a peer does not respond, it is busy or paused, and its address is not wrong.
+   */
+  public boolean accepts(HostPort peer) {
+    return acceptingPeers.contains(peer);
+  }
+
+  /** Records what {@link #accepts} returns. */
+  public void accepting(HostPort peer, boolean accepts) {
+    boolean _ = accepts ? acceptingPeers.add(peer) : acceptingPeers.remove(peer);
   }
 
   /** When outgoing bytes were last seen queued and moving, by {@link System#nanoTime}. */

@@ -37,7 +37,11 @@ final class ServerKeyCheck extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!handshake.isSuccess()) {
-      refuse(context, "TLS failed: " + Reasons.of(handshake.cause()));
+      context.fireExceptionCaught(
+          new FsException(
+              Errno.EHOSTDOWN,
+              to + ": TLS failed: " + Reasons.of(handshake.cause()),
+              handshake.cause()));
       return;
     }
     KeyId key = Tls.proved(context.pipeline());
