@@ -7,6 +7,7 @@ import io.distfs.server.metadata.LeaseService;
 import io.distfs.server.metadata.LockService;
 import io.distfs.server.metadata.MetadataService;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.namespace.MetaStore;
@@ -112,6 +113,7 @@ final class MetadataServices {
     handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
     handlers.put(MessageKind.INSPECT, inspect::inspect);
     handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
+    handlers.replaceAll(new ReadOnlyThrottle(System::nanoTime)::limit);
     return handlers;
   }
 }

@@ -7,7 +7,7 @@ import java.util.function.IntPredicate;
 /**
  * Who has a lease of which inode: pairs of an inode and a holder's number, in one hash table with
  * linear probing, 24 to 48 bytes each. All holders of an inode lie on the way from its place to the
- * next free one. Not thread-safe.
+ * next free one. Sessions of read-only keys have negative numbers. Not thread-safe.
  */
 final class LeaseHolders {
   private static final int CAPACITY_MIN = 1 << 10;
@@ -19,9 +19,14 @@ final class LeaseHolders {
   private long[] inodes = new long[CAPACITY_MIN];
   private int[] holders = new int[CAPACITY_MIN];
   private int size;
+  private int readOnlySize;
 
   int size() {
     return size;
+  }
+
+  int readOnlySize() {
+    return readOnlySize;
   }
 
   /** Adds a pair; false if it is there. */
@@ -48,6 +53,7 @@ final class LeaseHolders {
       return false;
     }
     size--;
+    readOnlySize -= holder < 0 ? 1 : 0;
     // Moves back whatever the hole would cut off from the place its hash points to.
     int mask = holders.length - 1;
     for (int at = (hole + 1) & mask; holders[at] != FREE; at = (at + 1) & mask) {
@@ -116,6 +122,7 @@ final class LeaseHolders {
     inodes[at] = inode;
     holders[at] = holder;
     size++;
+    readOnlySize += holder < 0 ? 1 : 0;
   }
 
   private void rebuild(int capacity, IntPredicate staying) {
@@ -124,6 +131,7 @@ final class LeaseHolders {
     inodes = new long[capacity];
     holders = new int[capacity];
     size = 0;
+    readOnlySize = 0;
     for (int i = 0; i < oldHolders.length; i++) {
       if (oldHolders[i] != FREE && staying.test(oldHolders[i])) {
         put(find(oldInodes[i], oldHolders[i]), oldInodes[i], oldHolders[i]);

@@ -5,6 +5,7 @@ import io.distfs.shared.id.SessionId;
 /** A session that takes leases, as its leader knows it. Not thread-safe. */
 final class LeaseSession {
   final SessionId id;
+  final boolean isReadOnly;
   final Recalls recalls = new Recalls();
 
   /** By which its leases are noted; another one after they have lapsed. */
@@ -27,7 +28,8 @@ final class LeaseSession {
   /** Its leases have lapsed, and it was not heard since. */
   boolean silent;
 
-  LeaseSession(SessionId id, long heardNanos) {
+  LeaseSession(SessionId id, boolean isReadOnly, long heardNanos) {
+    this.isReadOnly = isReadOnly;
     this.id = id;
     this.heardNanos = heardNanos;
   }

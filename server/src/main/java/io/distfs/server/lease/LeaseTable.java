@@ -50,6 +50,9 @@ public final class LeaseTable {
   /** Two signs of life have not come by then. */
   private static final long LATE_NANOS = 2_500_000_000L;
 
+  /** How long an unlink or rename waits for the dentry of a read-only mount, whatever it claims. */
+  private static final int READ_ONLY_NAMED_MILLIS_MAX = 2000;
+
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final long term;
@@ -125,7 +128,13 @@ public final class LeaseTable {
    *     so long that others cannot wait for it: its leases lapse, as if it were silent
    */
   public @Nullable Generation heard(SessionId id, Generation in, long nowNanos) {
-    LeaseSession session = sessions.computeIfAbsent(id, _ -> begin(id, nowNanos));
+    return heard(id, in, false, nowNanos);
+  }
+
+  /** As {@link #heard(SessionId, Generation, long)}. Read-only sessions share half of the table. */
+  public @Nullable Generation heard(
+      SessionId id, Generation in, boolean isReadOnly, long nowNanos) {
+    LeaseSession session = sessions.computeIfAbsent(id, _ -> begin(id, isReadOnly, nowNanos));
     if (session.recalls.owedNanos(nowNanos) > times.lapseNanos()) {
       return null;
     }
@@ -247,15 +256,16 @@ public final class LeaseTable {
         && told.inodes().stream().allMatch(inode -> underWay.isAlone(told.session(), inode));
   }
 
-  private LeaseSession begin(SessionId id, long nowNanos) {
-    LeaseSession session = new LeaseSession(id, nowNanos);
+  private LeaseSession begin(SessionId id, boolean isReadOnly, long nowNanos) {
+    LeaseSession session = new LeaseSession(id, isReadOnly, nowNanos);
     register(session);
     return session;
   }
 
   private void register(LeaseSession session) {
-    session.holder = ++lastHolder;
-    session.contentHolder = ++lastHolder;
+    int sign = session.isReadOnly ? -1 : 1;
+    session.holder = sign * ++lastHolder;
+    session.contentHolder = sign * ++lastHolder;
     byHolder.put(session.holder, session);
     byHolder.put(session.contentHolder, session);
   }
@@ -349,6 +359,8 @@ public final class LeaseTable {
     blockers.tick(nowNanos);
     if (holders.size() > leasesMax / 8 * 7) {
       swept = holders.forSome(swept, SWEPT_PLACES, dropping(nowNanos));
+    } else if (holders.readOnlySize() > leasesMax / 2 - leasesMax / 16) {
+      swept = holders.forSome(swept, SWEPT_PLACES, droppingReadOnly(nowNanos));
     }
     return lapsed;
   }
@@ -361,6 +373,20 @@ public final class LeaseTable {
   private LeaseHolders.Pair dropping(long nowNanos) {
     return (inode, holder) ->
         outbox.recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
+  }
+
+  private LeaseHolders.Pair droppingReadOnly(long nowNanos) {
+    LeaseHolders.Pair dropping = dropping(nowNanos);
+    return (inode, holder) -> {
+      if (holder < 0) {
+        dropping.accept(inode, holder);
+      }
+    };
+  }
+
+  private boolean hasRoomFor(LeaseSession session) {
+    return holders.size() < leasesMax
+        && (!session.isReadOnly || holders.readOnlySize() < leasesMax / 2);
   }
 
   private void dropAll(LeaseSession session) {
@@ -379,7 +405,7 @@ public final class LeaseTable {
     List<Lease> leases = new ArrayList<>(told.inodes().size());
     for (InodeId inode : told.inodes()) {
       askers.fulfil(inode, session.id);
-      if (!isOvertaken(session, inode, told.index()) && holders.size() < leasesMax) {
+      if (!isOvertaken(session, inode, told.index()) && hasRoomFor(session)) {
         holders.add(inode, session.holder);
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
@@ -596,7 +622,11 @@ public final class LeaseTable {
         holders.add(recall.inode(), session.contentHolder);
       }
       if (one.namedMillis() > 0) {
-        believed.note(id, recall.inode(), nowNanos + one.namedMillis() * NANOS_PER_MILLI);
+        long millis =
+            session.isReadOnly
+                ? Math.min(one.namedMillis(), READ_ONLY_NAMED_MILLIS_MAX)
+                : one.namedMillis();
+        believed.note(id, recall.inode(), nowNanos + millis * NANOS_PER_MILLI);
       }
     }
   }

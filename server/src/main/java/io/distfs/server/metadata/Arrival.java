@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Arrival implements Waiter {
   private final Command command;
+  private final Mutation logged;
   private final ByteBuffer bytes;
 
   private final Footprint change;
@@ -59,6 +60,7 @@ final class Arrival implements Waiter {
    */
   Arrival(Parts parts, Responder responder, boolean leased, ChangeGate gate, long nowNanos) {
     this.command = parts.command();
+    this.logged = parts.logged();
     this.bytes = parts.bytes();
     this.change = Footprint.of(parts.logged()).unleased(); // a refusal in its place changes nothing
     this.responder = responder;
@@ -143,7 +145,8 @@ final class Arrival implements Waiter {
     answer(outcome, false); // what it tells may be long past
   }
 
-  private void answer(Outcome outcome, boolean bringsLeases) {
+  private void answer(Outcome applied, boolean bringsLeases) {
+    Outcome outcome = ReadOnlyGuard.asAnswered(command.mutation(), logged, applied);
     countOut();
     if (!leased) {
       if (entrant != null) {

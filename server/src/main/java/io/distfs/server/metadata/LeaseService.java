@@ -53,6 +53,8 @@ public final class LeaseService {
   private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
 
+  private record Renewal(LeasedKeepAlive sign, boolean isReadOnly) {}
+
   /** A service over these parts, which stay the caller's. */
   public LeaseService(MetadataService.Parts parts, MetadataService metadata) {
     this.raft = parts.raft();
@@ -104,19 +106,19 @@ public final class LeaseService {
     LeasedKeepAlive sign = LeaseCodec.decodeKeepAlive(request.header());
     metadata.owners().require(request, sign.session());
     if (isServed(responder)) {
-      metadata.keepAlives().enter((snapshot, to) -> keep(sign, snapshot, to), responder);
+      Renewal renewal = new Renewal(sign, request.isReadOnly());
+      metadata.keepAlives().enter((snapshot, to) -> keep(renewal, snapshot, to), responder);
     }
   }
 
   /** The log first says that the session takes leases, for the leaders to come. */
-  private void keep(LeasedKeepAlive sign, MetaStore.Snapshot snapshot, Responder responder) {
+  private void keep(Renewal renewal, MetaStore.Snapshot snapshot, Responder responder) {
+    LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
-    boolean hasRoom =
-        facts.hasInlineRoom()
-            && metadata.room().isAmple(metadata.space(snapshot), facts.sessionCount());
+    boolean hasRoom = facts.hasInlineRoom() && metadata.isAmple(metadata.space(snapshot), facts);
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
-      reply(sign, alive, hasRoom, responder);
+      reply(renewal, alive, hasRoom, responder);
       return;
     }
     if (desk.delegations().announceRevoked(snapshot, sign.session())) {
@@ -129,22 +131,26 @@ public final class LeaseService {
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {
-                    reply(sign, alive, hasRoom, responder);
+                    reply(renewal, alive, hasRoom, responder);
                   } else {
                     responder.fail(Errno.EAGAIN, "the session could not be recorded; try again");
                   }
                 });
   }
 
-  private void reply(
-      LeasedKeepAlive sign, KeepAlive.Reply alive, boolean hasRoom, Responder responder) {
+  private void reply(Renewal renewal, KeepAlive.Reply alive, boolean hasRoom, Responder responder) {
+    LeasedKeepAlive sign = renewal.sign();
     Generation now =
         desk.leases()
             .with(
                 table -> {
                   table.clean(sign.session(), sign.clean());
                   Generation current =
-                      table.heard(sign.session(), sign.generation(), nanoClock.getAsLong());
+                      table.heard(
+                          sign.session(),
+                          sign.generation(),
+                          renewal.isReadOnly(),
+                          nanoClock.getAsLong());
                   if (sign.takesContentLeases()) {
                     table.enableContentLeases(sign.session());
                   }

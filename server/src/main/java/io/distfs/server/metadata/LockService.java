@@ -113,6 +113,11 @@ public final class LockService {
     List<Told<Responder>> told = new ArrayList<>();
     lock.lock();
     try {
+      if (request.isReadOnly()
+          && queue.size() >= LockQueue.WAITS_MAX / 2
+          && queue.inodeOf(wish.session(), wish.number()) == null) {
+        throw new FsException(Errno.ENOLCK, "the remaining lock waits are reserved for writers");
+      }
       Told<Responder> before = queue.await(wish, responder, nanoClock.getAsLong());
       if (before != null) {
         told.add(before);

@@ -4,6 +4,7 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.DelegationRow;
+import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.NamespaceReader;
 import io.distfs.server.namespace.SessionTerm;
@@ -22,6 +23,7 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
@@ -57,6 +59,7 @@ public final class MetadataService {
   private final LeaseDesk leases;
   private final SessionWatch watch;
   private final SessionOwners owners;
+  private final ReadOnlySessions readOnly;
   private final SessionExpiry expiry;
   private final CollectionPace collectionPace;
   private final ReportBoard board;
@@ -92,9 +95,11 @@ public final class MetadataService {
         new ReadGate(parts.raft(), state::snapshot, parts.keepAlives(), parts.nanoClock());
     this.watch = new SessionWatch();
     this.owners = new SessionOwners(parts);
+    this.readOnly = new ReadOnlySessions(state::snapshot, parts.nanoClock().getAsLong());
     this.leases = new LeaseDesk(parts, batcher, watch);
     this.expiry =
-        new SessionExpiry(parts, watch, leases.leases(), new SystemCommands(batcher, leases));
+        new SessionExpiry(
+            parts, watch, leases.leases(), new SystemCommands(batcher, leases), readOnly);
     this.collectionPace = new CollectionPace(parts.nanoClock().getAsLong());
     this.board = parts.board();
     this.nanoClock = parts.nanoClock();
@@ -188,12 +193,20 @@ public final class MetadataService {
       }
       collectionPace.heard(command.mutation(), now);
       Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
-      arrival = new Arrival(parts, responder, leased, leases.gate(), now);
+      arrival =
+          new Arrival(parts, admitted(request, logged, responder, now), leased, leases.gate(), now);
     } catch (FsException e) {
       responder.fail(e.errno(), e.detail());
       return;
     }
     leases.gate().enter(arrival);
+  }
+
+  /** Counts the opening of a read-only session until its response. ENFILE, EAGAIN. */
+  private Responder admitted(Request request, Mutation logged, Responder responder, long nowNanos) {
+    return request.isReadOnly() && logged instanceof Mutation.OpenBoundSession open
+        ? new ObservedResponder(responder, readOnly.admit(open.key(), nowNanos))
+        : responder;
   }
 
   /**
@@ -202,7 +215,9 @@ public final class MetadataService {
    */
   private Mutation asLogged(Command command, Request request) {
     Mutation mutation =
-        request.isReadOnly() ? ReadOnlyGuard.asLogged(command.mutation()) : command.mutation();
+        request.isReadOnly()
+            ? ReadOnlyGuard.asLogged(command.mutation(), this::isSpaceShort)
+            : command.mutation();
     KeyId key = request.key();
     if (room.isScarce() && Footprint.of(mutation).cost().grows()) {
       return new Mutation.NoRoom();
@@ -212,6 +227,8 @@ public final class MetadataService {
       case Mutation.OpenSession open
           when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS ->
           new Mutation.OpenBoundSession(open, key);
+      case Mutation.SetLock set when key != null && request.isReadOnly() ->
+          withinLockLimits(command.session(), key, set);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
       // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
       case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
@@ -238,6 +255,15 @@ public final class MetadataService {
     return space.totalBytes() == 0 || beingTaken
         ? new Mutation.NotYet()
         : allocate.withSpare(spare);
+  }
+
+  private Mutation withinLockLimits(SessionId session, KeyId key, Mutation.SetLock set) {
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      List<HeldLock> held = LockReader.held(snapshot, set.inode());
+      return ReadOnlyGuard.admits(session, set.lock(), held, readOnly.admitsLock(key))
+          ? set
+          : new Mutation.NoRoom();
+    }
   }
 
   private Mutation withinGrants(SessionId session, Mutation.GrantInodes grant) {
@@ -391,7 +417,18 @@ public final class MetadataService {
   /** Whether so little is known to be free that mounts no longer write behind. */
   boolean isSpaceShort(MetaStore.Snapshot snapshot) {
     Space space = knownSpace(snapshot);
-    return space.totalBytes() > 0 && !room.isAmple(space, new StateFacts(snapshot).sessionCount());
+    return space.totalBytes() > 0 && !isAmple(space, new StateFacts(snapshot));
+  }
+
+  private boolean isSpaceShort() {
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      return isSpaceShort(snapshot);
+    }
+  }
+
+  /** Whether there is space for all that the sessions that may write could have dirty. */
+  boolean isAmple(Space space, StateFacts facts) {
+    return room.isAmple(space, readOnly.writersAmong(facts.sessionCount()));
   }
 
   /** As {@link #space}, to judge by: none until the servers have told a new leader of theirs. */

@@ -1,33 +1,40 @@
 package io.distfs.server.metadata;
 
+import io.distfs.server.namespace.Limits;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.Request;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** What the leader does with the mutations, queries and locks of a read-only key. Stateless. */
 final class ReadOnlyGuard {
   private static final Mutation REFUSAL = new Mutation.ReadOnly();
 
+  /** No inode has a number from here on, so a refused create cannot be confused with a file. */
+  private static final long UNUSED_INODES = 1L << 47;
+
   private ReadOnlyGuard() {}
 
   /** What goes into the log. No default: a new mutation must not compile until it is decided. */
-  static Mutation asLogged(Mutation mutation) {
+  static Mutation asLogged(Mutation mutation, BooleanSupplier isSpaceShort) {
     return switch (mutation) {
-      case Mutation.OpenSession _,
-          Mutation.CloseSession _,
-          Mutation.ReportHeld _,
-          Mutation.UnlockOwner _ ->
-          mutation;
-      // Without inode numbers a client's create would time out instead of being refused.
-      case Mutation.GrantInodes _ -> mutation;
+      case Mutation.OpenSession _, Mutation.CloseSession _, Mutation.UnlockOwner _ -> mutation;
+      case Mutation.ReportHeld report ->
+          !report.held().isEmpty() && isSpaceShort.getAsBoolean()
+              ? new Mutation.ReportHeld(report.orphanSequence(), List.of())
+              : report;
       case Mutation.SetLock set -> set.lock().mode() == FileLock.Mode.EXCLUSIVE ? REFUSAL : set;
-      // Clients retry atime updates until they succeed.
-      case Mutation.NoteReads _ -> new Mutation.NoteReads(List.of());
+      // Clients retry these until they succeed.
+      case Mutation.NoteReads _, Mutation.GrantInodes _ -> new Mutation.NoteReads(List.of());
       case Mutation.MakeNode _,
           Mutation.Unlink _,
           Mutation.RemoveDirectory _,
@@ -80,6 +87,44 @@ final class ReadOnlyGuard {
           Mutation.Members _ ->
           REFUSAL;
     };
+  }
+
+  /** The outcome for the sender of a mutation that the log got a substitute for. */
+  static Outcome asAnswered(Mutation sent, Mutation logged, Outcome outcome) {
+    // Without inode numbers a client's create would time out instead of being refused.
+    if (sent instanceof Mutation.GrantInodes grant
+        && outcome.equals(Outcome.of(new Result.None()))) {
+      return Outcome.of(
+          new Result.Granted(UNUSED_INODES, Math.clamp(grant.count(), 1, Mutation.GRANT_MAX)));
+    }
+    boolean isLockRefused =
+        sent instanceof Mutation.SetLock
+            && logged instanceof Mutation.NoRoom
+            && outcome.errno() == Errno.ENOSPC;
+    return isLockRefused ? Outcome.refused(Errno.ENOLCK) : outcome;
+  }
+
+  /**
+   * Whether a lock request may go into the log. Half of a file's locks are left to writers.
+   *
+   * @param held all locks on the file
+   * @param hasQuota whether the key may take further locks
+   */
+  static boolean admits(SessionId session, FileLock lock, List<HeldLock> held, boolean hasQuota) {
+    if (hasQuota && held.size() < Limits.LOCKS_INODE_MAX / 2) {
+      return true;
+    }
+    // Unlocking the middle of a range makes two locks of one.
+    return lock.mode() == FileLock.Mode.UNLOCK
+        && held.stream()
+            .filter(each -> each.session().equals(session))
+            .map(HeldLock::lock)
+            .noneMatch(
+                own ->
+                    own.kind() == lock.kind()
+                        && own.owner() == lock.owner()
+                        && own.start() < lock.start()
+                        && own.end() > lock.end());
   }
 
   /** EROFS for the one query with an effect: it reserves free space. */

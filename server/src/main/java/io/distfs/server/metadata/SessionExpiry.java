@@ -41,6 +41,9 @@ final class SessionExpiry {
   /** Time for a client to report its open orphans under the session that replaces its lost one. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** Read-only sessions get that time only this often: a key could abandon one every second. */
+  private static final long READ_ONLY_REPORT_PERIOD_NANOS = 4 * REPORT_NANOS;
+
   private final BooleanSupplier isLeader;
   private final MetadataState state;
   private final LongSupplier nanoClock;
@@ -48,12 +51,19 @@ final class SessionExpiry {
   private final SessionWatch watch;
   private final Leases leases;
   private final SystemCommands commands;
+  private final ReadOnlySessions readOnly;
+  private final OrphanDeadlines deadlines = new OrphanDeadlines();
   private final AtomicInteger undecided = new AtomicInteger();
   private volatile long leadsSinceNanos;
   private volatile long expiredNanos;
 
   SessionExpiry(
-      MetadataService.Parts parts, SessionWatch watch, Leases leases, SystemCommands commands) {
+      MetadataService.Parts parts,
+      SessionWatch watch,
+      Leases leases,
+      SystemCommands commands,
+      ReadOnlySessions readOnly) {
+    this.readOnly = readOnly;
     this.isLeader = parts.raft()::isLeader;
     this.state = parts.state();
     this.nanoClock = parts.nanoClock();
@@ -67,6 +77,8 @@ final class SessionExpiry {
 
   /** This server has become the leader. */
   void restart() {
+    readOnly.refresh();
+    deadlines.clear();
     leadsSinceNanos = nanoClock.getAsLong();
     expiredNanos = leadsSinceNanos; // the previous leader may just have ended a session
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
@@ -81,6 +93,7 @@ final class SessionExpiry {
 
   /** One round on the leader; skipped while a command of the previous one is undecided. */
   void run(long nowNanos, long timeoutNanos, Predicate<MetaStore.Snapshot> spaceIsShort) {
+    readOnly.refresh();
     Set<SessionId> contended = leases.with(LeaseTable::takeContended);
     if (contended == null || undecided.get() > 0) {
       return;
@@ -94,6 +107,10 @@ final class SessionExpiry {
       List<SessionId> overdue = watch.overdue(alive, nowNanos, timeoutNanos);
       watch.revoked().forEach(this::proposeExpiry); // abandoned, or the first attempt failed
       contended.forEach(session -> end(session, "another client needs one of its write leases"));
+      readOnly.surplus().forEach(session -> end(session, "read-only sessions are running short"));
+      deadlines
+          .overdue(readOnly.all(), snapshot, spaceIsShort.test(snapshot), nowNanos, timeoutNanos)
+          .forEach(this::evictReader);
       Set<SessionId> evicted = watch.evicted();
       evicted.forEach(session -> end(session, "it was evicted"));
       for (SessionId session : overdue) {
@@ -154,6 +171,12 @@ final class SessionExpiry {
     }
   }
 
+  private void evictReader(SessionId session) {
+    if (watch.evict(session)) {
+      LOG.warn("evicting read-only session {}: it keeps removed files from being freed", session);
+    }
+  }
+
   private void markStale(SessionId session, long timeoutNanos) {
     LOG.info(
         "session {} is stale: no keep-alive for {} s; it keeps its locks and write leases until another client needs one",
@@ -173,7 +196,12 @@ final class SessionExpiry {
   }
 
   private void proposeExpiry(SessionId session) {
-    expiredNanos = nanoClock.getAsLong();
+    long now = nanoClock.getAsLong();
+    if (readOnly.contains(session) && now - expiredNanos < READ_ONLY_REPORT_PERIOD_NANOS) {
+      propose(new Mutation.ExpireSession(session), () -> {});
+      return;
+    }
+    expiredNanos = now;
     propose(new Mutation.ExpireSession(session), () -> expiredNanos = nanoClock.getAsLong());
   }
 

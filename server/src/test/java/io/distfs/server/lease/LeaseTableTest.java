@@ -15,6 +15,7 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What a leader knows of leases, rule by rule; {@link LeaseModelTest} has them all at once. */
@@ -60,6 +61,29 @@ class LeaseTableTest {
     recallAndGiveBack(0);
     assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isTrue();
     assertThat(look(0)).as("while the change is waited for").isEmpty();
+  }
+
+  @Test
+  void readOnlySessionsLeaveHalfOfTheTable() {
+    table.heard(READER, Generation.NONE, true, 0);
+    table.heard(WRITER, Generation.NONE, 0);
+    List<InodeId> many = LongStream.range(50, 58).mapToObj(InodeId::new).toList();
+
+    assertThat(table.look(new Told(READER, many, 100), 0)).hasSize(4);
+    assertThat(table.look(new Told(WRITER, many, 100), 0)).hasSize(4);
+  }
+
+  @Test
+  void readOnlyLeasesAreRecalledWhenTheirShareRunsOut() {
+    LeaseTable large = new LeaseTable(TERM, 100, List.of(), TIMES, 0, 32);
+    large.heard(READER, Generation.NONE, true, 0);
+    large.heard(WRITER, Generation.NONE, 0);
+    large.look(new Told(WRITER, List.of(INODE), 100), 0);
+    large.look(new Told(READER, LongStream.range(50, 65).mapToObj(InodeId::new).toList(), 100), 0);
+
+    large.tick(0);
+
+    assertThat(large.recalled()).containsExactly(READER);
   }
 
   @Test

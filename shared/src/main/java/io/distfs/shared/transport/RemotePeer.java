@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.KeyQuota;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -25,6 +26,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
 
   private final KeyDirectory known;
   private final Strangers.Place place;
+  private final KeyQuota readOnlyConnections;
   private final long strangerMillis;
   private final long sinceNanos = System.nanoTime();
   private @Nullable Future<?> looks;
@@ -32,13 +34,23 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   private @Nullable KeyHolder holder;
   private @Nullable Identity said;
 
+  /** The key is read-only, and has no connection left. The peer stays a stranger. */
+  private boolean isOverQuota;
+
+  private boolean isClosed;
+
   /**
    * @param place given back as soon as the key is known
    * @param strangerMillis until then, at most
    */
-  RemotePeer(KeyDirectory known, Strangers.Place place, long strangerMillis) {
+  RemotePeer(
+      KeyDirectory known,
+      Strangers.Place place,
+      KeyQuota readOnlyConnections,
+      long strangerMillis) {
     this.known = known;
     this.place = place;
+    this.readOnlyConnections = readOnlyConnections;
     this.strangerMillis = strangerMillis;
   }
 
@@ -54,8 +66,12 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    isClosed = true;
     if (looks != null) {
       var _ = looks.cancel(false);
+    }
+    if (key != null && holder != null && holder.readOnly()) {
+      readOnlyConnections.release(key);
     }
     context.fireChannelInactive();
   }
@@ -71,8 +87,15 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
 
   /** Whether the cluster knows the key by now. */
   private void meet() {
-    KeyHolder found = key == null ? null : known.holder(key);
-    if (found != null && (said == null || KeyRules.agrees(found, said))) {
+    if (key == null || holder != null || isClosed) {
+      return;
+    }
+    KeyHolder found = known.holder(key);
+    if (found == null || (said != null && !KeyRules.agrees(found, said))) {
+      return;
+    }
+    isOverQuota = found.readOnly() && !readOnlyConnections.tryAcquire(key);
+    if (!isOverQuota) {
       holder = found;
       place.leaveAsKnown();
     }
@@ -102,6 +125,9 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   public void admit(ChannelHandlerContext context, FrameHeader head) throws FrameRejectedException {
     if (holder == null) {
       meet();
+    }
+    if (isOverQuota) {
+      throw new FrameRejectedException(RejectReason.KEY, "too many connections of read-only keys");
     }
     String refusal = KeyRules.refusal(holder, head);
     if (refusal == null) {

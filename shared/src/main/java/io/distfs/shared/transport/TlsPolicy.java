@@ -14,8 +14,16 @@ import java.util.function.Supplier;
  * @param engine asked for when the first connection may need it: a program that stays on its
  *     machine loads none
  * @param strangerMillis from connecting until the cluster must know the key
+ * @param readOnlyConnectionsMax of one read-only key
  */
-record TlsPolicy(Predicate<InetAddress> isHere, Supplier<SslProvider> engine, long strangerMillis) {
+record TlsPolicy(
+    Predicate<InetAddress> isHere,
+    Supplier<SslProvider> engine,
+    long strangerMillis,
+    int readOnlyConnectionsMax) {
+  /** Four for each session that a read-only key may have. */
+  private static final int READ_ONLY_CONNECTIONS_MAX = 1024;
+
   /** BoringSSL takes half of the processor time that the JDK's engine does. */
   static final TlsPolicy PRODUCT =
       new TlsPolicy(
@@ -25,6 +33,10 @@ record TlsPolicy(Predicate<InetAddress> isHere, Supplier<SslProvider> engine, lo
                   ? SslProvider.OPENSSL
                   : SslProvider.JDK,
           10_000);
+
+  TlsPolicy(Predicate<InetAddress> isHere, Supplier<SslProvider> engine, long strangerMillis) {
+    this(isHere, engine, strangerMillis, READ_ONLY_CONNECTIONS_MAX);
+  }
 
   boolean isHere(InetAddress address) {
     return isHere.test(address);

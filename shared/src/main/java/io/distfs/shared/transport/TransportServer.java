@@ -5,6 +5,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyDirectory;
+import io.distfs.shared.key.KeyQuota;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -60,7 +61,7 @@ public final class TransportServer implements AutoCloseable {
   private final ChannelGroup listeners = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
   /** What connections from other machines need. */
-  private record Remote(Tls tls, KeyDirectory known, Strangers strangers) {}
+  private record Remote(Tls tls, KeyDirectory known, Strangers strangers, KeyQuota readOnly) {}
 
   /**
    * How to listen.
@@ -123,7 +124,8 @@ public final class TransportServer implements AutoCloseable {
             : new Remote(
                 Tls.server(tls.own(), policy.engine().get()),
                 tls.known(),
-                new Strangers(tls.servers()));
+                new Strangers(tls.servers()),
+                new KeyQuota(policy.readOnlyConnectionsMax(), CONNECTIONS_MAX / 4 * 3));
     this.loops = new EventLoops("distfs-server-net", settings.threads());
     listen(host);
     if (tls != null && !host.isLoopbackAddress() && !host.isAnyLocalAddress()) {
@@ -231,7 +233,7 @@ public final class TransportServer implements AutoCloseable {
       return;
     }
     channel.closeFuture().addListener(closed -> place.leave());
-    RemotePeer peer = new RemotePeer(all.known(), place, policy.strangerMillis());
+    RemotePeer peer = new RemotePeer(all.known(), place, all.readOnly(), policy.strangerMillis());
     channel
         .pipeline()
         .addLast(

@@ -45,6 +45,10 @@ final class KeyedServer implements AutoCloseable {
   }
 
   void start(SslProvider engine) {
+    start(remote(engine));
+  }
+
+  void start(TlsPolicy policy) {
     ServerTls tls = new ServerTls(own, known::get);
     server =
         TransportServer.bind(
@@ -56,7 +60,7 @@ final class KeyedServer implements AutoCloseable {
                   return null;
                 },
                 handlers()),
-            remote(engine));
+            policy);
   }
 
   private Map<MessageKind, RequestHandler> handlers() {
