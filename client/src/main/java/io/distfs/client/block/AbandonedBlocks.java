@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.Retry;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
@@ -74,9 +74,7 @@ final class AbandonedBlocks {
   private static boolean isAway(ServerId server, Abandoned one, Throwable thrown) {
     LOG.debug("server {} has not deleted block {}: {}", server, one.block(), thrown.getMessage());
     return Waiting.failure(thrown) instanceof FsException known
-        && (known.errno() == Errno.EHOSTDOWN
-            || known.errno() == Errno.ETIMEDOUT
-            || known.errno() == Errno.EAGAIN);
+        && Retry.isWorthwhile(known.errno());
   }
 
   private synchronized void retryLater(ServerId server, Abandoned abandoned) {

@@ -72,12 +72,20 @@ public final class CachedBlocks implements AutoCloseable {
 
   /** Fills the destination from a block. Errors as {@link BlockClient#read}. */
   public void read(BlockInfo block, int offset, ByteBuffer destination, boolean sequential) {
-    read(List.of(new Target(block, offset, destination, block.logicalLength())), sequential);
+    read(
+        List.of(new Target(block, offset, destination, block.logicalLength())),
+        sequential,
+        Duration.ZERO);
   }
 
-  /** Fills all targets; the small ones that are missing are fetched together. */
-  void read(List<Target> targets, boolean sequential) {
-    Duration spent = targets.size() > 1 ? readTogether(targets, sequential) : Duration.ZERO;
+  /**
+   * Fills all targets; the small ones that are missing are fetched together.
+   *
+   * @param before how much of the deadline earlier attempts have used up
+   */
+  void read(List<Target> targets, boolean sequential, Duration before) {
+    Duration spent =
+        targets.size() > 1 ? before.plus(readTogether(targets, sequential, before)) : before;
     for (Target target : targets) {
       read(target, sequential, spent);
     }
@@ -102,7 +110,7 @@ public final class CachedBlocks implements AutoCloseable {
   /**
    * Fills each target wholly or not at all. Stops at a failure, and returns the time lost on it.
    */
-  private Duration readTogether(List<Target> targets, boolean sequential) {
+  private Duration readTogether(List<Target> targets, boolean sequential, Duration spent) {
     List<Target> missing = targets.stream().filter(this::isSmallMiss).toList();
     if (missing.size() < 2) {
       return Duration.ZERO;
@@ -114,7 +122,7 @@ public final class CachedBlocks implements AutoCloseable {
         SpanPlanner.plan(missing.stream().map(Target::slice).toList())) {
       long began = System.nanoTime();
       SpanAhead span = new SpanAhead(ranges);
-      boolean isComplete = fetch(span);
+      boolean isComplete = fetch(span, patienceSince(began - spent.toNanos()));
       for (SpanAhead.Part part : span.parts()) {
         for (Target target : byBlock.getOrDefault(part.slice().block().block(), List.of())) {
           if (part.has(target.offset) && target.slice().end() <= part.slice().end()) {
@@ -222,7 +230,7 @@ public final class CachedBlocks implements AutoCloseable {
       }
     } finally { // readers wait for the span
       long began = System.nanoTime();
-      if (fetch(span)) {
+      if (fetch(span, patience.get())) {
         ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
       } else if (span.isEmpty()) {
         ahead.remove(span);
@@ -233,16 +241,14 @@ public final class CachedBlocks implements AutoCloseable {
   /**
    * Returns whether all parts arrived. A reader that needs another one retries and gets the error.
    */
-  private boolean fetch(SpanAhead span) {
+  private boolean fetch(SpanAhead span, Duration limit) {
     List<@Nullable BlockRange> fetched = new ArrayList<>();
     BlockSlice first = span.parts().getFirst().slice();
     try {
       if (span.parts().size() == 1) {
-        fetched.add(client.read(first.block(), first.offset(), first.length(), patience.get()));
+        fetched.add(client.read(first.block(), first.offset(), first.length(), limit));
       } else {
-        fetched =
-            client.tryRead(
-                span.parts().stream().map(SpanAhead.Part::slice).toList(), patience.get());
+        fetched = client.tryRead(span.parts().stream().map(SpanAhead.Part::slice).toList(), limit);
       }
       return !fetched.contains(null);
     } catch (FsException e) {

@@ -73,11 +73,15 @@ final class FileReader {
             isPartial ? PIECES_BYTES : Long.MAX_VALUE);
         continue;
       }
-      if (window != null && sequential && !plan.gaps().isEmpty()) {
+      // After an outage a prefetch would only be waited for, with a deadline of its own.
+      if (window != null && sequential && end == null && !plan.gaps().isEmpty()) {
         window.advance(parts, offset, offset + plan.length());
       }
+      Duration patience = parts.metadata().patience();
+      Deadline own = Deadline.in(parts.clock(), patience);
       try {
-        fill(plan, offset, destination, sequential);
+        Duration spent = end == null ? Duration.ZERO : patience.minus(end.leftAtMost(patience));
+        fill(plan, offset, destination, sequential, spent);
         destination.position(position + plan.length());
         return plan.length();
       } catch (FsException e) {
@@ -86,7 +90,7 @@ final class FileReader {
         if (e.errno() == Errno.EAGAIN && (end == null || !end.passed())) {
           // Rewritten or repaired, and the map is old; or the servers that are away have it.
           if (end == null) {
-            end = Deadline.in(parts.clock(), parts.metadata().patience());
+            end = own;
           } else {
             Waiting.pause(AWAY_PAUSE);
             round = 0;
@@ -175,7 +179,8 @@ final class FileReader {
     parts.attributes().learned(map.attributes(), asked);
   }
 
-  private void fill(ReadPlan plan, long offset, ByteBuffer destination, boolean sequential) {
+  private void fill(
+      ReadPlan plan, long offset, ByteBuffer destination, boolean sequential, Duration spent) {
     List<CachedBlocks.Target> targets = new ArrayList<>();
     for (int i = 0; i < plan.gaps().size(); i++) {
       Ranges.Range gap = plan.gaps().get(i);
@@ -183,7 +188,7 @@ final class FileReader {
       targets.addAll(
           layOut(gap, plan.placed().get(i), destination.slice(begin, (int) gap.bytes())));
     }
-    parts.cached().read(targets, sequential);
+    parts.cached().read(targets, sequential, spent);
   }
 
   /** Fills in holes and inline data, and returns what has to come from blocks. */

@@ -45,6 +45,12 @@ public final class FakeBlocks {
   /** Whether questions for places fail before the call returns, as a full connection makes them. */
   public volatile boolean refusesLocates;
 
+  /** Whether single reads time out, as on a network that drops packets. */
+  public volatile boolean hangsReads;
+
+  /** The sum of the timeouts of such reads. */
+  public final AtomicLong hungMillis = new AtomicLong();
+
   /** Questions for places that arrived. */
   public final AtomicInteger locates = new AtomicInteger();
 

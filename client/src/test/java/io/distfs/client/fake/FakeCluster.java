@@ -405,6 +405,14 @@ public class FakeCluster implements ServerCalls {
 
   @Override
   public CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline) {
+    if (blocks.hangsReads) {
+      blocks.hungMillis.addAndGet(deadline.toMillis());
+      return CompletableFuture.supplyAsync(
+          () -> {
+            throw new FsException(Errno.ETIMEDOUT, "no response from " + to);
+          },
+          CompletableFuture.delayedExecutor(deadline.toNanos(), TimeUnit.NANOSECONDS, worker));
+    }
     return call(to, read, () -> blocks.read(at(to), read));
   }
 

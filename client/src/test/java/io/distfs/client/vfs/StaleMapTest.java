@@ -52,6 +52,13 @@ final class StaleMapTest {
     assertThat(client.read(file, 0, CONTENT.length)).isEqualTo(CONTENT);
   }
 
+  @Test
+  void retryWithAFreshMapStaysWithinTheDeadline() {
+    cluster.blocks.hangsReads = true;
+    TestClient.assertErrno(Errno.EIO, () -> client.read(file, 300_000, 4096));
+    assertThat(cluster.blocks.hungMillis.get()).isLessThan(3000);
+  }
+
   /** A page fault keeps waiting only if it sees that cause. */
   @Test
   void errorWithoutAnyReplicaNamesTheOutage() {
