@@ -51,7 +51,7 @@ final class BatchCommitter {
   }
 
   private boolean isSmall(FlushBatch batch) {
-    return batch.bytes() <= parts.settings().inlineBytesMax()
+    return batch.bytes() <= parts.inlineBytesMax()
         && batch.ranges().size() <= Mutation.SEGMENTS_MAX
         && inlineRoom.isThere();
   }

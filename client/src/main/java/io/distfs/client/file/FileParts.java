@@ -30,6 +30,11 @@ public record FileParts(
     WriteBehind behind,
     Settings settings) {
 
+  /** The largest flush that travels inside the metadata now. */
+  int inlineBytesMax() {
+    return behind.leases().isInlineFull() ? 0 : settings.inlineBytesMax();
+  }
+
   /** For whom a block is written now. */
   BlockPiece.Hint hint(InodeId inode, long offset) {
     Timestamp now = clock.now();

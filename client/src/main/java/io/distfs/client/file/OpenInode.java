@@ -308,7 +308,7 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** Whether all of its content fits into one change. */
   boolean isSmall() {
-    return content.size() <= parts.settings().inlineBytesMax();
+    return content.size() <= parts.inlineBytesMax();
   }
 
   /** Whether something was written or reserved that has no place among the changes yet. */
@@ -374,9 +374,7 @@ final class OpenInode implements WriteBehind.Gathering {
         next != null && !all.isDone();
         next = content.firstBatch()) {
       CallTrace.expect(
-          next.bytes() > parts.settings().inlineBytesMax()
-              ? WaitReason.BLOCK_WRITE
-              : WaitReason.COMMIT);
+          next.bytes() > parts.inlineBytesMax() ? WaitReason.BLOCK_WRITE : WaitReason.COMMIT);
       if (outlastsOutages() || next.isPatient()) {
         parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
       } else {

@@ -110,7 +110,7 @@ final class RangeCopy {
     long length = Math.min(source.length, source.file.content().size() - source.offset);
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
     return length > 0
-        && target.content().size() + length <= parts.settings().inlineBytesMax()
+        && target.content().size() + length <= parts.inlineBytesMax()
         && reader.seek(source.file, source.offset, false, deadline) >= source.offset + length;
   }
 

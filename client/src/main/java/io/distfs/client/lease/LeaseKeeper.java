@@ -251,7 +251,7 @@ public final class LeaseKeeper {
       MetaSession session, LeasedKeepAlive.Reply reply, long sentNanos, long sentBootNanos) {
     session.noteLeases();
     setClock(reply.time(), sentNanos);
-    writes.room(reply.hasRoom());
+    writes.room(reply.hasRoom() || reply.isInlineFull(), reply.isInlineFull());
     long until = sentBootNanos + reply.believedMillis() * NANOS_PER_MILLI;
     if (held.heard(session.id(), reply.generation(), sentNanos, until)
         && cleaning.compareAndSet(false, true)) {

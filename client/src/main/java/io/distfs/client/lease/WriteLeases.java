@@ -76,6 +76,7 @@ public final class WriteLeases {
   private long burstUntilNanos;
 
   private volatile boolean room;
+  private volatile boolean inlineFull;
 
   private enum State {
     HELD,
@@ -149,7 +150,13 @@ public final class WriteLeases {
     return room;
   }
 
-  void room(boolean isThere) {
+  /** Whether that room is only for blocks: dirty inline data would be accepted beyond its cap. */
+  public boolean isInlineFull() {
+    return inlineFull;
+  }
+
+  void room(boolean isThere, boolean isInlineFull) {
+    inlineFull = isInlineFull;
     room = isThere;
   }
 

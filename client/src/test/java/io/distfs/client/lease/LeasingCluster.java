@@ -60,6 +60,9 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** Whether there is room for changes that go ahead. */
   public volatile boolean hasRoom = true;
 
+  /** Whether inline data is at its cap, with free space for blocks. */
+  public volatile boolean isInlineFull;
+
   /** What the leader says its clock shows, if anything. */
   public volatile @Nullable Timestamp time;
 
@@ -124,9 +127,10 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
                             alive,
                             generation(),
                             BELIEVED_MILLIS,
-                            hasRoom,
+                            hasRoom && !isInlineFull,
                             time,
-                            offersContentLeases)));
+                            offersContentLeases,
+                            isInlineFull)));
   }
 
   @Override

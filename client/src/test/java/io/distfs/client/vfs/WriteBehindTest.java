@@ -272,6 +272,29 @@ class WriteBehindTest {
   }
 
   @Test
+  void atTheInlineCapSmallFilesAreWrittenBehindAsBlocks() {
+    cluster.isInlineFull = true;
+    AtomicInteger number = new AtomicInteger();
+    await()
+        .until(
+            () -> {
+              InodeId probe = put("probe" + number.incrementAndGet(), SMALL);
+              commit();
+              return cluster.attributes(probe).content().inlineBytes() == 0;
+            });
+    holdUp(Command.class);
+
+    InodeId first = put("a", SMALL);
+    InodeId second = put("b", SMALL);
+    commit();
+
+    for (InodeId inode : List.of(first, second)) {
+      assertThat(cluster.attributes(inode).size()).isEqualTo(SMALL.length);
+      assertThat(cluster.attributes(inode).content().inlineBytes()).isZero();
+    }
+  }
+
+  @Test
   void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
     IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
     cluster.lapses = 1;

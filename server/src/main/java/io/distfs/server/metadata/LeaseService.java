@@ -55,6 +55,8 @@ public final class LeaseService {
 
   private record Renewal(LeasedKeepAlive sign, boolean isReadOnly) {}
 
+  private record Room(boolean forBlocks, boolean forInline) {}
+
   /** A service over these parts, which stay the caller's. */
   public LeaseService(MetadataService.Parts parts, MetadataService metadata) {
     this.raft = parts.raft();
@@ -116,9 +118,9 @@ public final class LeaseService {
     LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
-    boolean hasRoom = facts.hasInlineRoom() && metadata.isAmple(metadata.space(snapshot), facts);
+    Room room = new Room(metadata.isAmple(metadata.space(snapshot), facts), facts.hasInlineRoom());
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
-      reply(renewal, alive, hasRoom, responder);
+      reply(renewal, alive, room, responder);
       return;
     }
     if (desk.delegations().announceRevoked(snapshot, sign.session())) {
@@ -131,14 +133,14 @@ public final class LeaseService {
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {
-                    reply(renewal, alive, hasRoom, responder);
+                    reply(renewal, alive, room, responder);
                   } else {
                     responder.fail(Errno.EAGAIN, "the session could not be recorded; try again");
                   }
                 });
   }
 
-  private void reply(Renewal renewal, KeepAlive.Reply alive, boolean hasRoom, Responder responder) {
+  private void reply(Renewal renewal, KeepAlive.Reply alive, Room room, Responder responder) {
     LeasedKeepAlive sign = renewal.sign();
     Generation now =
         desk.leases()
@@ -165,7 +167,14 @@ public final class LeaseService {
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
     responder.reply(
         LeaseCodec.encodeKept(
-            new LeasedKeepAlive.Reply(alive, now, believedMillis, hasRoom, clock.get(), true)),
+            new LeasedKeepAlive.Reply(
+                alive,
+                now,
+                believedMillis,
+                room.forBlocks() && room.forInline(),
+                clock.get(),
+                true,
+                room.forBlocks() && !room.forInline())),
         Payload.empty());
     desk.lookSoon(); // a change may have waited for just this
   }

@@ -29,6 +29,8 @@ public record LeasedKeepAlive(
    * @param hasRoom whether the servers have room for changes that they cannot refuse any more
    * @param time by the leader's clock, or null if it does not say
    * @param offersContentLeases whether it can send {@link AwaitRecall.Kind#DROP_ATTRIBUTES}
+   * @param isInlineFull only the cap on inline data denies {@code hasRoom}: a client that puts all
+   *     data into blocks may write behind
    */
   public record Reply(
       KeepAlive.Reply alive,
@@ -36,7 +38,19 @@ public record LeasedKeepAlive(
       int believedMillis,
       boolean hasRoom,
       @Nullable Timestamp time,
-      boolean offersContentLeases) {
+      boolean offersContentLeases,
+      boolean isInlineFull) {
+    /** Of a leader that does not tell the reason for a lack of room. */
+    public Reply(
+        KeepAlive.Reply alive,
+        Generation generation,
+        int believedMillis,
+        boolean hasRoom,
+        @Nullable Timestamp time,
+        boolean offersContentLeases) {
+      this(alive, generation, believedMillis, hasRoom, time, offersContentLeases, false);
+    }
+
     /** Of a leader without content leases. */
     public Reply(
         KeepAlive.Reply alive,

@@ -29,6 +29,9 @@ public final class LeaseCodec {
   /** Tag of an empty field that offers content leases in a reply, and accepts them in a request. */
   private static final int CONTENT_LEASES = 2;
 
+  /** Tag of an empty field in a reply: there is room for write-behind without inline data. */
+  private static final int INLINE_FULL = 3;
+
   private LeaseCodec() {}
 
   /** A session's sign of life as a message. */
@@ -74,6 +77,9 @@ public final class LeaseCodec {
           if (time != null) {
             fields.put(TIME, field -> TimestampCodec.write(field, time));
           }
+          if (value.isInlineFull()) {
+            fields.put(INLINE_FULL, _ -> {});
+          }
           fields.writeLast(writer);
         });
   }
@@ -95,7 +101,13 @@ public final class LeaseCodec {
     TaggedFields fields = TaggedFields.readLast(reader);
     Timestamp time = fields.get("time", TIME, TimestampCodec::read);
     return new LeasedKeepAlive.Reply(
-        alive, generation, believedMillis, hasRoom, time, fields.has(CONTENT_LEASES));
+        alive,
+        generation,
+        believedMillis,
+        hasRoom,
+        time,
+        fields.has(CONTENT_LEASES),
+        fields.has(INLINE_FULL));
   }
 
   private static TaggedFields contentLeaseFields(boolean isSet) {

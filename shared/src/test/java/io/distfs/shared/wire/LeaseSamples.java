@@ -116,6 +116,12 @@ final class LeaseSamples {
             LeaseCodec::encodeKept,
             LeaseCodec::decodeKept),
         new Sample<>(
+            "lease/keep-alive-reply-at-the-inline-cap",
+            new LeasedKeepAlive.Reply(
+                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, false, null, false, true),
+            LeaseCodec::encodeKept,
+            LeaseCodec::decodeKept),
+        new Sample<>(
             "lease/keep-alive-taking-content-leases",
             new LeasedKeepAlive(SESSION, GENERATION, 77, true),
             LeaseCodec::encodeKeepAlive,
