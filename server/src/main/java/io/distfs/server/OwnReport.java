@@ -25,6 +25,9 @@ record OwnReport(
   /** What the metadata takes is told in such steps: it changes with each compaction. */
   private static final long METADATA_STEP_BYTES = 1L << 20;
 
+  /** The most that the rows of an inode or a block count for, on average. They take a twentieth. */
+  private static final long ROW_BYTES_MAX = 4096;
+
   /** Small files lie in the metadata, and take of the same disk: what they take counts as used. */
   @Override
   public ServerReport get() {
@@ -35,7 +38,7 @@ record OwnReport(
     long reclaimed = reclaimer.doneUpTo();
     boolean opening = !blocks.isOpen();
     BlockUsage usage = opening ? new BlockUsage(0, 0, 0, 0) : blocks.usage();
-    long metadata = opening ? 0 : metadataBytes() / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
+    long metadata = opening ? 0 : metadataBytes(store) / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
     return new ServerReport(
             self,
             usage.totalBytes() + metadata,
@@ -48,7 +51,10 @@ record OwnReport(
         .withStore(forRepair);
   }
 
-  private long metadataBytes() {
-    return store.liveBytesWithoutInline() + new StateFacts(store).inlineBytes();
+  /** RocksDB counts removed rows until it compacts them, which an idle filesystem never does. */
+  static long metadataBytes(RocksDbMetaStore store) {
+    StateFacts facts = new StateFacts(store);
+    long rowsMax = (facts.inodes() + facts.blocks()) * ROW_BYTES_MAX;
+    return Math.min(store.liveBytesWithoutInline(), rowsMax) + facts.inlineBytes();
   }
 }
