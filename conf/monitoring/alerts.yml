@@ -90,6 +90,13 @@ groups:
         annotations:
           summary: "The disk of a server's data directory is filling up"
           description: "Run 'distfs health'; free space on that disk, or grow it; small files are stored there."
+      - alert: DistfsInlineDataFull
+        expr: max by (job) (distfs_health_check{code="INLINE_DATA_FULL"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Small files have filled their share of the metadata"
+          description: "Run 'distfs health'; remove small files or their snapshots; until then new ones go to blocks."
       - alert: DistfsMetadataDiskFull
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
         for: 1m

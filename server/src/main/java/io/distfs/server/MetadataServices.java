@@ -10,8 +10,11 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.namespace.Limits;
 import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.transport.MessageKind;
@@ -55,6 +58,19 @@ final class MetadataServices {
     commands = new SystemCommands(metadata);
     duties = new LeaderDuties(parts, metadata, core.id());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
+    core.maintenance().addActivities(() -> inlineActivities(core.state()));
+  }
+
+  private static List<Activity> inlineActivities(MetadataState state) {
+    try (MetaStore.Snapshot view = state.snapshot()) {
+      if (new StateFacts(view).hasInlineRoom()) {
+        return List.of();
+      }
+    }
+    String detail =
+        "small files have filled their %d GiB in the metadata; new ones are stored in blocks"
+            .formatted(Limits.INLINE_TOTAL_BYTES_MAX >> 30);
+    return List.of(new Activity(Health.INLINE_DATA_FULL, detail, 0, -1, false));
   }
 
   private static List<Activity> snapshotActivities(MetadataState state) {

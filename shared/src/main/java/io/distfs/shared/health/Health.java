@@ -26,6 +26,9 @@ public final class Health {
   /** The name of the activity by which repair reports {@link HealthCode#BLOCKS_IN_ONE_DOMAIN}. */
   public static final String BLOCKS_IN_ONE_DOMAIN = "domains";
 
+  /** The name of the activity by which the leader reports {@link HealthCode#INLINE_DATA_FULL}. */
+  public static final String INLINE_DATA_FULL = "inline data";
+
   private static final int SPACE_LOW_PERCENT = 15;
   private static final int SPACE_FULL_PERCENT = 2;
   private static final long SKEW_MILLIS_MAX = 2_000;
@@ -349,6 +352,8 @@ public final class Health {
           activity.detail());
     } else if (activity.detail().startsWith("failure domain ")) {
       add(HealthCode.DOMAIN_AT_RISK, activity.detail());
+    } else if (activity.name().equals(INLINE_DATA_FULL)) {
+      add(HealthCode.INLINE_DATA_FULL, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
       add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }

@@ -20,6 +20,8 @@ public enum HealthCode {
   METADATA_DISK_LOW(
       Severity.WARNING, "free space on that disk, or grow it; small files are stored there"),
   METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),
+  INLINE_DATA_FULL(
+      Severity.WARNING, "remove small files or their snapshots; until then new ones go to blocks"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

@@ -116,6 +116,8 @@ class HealthTest {
       case METADATA_DISK_LOW -> vitals = vitals.withMetadataDisk(new MetadataDisk(1, 9, true));
       case BLOCKS_IN_ONE_DOMAIN ->
           activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
+      case INLINE_DATA_FULL ->
+          activity = new Activity(Health.INLINE_DATA_FULL, "full", 0, -1, false);
       case DISK_ERRORS -> vitals = new Vitals(5_000, 1, false, false);
       case DISK_MISSING ->
           vitals =
