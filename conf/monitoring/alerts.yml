@@ -83,6 +83,13 @@ groups:
         annotations:
           summary: "Less than 2 % of the filesystem is free"
           description: "Run 'distfs health'; remove files, or add capacity."
+      - alert: DistfsMetadataDamaged
+        expr: max by (job) (distfs_health_check{code="METADATA_DAMAGED"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A server's metadata is damaged"
+          description: "Run 'distfs health'; it rebuilds from another server; if this lasts, see its log and docs/operations/recovery.md."
       - alert: DistfsMetadataDiskLow
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_LOW"}) == 1
         for: 5m

@@ -3,6 +3,7 @@ package io.distfs.server;
 import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
 import io.distfs.server.disk.DiskArray;
@@ -69,7 +70,7 @@ final class MonitoringServices {
             () ->
                 Stream.concat(Stream.of(core.raft().logWrites()), blocks.disks().fsyncs().stream())
                     .toList(),
-            blocks.disks()::errors,
+            () -> blocks.disks().errors() + core.damage().errors(),
             isScrubOverdue);
     health =
         new HealthMonitor(
@@ -149,7 +150,9 @@ final class MonitoringServices {
   }
 
   private MetadataDisk metadataDisk() {
-    return dataDisk.status(blocks.disks().sharesMetadataDisk());
+    MetadataDisk disk = dataDisk.status(blocks.disks().sharesMetadataDisk());
+    MetadataDamage damage = core.damage().damage();
+    return damage == null ? disk : disk.withDamage(damage.finding());
   }
 
   private void serveVitals(Request request, Responder responder) {

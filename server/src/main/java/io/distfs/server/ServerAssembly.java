@@ -20,6 +20,7 @@ import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftSettings;
+import io.distfs.server.rebuild.DamageWatch;
 import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
@@ -85,6 +86,7 @@ public final class ServerAssembly implements AutoCloseable {
   private final ServerSettings settings;
   private final int levelHighest;
   private final ServerParts parts;
+  private final DamageWatch damage;
   private final Consumer<Throwable> onFailure;
   private final Closing closing = new Closing();
 
@@ -112,7 +114,12 @@ public final class ServerAssembly implements AutoCloseable {
       MetadataState state) {}
 
   private ServerAssembly(
-      ServerSettings settings, int levelHighest, ServerParts parts, Consumer<Throwable> onFailure) {
+      ServerSettings settings,
+      int levelHighest,
+      ServerParts parts,
+      DamageWatch damage,
+      Consumer<Throwable> onFailure) {
+    this.damage = damage;
     this.settings = settings;
     this.parts = parts;
     this.levelHighest = levelHighest;
@@ -150,7 +157,16 @@ public final class ServerAssembly implements AutoCloseable {
   /** As {@link #start(ServerSettings, Consumer)} with parts of the caller's. */
   public static ServerAssembly start(
       ServerSettings settings, ServerParts parts, Consumer<Throwable> onFailure) {
-    return new ServerAssembly(settings, Level.HIGHEST, parts, onFailure);
+    return start(settings, parts, new DamageWatch(0), onFailure);
+  }
+
+  /** For a caller that acts on damage to the metadata. */
+  static ServerAssembly start(
+      ServerSettings settings,
+      ServerParts parts,
+      DamageWatch damage,
+      Consumer<Throwable> onFailure) {
+    return new ServerAssembly(settings, Level.HIGHEST, parts, damage, onFailure);
   }
 
   /**
@@ -160,7 +176,8 @@ public final class ServerAssembly implements AutoCloseable {
    */
   static ServerAssembly start(
       ServerSettings settings, int levelHighest, Consumer<Throwable> onFailure) {
-    return new ServerAssembly(settings, levelHighest, ServerParts.USUAL, onFailure);
+    return new ServerAssembly(
+        settings, levelHighest, ServerParts.USUAL, new DamageWatch(0), onFailure);
   }
 
   /** Has a server without a memory ask the others who it is, and begin when it knows. */
@@ -203,6 +220,8 @@ public final class ServerAssembly implements AutoCloseable {
             state,
             keys);
     state.locateBy(peers::address);
+    damage.setPeers(peers.others());
+    store.onDamage(damage::found);
     JRaftEngine.prepare(folder.layout().raft(), state);
     RollbackGuard guard =
         new RollbackGuard(folder.layout(), self.uuid(), settings.live().get().disks());
@@ -252,6 +271,7 @@ public final class ServerAssembly implements AutoCloseable {
             parts,
             folder,
             disk,
+            damage,
             state,
             raft,
             peers,
@@ -286,7 +306,9 @@ public final class ServerAssembly implements AutoCloseable {
     DiskServices disks = new DiskServices(core, blocks);
     RepairServices repairs = new RepairServices(core, blocks, blockServices, commands);
 
-    UpkeepServices upkeep = new UpkeepServices(core, blocks, metadata, blockServices);
+    RebuildServices rebuilds = new RebuildServices(core, store, commands);
+    UpkeepServices upkeep =
+        new UpkeepServices(core, blocks, metadata, blockServices, rebuilds.scrub());
     Exchange exchange =
         new ServerExchange(
             state,
@@ -340,6 +362,7 @@ public final class ServerAssembly implements AutoCloseable {
     NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
     upkeep.schedule(closing, chores);
+    rebuilds.schedule(closing, chores);
     repairs.schedule(closing);
     disks.schedule(closing);
     new TrashServices(core, commands).schedule(closing);
@@ -363,6 +386,7 @@ public final class ServerAssembly implements AutoCloseable {
     handlers.putAll(monitoring.handlers());
     handlers.putAll(blockServices.handlers());
     handlers.putAll(upkeep.handlers());
+    handlers.putAll(rebuilds.handlers());
     handlers.putAll(repairs.handlers(members.relay()));
     handlers.put(MessageKind.DISK_ADMIN, disks::serveRelayed);
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
@@ -498,10 +522,23 @@ public final class ServerAssembly implements AutoCloseable {
     if (contact != null) {
       contact.close();
     }
+    handOver();
+    closing.close();
+  }
+
+  /** With a damaged log it runs on, but starts again only once the others have a quorum. */
+  boolean canRestartWith(Set<ServerId> others) {
+    Wired now = wired;
+    return now == null
+        || now.raft().group().hasQuorum(others)
+        || now.raft().verifyLog(() -> false) == null;
+  }
+
+  /** Lets another server lead, if this one does; waits some seconds at most. */
+  void handOver() {
     Wired now = wired;
     if (now != null) {
       now.raft().handOver(HAND_OVER_MAX);
     }
-    closing.close();
   }
 }

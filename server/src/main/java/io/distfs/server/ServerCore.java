@@ -6,6 +6,7 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.JRaftEngine;
+import io.distfs.server.rebuild.DamageWatch;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
@@ -21,6 +22,7 @@ record ServerCore(
     ServerParts parts,
     DataFolder folder,
     DiskWatch dataDisk,
+    DamageWatch damage,
     MetadataState state,
     JRaftEngine raft,
     Whereabouts peers,

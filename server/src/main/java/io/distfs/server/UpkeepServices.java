@@ -13,6 +13,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StoredUsage;
+import io.distfs.server.rebuild.MetadataScrub;
 import io.distfs.server.schedule.SnapshotScheduler;
 import io.distfs.server.scrub.ClusterScrub;
 import io.distfs.server.scrub.ListedReplicas;
@@ -68,7 +69,11 @@ final class UpkeepServices {
   private volatile boolean stopped;
 
   UpkeepServices(
-      ServerCore core, DiskArray blocks, MetadataServices metadata, BlockServices services) {
+      ServerCore core,
+      DiskArray blocks,
+      MetadataServices metadata,
+      BlockServices services,
+      MetadataScrub metadataScrub) {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
@@ -91,6 +96,7 @@ final class UpkeepServices {
                 blocks,
                 ListedReplicas.of(state, core.id()),
                 services.replicas()::assemble,
+                metadataScrub::run,
                 () -> core.live().scrubPeriod(),
                 () -> services.idleNanos() < BUSY.toNanos(),
                 System::currentTimeMillis,

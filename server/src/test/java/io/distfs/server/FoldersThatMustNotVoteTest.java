@@ -129,7 +129,7 @@ class FoldersThatMustNotVoteTest {
 
   /** As when a disk's image is restored: it has forgotten what it helped to keep. */
   @Test
-  void olderCopyOfAFolderEndsForGood() throws Exception {
+  void olderCopyOfAFolderDoesNotVoteUntilItIsRebuilt() throws Exception {
     stopThird();
     Path data = folder.resolve("disk3");
     Path copy = folder.resolve("copy");
@@ -161,7 +161,7 @@ class FoldersThatMustNotVoteTest {
     }
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         if (!file.endsWith("admin")) {

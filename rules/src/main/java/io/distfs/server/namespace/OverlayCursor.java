@@ -17,7 +17,12 @@ final class OverlayCursor implements MetaReader.Cursor {
   OverlayCursor(MetaReader.Cursor below, List<Map.Entry<byte[], MetaTransaction.Slot>> above) {
     this.below = below;
     this.above = above;
-    stepBelow();
+    try {
+      stepBelow();
+    } catch (RuntimeException e) {
+      below.close(); // as in SegmentScan
+      throw e;
+    }
   }
 
   @Override

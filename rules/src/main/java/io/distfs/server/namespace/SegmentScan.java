@@ -48,8 +48,13 @@ final class SegmentScan implements AutoCloseable {
     this.extents = tables.contains(Table.EXTENT) ? reader.scan(Table.EXTENT, first, end) : null;
     this.inlines = tables.contains(Table.INLINE) ? reader.scan(Table.INLINE, first, end) : null;
     this.to = to;
-    stepExtents();
-    stepInlines();
+    try {
+      stepExtents();
+      stepInlines();
+    } catch (RuntimeException e) {
+      close(); // a cursor that stays open keeps a damaged store from closing
+      throw e;
+    }
   }
 
   /** The next segment, or null at the end. */

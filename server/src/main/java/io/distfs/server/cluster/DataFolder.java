@@ -1,6 +1,7 @@
 package io.distfs.server.cluster;
 
 import io.distfs.server.block.medium.FileRecord;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * cluster began with. Held until closed. Immutable.
  */
 public final class DataFolder implements AutoCloseable {
+  /** Marks the one reason in {@code ended} that is not final. Released versions wrote it too. */
+  private static final String OUTDATED = "the data directory is an older copy";
+
   private final FolderLayout layout;
   private final ServerInfo self;
   private final ClusterMap map;
@@ -57,7 +61,9 @@ public final class DataFolder implements AutoCloseable {
     /** To go on with what is left, also where a part of its memory is lost. */
     RECOVER,
     /** To be a server of another cluster, also where it must not be one of this. */
-    JOIN
+    JOIN,
+    /** To replace its metadata with a peer's, also where it is outdated. */
+    REBUILD
   }
 
   /** As {@link #open(Path)}, and not as strict for some purposes. */
@@ -76,7 +82,7 @@ public final class DataFolder implements AutoCloseable {
     try {
       NextFolder.takeOver(layout);
       if (purpose != Purpose.JOIN) {
-        requireNotEnded(layout);
+        requireNotEnded(layout, purpose);
       }
       ClusterFile born = JsonFile.read(layout.cluster(), ClusterFile.class);
       ClusterMap map = born.toMap();
@@ -97,7 +103,7 @@ public final class DataFolder implements AutoCloseable {
   }
 
   private static void requireOwner(Path root, Purpose purpose) {
-    if (purpose != Purpose.RUN) {
+    if (purpose == Purpose.RECOVER || purpose == Purpose.JOIN) {
       try {
         FolderAccess.requireOwner(root);
       } catch (IOException e) {
@@ -106,9 +112,34 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  private static void requireNotEnded(FolderLayout layout) throws IOException {
+  private static void requireNotEnded(FolderLayout layout, Purpose purpose) throws IOException {
     if (Files.exists(layout.ended())) {
-      throw new FsException(Errno.ESTALE, Files.readString(layout.ended()).strip());
+      String reason = Files.readString(layout.ended()).strip();
+      if (!reason.contains(OUTDATED)) {
+        throw new FsException(Errno.ESTALE, reason);
+      }
+      if (purpose != Purpose.REBUILD) {
+        throw MetadataDamage.outdated(reason).asError(Errno.ESTALE);
+      }
+    }
+  }
+
+  /**
+   * As {@link #end}, but only until {@link #rebuilt}.
+   *
+   * @param evidence how it is known that the metadata was rolled back
+   * @return the error with which the server stops
+   */
+  public FsException endAsOutdated(String evidence) {
+    String reason = evidence + ": " + OUTDATED;
+    end(reason);
+    return MetadataDamage.outdated(reason).asError(Errno.ESTALE);
+  }
+
+  /** Notes that the metadata is current again. */
+  public void rebuilt() throws IOException {
+    if (Files.deleteIfExists(layout.ended())) {
+      DurableFile.force(layout.root());
     }
   }
 
@@ -154,9 +185,14 @@ public final class DataFolder implements AutoCloseable {
 
   /** Which server of which cluster a formatted folder is, whoever uses it. */
   public static Identity identity(Path root) {
-    FolderLayout layout = new FolderLayout(root);
-    ClusterMap map = JsonFile.read(layout.cluster(), ClusterFile.class).toMap();
-    return Identity.server(map.cluster(), IdentityFile.self(layout.identity(), map).id());
+    ClusterMap map = firstMap(root);
+    return Identity.server(
+        map.cluster(), IdentityFile.self(new FolderLayout(root).identity(), map).id());
+  }
+
+  /** As {@link #map}, whoever uses the folder. */
+  public static ClusterMap firstMap(Path root) {
+    return JsonFile.read(new FolderLayout(root).cluster(), ClusterFile.class).toMap();
   }
 
   /** Gives its owner what root has made in it. */
@@ -283,7 +319,8 @@ public final class DataFolder implements AutoCloseable {
     return new DataFolder(layout, next, map, level, lock);
   }
 
-  private static void note(Path file, String sentence) {
+  /** Several connections may find the same reason at once, and would share the temporary file. */
+  private static synchronized void note(Path file, String sentence) {
     try {
       DurableFile.replace(file, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -100,9 +101,9 @@ final class ServerCommand implements Callable<Integer> {
       FirstStart.prepare(server, note);
     }
     // Before the server, so that bad settings fail at once and probes work during a long start.
-    AtomicReference<Map<String, Route>> routes =
-        new AtomicReference<>(Endpoints.of(new Metrics(), () -> "starting"));
-    try (WebServer started = WebServer.start(ServerKeys.http(settings), routes::get)) {
+    Map<String, Route> starting = Endpoints.of(new Metrics(), () -> "starting");
+    AtomicReference<Supplier<Map<String, Route>>> routes = new AtomicReference<>(() -> starting);
+    try (WebServer started = WebServer.start(ServerKeys.http(settings), () -> routes.get().get())) {
       web.set(started);
       return new ServerRun(server).untilStopped(routes::set);
     }

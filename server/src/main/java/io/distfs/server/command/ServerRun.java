@@ -1,7 +1,9 @@
 package io.distfs.server.command;
 
 import io.distfs.server.ServerAssembly;
+import io.distfs.server.ServerParts;
 import io.distfs.server.ServerSettings;
+import io.distfs.server.SupervisedServer;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,25 +37,33 @@ final class ServerRun {
   }
 
   /** Runs; comes back only when the server has failed, with an exit code. */
-  int untilStopped(Consumer<Map<String, Route>> onStarted) {
-    ServerAssembly server = ServerAssembly.start(settings, failure::complete);
-    onStarted.accept(server.routes());
+  int untilStopped(Consumer<Supplier<Map<String, Route>>> onStarted) {
+    SupervisedServer server =
+        SupervisedServer.start(settings, ServerParts.USUAL, failure::complete);
+    onStarted.accept(server::routes);
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("distfs-stop").unstarted(() -> stop(server)));
-    LOG.info(
-        "server {} answers on {}, data in {}",
-        server.self().id(),
-        settings.address(),
-        settings.data());
-    CompletableFuture<Void> blocks = server.blocksOpened();
+    ServerAssembly started = server.running();
+    if (started != null) {
+      LOG.info(
+          "server {} answers on {}, data in {}",
+          started.self().id(),
+          settings.address(),
+          settings.data());
+    }
     var _ = // what is started after this one wants its files
-        blocks.thenRun(
-            () ->
-                manager.ready(
-                    "server " + server.self().id() + " answers on " + settings.address()));
+        server
+            .ready()
+            .thenAccept(
+                ready ->
+                    manager.ready(
+                        "server " + ready.self().id() + " answers on " + settings.address()));
     Throwable cause = failure.join();
     ending.set(true);
-    if (blocks.isCompletedExceptionally() && cause instanceof FsException unusable) {
+    ServerAssembly last = server.running();
+    if (last != null
+        && last.blocksOpened().isCompletedExceptionally()
+        && cause instanceof FsException unusable) {
       server.close(); // so that another one leads
       throw unusable; // as whatever else keeps a server from starting
     }
@@ -70,7 +81,7 @@ final class ServerRun {
   }
 
   /** A signal: ends in order, and with success, which is what whoever sent it asked for. */
-  private void stop(ServerAssembly server) {
+  private void stop(SupervisedServer server) {
     if (ending.get()) {
       return;
     }
@@ -79,7 +90,10 @@ final class ServerRun {
     Thread limit =
         Thread.ofPlatform().daemon().name("distfs-stop-limit").start(ServerRun::haltWhenTooSlow);
     try (server) {
-      server.awaitLastChanges();
+      ServerAssembly running = server.running();
+      if (running != null) {
+        running.awaitLastChanges();
+      }
     } catch (FsException e) {
       LOG.warn("cannot confirm that mounts have flushed: {}", e.getMessage());
     }

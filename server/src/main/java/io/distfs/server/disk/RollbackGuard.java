@@ -1,6 +1,7 @@
 package io.distfs.server.disk;
 
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.raft.StoppedMember;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -110,8 +111,8 @@ public final class RollbackGuard {
         Errno.EPROTO,
         evidence
             + ". No block was changed. Put the newest data directory back, or give up the newer"
-            + " changes with 'distfs-server recover --as-new-cluster'. If other servers have a"
-            + " quorum, replace this one instead: see docs/operations/backup.md");
+            + " changes with 'distfs-server recover --as-new-cluster': see docs/operations/backup.md",
+        MetadataDamage.outdated(evidence));
   }
 
   /** The first block ID that no metadata known to the disks has granted; 0 without marks. */

@@ -2,7 +2,6 @@ package io.distfs.server.membership;
 
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Introduction;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows a data folder that is an older copy, such as a restored image of its disk, by a log that
  * ends before what the state remembers of it. Such a server has forgotten how it voted and what it
- * helped to keep: it ends for good, and nobody talks to it. Thread-safe.
+ * helped to keep: it stops until its metadata is rebuilt, and nobody talks to it. Thread-safe.
  */
 public final class OldCopies implements NettyRpcClient.Company {
   private static final long NOT_READ = -1;
@@ -71,12 +70,11 @@ public final class OldCopies implements NettyRpcClient.Company {
   }
 
   private String end(long known) {
-    String reason =
-        ("the log in %s ends at entry %d but had reached %d: the data directory is an"
-                + " older copy, and is retired; replace this server with 'distfs-server join'")
-            .formatted(folder.layout().root().toAbsolutePath(), logEnd(), known);
-    folder.end(reason); // first: the process may end as soon as the failure is told
-    onFailure.accept(new FsException(Errno.ESTALE, reason));
-    return reason;
+    FsException outdated = // first: the process may end as soon as the failure is told
+        folder.endAsOutdated(
+            "the log in %s ends at entry %d but had reached %d"
+                .formatted(folder.layout().root().toAbsolutePath(), logEnd(), known));
+    onFailure.accept(outdated);
+    return outdated.detail();
   }
 }

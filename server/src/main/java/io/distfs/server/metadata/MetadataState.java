@@ -15,6 +15,7 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.server.namespace.Written;
 import io.distfs.server.raft.ReplicatedState;
+import io.distfs.server.store.Checkpoints;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -327,6 +329,11 @@ public final class MetadataState implements ReplicatedState {
     requireCluster(before);
     applied.forEach(AppliedCommands::stateReplaced);
     LOG.info("loaded a snapshot of the state at log index {}", position.index());
+  }
+
+  @Override
+  public void verifySnapshot(Path folder, BooleanSupplier isCancelled) {
+    Checkpoints.verify(folder, isCancelled);
   }
 
   @Override

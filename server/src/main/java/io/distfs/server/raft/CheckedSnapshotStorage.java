@@ -4,81 +4,124 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.util.Endpoint;
+import io.distfs.shared.error.Reasons;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's folder of snapshots, which takes one from another server only if each of its files is as
- * the snapshot lists it. Else the copy is thrown away, and the leader sends it again. Thread-safe.
+ * JRaft's directory of snapshots, which receives the leader's by a {@link SnapshotDownload}.
+ * Thread-safe.
+ *
+ * <p>JRaft's own copier starts from zero after an interruption, verifies nothing, and stops this
+ * server when the leader cannot read a file.
  */
 final class CheckedSnapshotStorage extends LocalSnapshotStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckedSnapshotStorage.class);
 
-  /** JRaft's usual place for a snapshot that is not whole yet. */
+  /** JRaft's usual place for a snapshot that is not whole yet, and its name for that place. */
   private static final String DRAFT_BESIDE = "";
 
-  private final RaftOptions options;
+  private static final String DRAFT = "temp";
 
-  /** What is wrong with the copy under way; one is made at a time. */
-  private volatile @Nullable String damage;
+  /** The leader would otherwise offer a snapshot that keeps failing ten times a second. */
+  private static final long RETRY_MILLIS = 1000;
 
-  CheckedSnapshotStorage(Path folder, RaftOptions options) {
+  private final SnapshotDownload download;
+
+  CheckedSnapshotStorage(Path folder, RaftOptions options, ReplicatedState state) {
     super(folder.toString(), DRAFT_BESIDE, options);
-    this.options = options;
+    download = new SnapshotDownload(folder.resolve(DRAFT), state::verifySnapshot);
   }
 
-  /** {@inheritDoc} For a snapshot of this server's own: it is being listed, so not checked. */
+  /**
+   * {@inheritDoc} JRaft runs one copy at a time.
+   *
+   * @param uri {@code remote://server-3:1/READER}
+   */
   @Override
-  public SnapshotWriter create() {
-    return super.create(true);
-  }
-
-  /** {@inheritDoc} For a copy of another server's. */
-  @Override
-  public @Nullable SnapshotWriter create(boolean fromEmpty) {
-    damage = null;
-    SnapshotWriter plain = super.create(fromEmpty);
-    if (plain == null) {
-      return null;
-    }
-    CheckedSnapshotWriter writer =
-        new CheckedSnapshotWriter(Path.of(plain.getPath()), this, options);
-    return writer.init(null) ? writer : null;
-  }
-
-  @Override
-  public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
-    Copier copier = new Copier();
-    copier.setStorage(this);
-    if (!copier.init(uri, copierOptions)) {
-      LOG.error("cannot begin to copy the snapshot {}", uri);
-      return null;
-    }
+  public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
+    Copier copier = new Copier(URI.create(uri), (EngineOptions) copierOptions.getNodeOptions());
     copier.start();
     return copier;
   }
 
-  /** The copy's writer has found a file that is not as the snapshot lists it. */
-  void damaged(String what) {
-    LOG.warn("{}: the snapshot is copied again", what);
-    damage = what;
-  }
+  private final class Copier extends SnapshotCopier {
+    private final URI uri;
+    private final EngineOptions engine;
+    private final Thread thread =
+        Thread.ofPlatform().daemon().name("distfs-snapshot-download").unstarted(this::run);
+    private final CountDownLatch cancelled = new CountDownLatch(1);
+    private volatile @Nullable SnapshotReader reader;
 
-  /** JRaft's, but that a damaged file is no failure of this server's disk, which would stop it. */
-  private final class Copier extends LocalSnapshotCopier {
-    @Override
-    public void setError(RaftError error, String format, Object... arguments) {
-      String found = damage;
-      if (found == null) {
-        super.setError(error, format, arguments);
-      } else {
-        super.setError(RaftError.EAGAIN, "%s", found);
+    Copier(URI uri, EngineOptions engine) {
+      this.uri = uri;
+      this.engine = engine;
+    }
+
+    private void run() {
+      try {
+        long _ =
+            download.from(
+                new RemoteSnapshot(
+                    engine.transport(),
+                    engine.address(new Endpoint(uri.getHost(), uri.getPort())),
+                    Long.parseLong(uri.getPath().substring(1)),
+                    () -> cancelled.getCount() == 0));
+        SnapshotWriter writer = create(false); // takes the draft as it is
+        if (writer == null) {
+          throw new IOException("JRaft cannot open the downloaded snapshot");
+        }
+        writer.close(); // the commit: the draft becomes the newest snapshot
+        reader = open();
+      } catch (IOException | RuntimeException e) { // the top of this thread
+        LOG.warn("the leader's snapshot has not arrived yet: {}", Reasons.of(e));
+        setError(RaftError.EAGAIN, "%s", Reasons.of(e)); // for EIO, JRaft would stop this server
+        pause();
       }
+    }
+
+    private void pause() {
+      try {
+        boolean _ = cancelled.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public void start() {
+      thread.start();
+    }
+
+    @Override
+    public void cancel() {
+      cancelled.countDown();
+    }
+
+    @Override
+    public void join() throws InterruptedException {
+      thread.join();
+    }
+
+    @Override
+    public @Nullable SnapshotReader getReader() {
+      return reader;
+    }
+
+    /** JRaft closes a copier only after it has ended. */
+    @Override
+    public void close() {
+      cancel();
     }
   }
 }

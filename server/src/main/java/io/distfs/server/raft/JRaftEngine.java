@@ -8,7 +8,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -27,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +63,9 @@ public final class JRaftEngine implements RaftEngine, Voters {
   private final ClusterMap born;
   private final SnapshotTrigger trigger;
   private final StateAdapter adapter;
+  private final RaftFolder folder;
+  private final OwnSnapshots snapshots;
+  private final LogStoreFactory stores;
   private final RaftRequests requests;
   private final NodeImpl node;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -79,9 +86,14 @@ public final class JRaftEngine implements RaftEngine, Voters {
     names = new PeerNames(born.cluster());
     self = settings.self();
     disk = new LogDisk(born.servers().size(), System::nanoTime);
-    requests = new RaftRequests(self.toString(), this::term);
+    folder = new RaftFolder(settings.folder());
     trigger = new SnapshotTrigger(settings, System::nanoTime, this::snapshotInBackground);
-    adapter = new StateAdapter(state, trigger, onFailure, this::followGroup);
+    adapter =
+        new StateAdapter(
+            state, trigger, cause -> onFailure.accept(explained(cause)), this::followGroup);
+    snapshots = new OwnSnapshots(state, adapter.snapshotFiles());
+    stores = new LogStoreFactory(disk, this::logIsDamaged, snapshots);
+    requests = new RaftRequests(self.toString(), adapter, snapshots, this::asFromKnownVoter);
     node = new NodeImpl(names.group(), names.peer(self));
   }
 
@@ -140,9 +152,10 @@ public final class JRaftEngine implements RaftEngine, Voters {
       options.setInitialConf(founders.copy());
     } // else the engine waits: whoever leads the group sends it the log, with the group in it
     options.setFsm(adapter);
-    options.setServiceFactory(new LogStoreFactory(disk, this::logIsDamaged));
+    options.setServiceFactory(stores);
+    folder.verify();
     if (!isStarted(options)) {
-      FsException known = damage;
+      FsException known = damage == null ? logGap() : damage;
       throw known != null
           ? known
           : new FsException(
@@ -201,6 +214,57 @@ public final class JRaftEngine implements RaftEngine, Voters {
       LOG.debug("the Raft engine stumbles over its log", e); // which has told what is wrong
       return false;
     }
+  }
+
+  /** The error of a log that does not continue the snapshot, or null. */
+  private @Nullable FsException logGap() throws IOException {
+    long first = stores.log().getFirstLogIndex();
+    return first <= folder.snapshotIndex() + 1
+        ? null
+        : MetadataDamage.corrupt(
+                "the Raft log in %s begins at entry %d, and no snapshot has those before it"
+                    .formatted(folder.root(), first),
+                null)
+            .asError(Errno.EIO);
+  }
+
+  /**
+   * JRaft refuses a pre-vote to a candidate that is not in this server's configuration, which may
+   * be the older one: then neither ever learns of the other. A pre-vote promises nothing, so
+   * without a leader it is decided as for a known voter, by the logs.
+   */
+  private RequestVoteRequest asFromKnownVoter(RequestVoteRequest preVote) {
+    Configuration known = node.getCurrentConf();
+    return known == null
+            || known.isEmpty()
+            || known.contains(PeerId.parsePeer(preVote.getServerId()))
+            || node.getLeaderId() != null
+        ? preVote
+        : preVote.toBuilder().setServerId(known.getPeers().getFirst().toString()).build();
+  }
+
+  /** JRaft does not say why it cannot open a snapshot. */
+  private Throwable explained(Throwable cause) {
+    try {
+      if (cause instanceof RaftException) {
+        folder.verify();
+      }
+    } catch (FsException e) {
+      return e;
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+    return cause;
+  }
+
+  /** This server's snapshots, as others copy them. */
+  public OwnSnapshots snapshots() {
+    return snapshots;
+  }
+
+  /** Reads the committed log from the disk, and returns the first damage in it, or null. */
+  public @Nullable MetadataDamage verifyLog(BooleanSupplier isCancelled) {
+    return stores.log().verify(committedIndex(), isCancelled);
   }
 
   private void logIsDamaged(FsException found) {
@@ -459,6 +523,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    snapshots.close();
     node.shutdown();
     try {
       node.join();

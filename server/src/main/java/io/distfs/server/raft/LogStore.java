@@ -11,15 +11,18 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.wal.WalEntry;
 import io.distfs.server.wal.WriteAheadLog;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,21 +62,27 @@ class LogStore implements LogStorage {
   public boolean init(LogStorageOptions options) {
     encoder = options.getLogEntryCodecFactory().encoder();
     decoder = options.getLogEntryCodecFactory().decoder();
-    return changed(
-        "open",
-        () -> {
-          WriteAheadLog opened = opened();
-          log = opened;
-          load(opened, options.getConfigurationManager());
-        });
+    return changed("open", () -> load(openFiles(), options.getConfigurationManager()));
   }
 
-  private WriteAheadLog opened() throws IOException {
+  /**
+   * Reads and checks the files, ahead of {@link #init}.
+   *
+   * @throws FsException caused by a {@link MetadataDamage}, except for a full disk or a newer
+   *     format
+   */
+  WriteAheadLog openFiles() {
+    WriteAheadLog opened = log;
     try {
-      return WriteAheadLog.open(folder, force);
-    } catch (FsException e) {
-      onDamage.accept(e);
-      throw e;
+      if (opened == null) {
+        opened = WriteAheadLog.open(folder, force);
+        log = opened;
+      }
+      return opened;
+    } catch (IOException | FsException e) {
+      throw e instanceof FsException known && known.errno() != Errno.EIO
+          ? known
+          : MetadataDamage.corrupt(Reasons.of(e), e).asError(Errno.EIO);
     }
   }
 
@@ -149,16 +158,32 @@ class LogStore implements LogStorage {
     }
   }
 
+  /**
+   * Reads the entries up to a committed one from the disk. Damage does not stop the member, which
+   * may never need them again.
+   *
+   * @return the first damage, or null
+   */
+  @Nullable MetadataDamage verify(long committed, BooleanSupplier isCancelled) {
+    for (long index = open().first(); index <= committed && !isCancelled.getAsBoolean(); index++) {
+      try {
+        byte[] _ = open().read(index);
+      } catch (IOException | FsException e) {
+        return damage(index, e);
+      }
+    }
+    return null;
+  }
+
+  private MetadataDamage damage(long index, Exception cause) {
+    return MetadataDamage.corrupt(
+        "entry %d of the Raft log %s cannot be read: %s"
+            .formatted(index, folder.toAbsolutePath(), Reasons.of(cause)),
+        cause);
+  }
+
   private LogEntryCorruptedException damaged(long index, Exception cause) {
-    String reason = cause instanceof FsException known ? known.detail() : cause.getMessage();
-    FsException damage =
-        new FsException(
-            Errno.EIO,
-            String.format(
-                "entry %d of the Raft log %s cannot be read, so this server stops: %s. The other"
-                    + " servers of the cluster have it: replace this one (docs/operations/recovery.md)",
-                index, folder.toAbsolutePath(), reason),
-            cause);
+    FsException damage = damage(index, cause).asError(Errno.EIO);
     LOG.error("{}", damage.detail(), cause);
     onDamage.accept(damage);
     return new LogEntryCorruptedException(damage.detail(), damage);

@@ -2,16 +2,13 @@ package io.distfs.server.raft;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.option.BootstrapOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,31 +21,14 @@ public final class NewGroup {
 
   private NewGroup() {}
 
-  /** Keeps an eye on the log that JRaft writes. */
-  private static final class Logs extends LogStoreFactory {
-    private @Nullable LogStore log;
-
-    Logs(LogDisk disk, Consumer<FsException> onDamage) {
-      super(disk, onDamage);
-    }
-
-    @Override
-    public LogStore createLogStorage(String folder, RaftOptions options) {
-      LogStore made = super.createLogStorage(folder, options);
-      log = made;
-      return made;
-    }
-
-    /** JRaft cuts what lies before the snapshot on another thread, and does not wait for it. */
-    void awaitFirst(long index) {
-      long end = System.nanoTime() + CUT_NANOS_MAX;
-      LogStore made = Objects.requireNonNull(log);
-      while (made.getFirstLogIndex() != index) {
-        if (System.nanoTime() - end > 0) {
-          throw new FsException(Errno.ETIMEDOUT, "timed out truncating the new Raft log");
-        }
-        LockSupport.parkNanos(LOOK_NANOS);
+  /** JRaft cuts what lies before the snapshot on another thread, and does not wait for it. */
+  private static void awaitFirst(LogStore log, long index) {
+    long end = System.nanoTime() + CUT_NANOS_MAX;
+    while (log.getFirstLogIndex() != index) {
+      if (System.nanoTime() - end > 0) {
+        throw new FsException(Errno.ETIMEDOUT, "timed out truncating the new Raft log");
       }
+      LockSupport.parkNanos(LOOK_NANOS);
     }
   }
 
@@ -73,7 +53,8 @@ public final class NewGroup {
             new SnapshotTrigger(settings, System::nanoTime, () -> {}),
             failure::set,
             voters -> {}));
-    Logs logs = new Logs(disk, failure::set);
+    LogStoreFactory logs =
+        new LogStoreFactory(disk, failure::set, new OwnSnapshots(state, new SnapshotFiles()));
     options.setServiceFactory(logs);
     options.setLogUri(folder.log().toString());
     options.setRaftMetaUri(folder.meta().toString());
@@ -85,7 +66,7 @@ public final class NewGroup {
         throw new FsException(
             Errno.EIO, "no new Raft group in " + folder.root() + "; see the log", failure.get());
       }
-      logs.awaitFirst(state.appliedIndex() + 1);
+      awaitFirst(logs.log(), state.appliedIndex() + 1);
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "Raft directory " + folder.root() + ": " + e, e);
     } catch (InterruptedException e) {

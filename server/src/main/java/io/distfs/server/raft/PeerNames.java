@@ -58,6 +58,14 @@ record PeerNames(ClusterId cluster) {
     return servers;
   }
 
+  /** Whether JRaft's text of a peer could be one of {@link #peer}. */
+  static boolean isOurs(String peer) {
+    int colon = peer.indexOf(':');
+    return colon > 0
+        && OURS.matcher(peer.substring(0, colon)).matches()
+        && peer.startsWith(":" + PORT, colon);
+  }
+
   /** The server of a name, or null if it is none of ours. */
   @Nullable ServerId server(Endpoint endpoint) {
     String name = endpoint.getIp();

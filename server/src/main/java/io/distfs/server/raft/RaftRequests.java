@@ -3,7 +3,9 @@ package io.distfs.server.raft;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
@@ -13,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
@@ -27,7 +30,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Hands the Raft engine's requests, as they arrive, to JRaft's processors. Thread-safe.
@@ -55,14 +58,22 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
   /** AppendEntries on the executor. */
   private final AtomicInteger queued = new AtomicInteger();
 
-  private final LongSupplier term;
+  private final StateAdapter adapter;
+  private final OwnSnapshots snapshots;
+  private final UnaryOperator<RequestVoteRequest> preVotes;
   private volatile long leaderCommitted;
 
   /**
-   * @param term the one this server follows or leads in
+   * @param preVotes may change a pre-vote before JRaft sees it, and may block
    */
-  RaftRequests(String name, LongSupplier term) {
-    this.term = term;
+  RaftRequests(
+      String name,
+      StateAdapter adapter,
+      OwnSnapshots snapshots,
+      UnaryOperator<RequestVoteRequest> preVotes) {
+    this.preVotes = preVotes;
+    this.adapter = adapter;
+    this.snapshots = snapshots;
     pool =
         new ThreadPoolExecutor(
             THREADS,
@@ -102,7 +113,11 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
     try {
       if (message instanceof AppendEntriesRequest append) {
         leaderCommitted = append.getCommittedIndex();
-        append(context, append);
+        append(context, CoveredEntries.drop(append, adapter.loaded()));
+      } else if (message instanceof GetFileRequest file) {
+        sendFile(context, file);
+      } else if (message instanceof RequestVoteRequest vote && vote.getPreVote()) {
+        pool.execute(() -> handle(processor(vote), context, preVotes.apply(vote)));
       } else {
         if (message instanceof InstallSnapshotRequest) {
           responder.reportProgressWhile(
@@ -116,6 +131,26 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
     }
   }
 
+  /** A download begins with the listing, so that is when the snapshot is verified. */
+  private void sendFile(PeerContext context, GetFileRequest request) {
+    snapshots.requested();
+    Runnable send = () -> handle(processor(request), context, request);
+    if (!request.getFilename().equals(SnapshotListing.FILE)) {
+      pool.execute(send);
+      return;
+    }
+    context.responder().reportProgressWhile(() -> true);
+    var _ =
+        snapshots
+            .verifyForSending()
+            .thenRunAsync(send, pool)
+            .exceptionally(
+                error -> {
+                  context.responder().fail(Errno.EIO, Reasons.of(error));
+                  return null;
+                });
+  }
+
   /** The commit index in the last message of a leader. */
   long leaderCommitted() {
     return leaderCommitted;
@@ -123,7 +158,7 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
 
   private void append(PeerContext context, AppendEntriesRequest request) {
     if (queued.get() == 0
-        && request.getTerm() == term.getAsLong()
+        && request.getTerm() == adapter.term()
         && ShortAppend.is(request)
         && appending.tryLock()) {
       try {

@@ -1,10 +1,12 @@
 package io.distfs.server.raft;
 
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the log is applied to. All calls but {@link #appliedIndex} come from one thread. */
@@ -23,6 +25,13 @@ public interface ReplicatedState {
 
   /** Replaces the whole state by that of the folder; readers are kept out meanwhile. */
   void loadSnapshot(Path folder) throws IOException;
+
+  /**
+   * Checks the contents of a folder that {@link #saveSnapshot} wrote on any server. Thread-safe.
+   *
+   * @throws FsException caused by a {@link MetadataDamage} if they are damaged
+   */
+  default void verifySnapshot(Path folder, BooleanSupplier isCancelled) {}
 
   /** This server leads from now on, in this term. */
   void leadershipBegan(long term);

@@ -62,6 +62,11 @@ final class SnapshotFiles {
     return files;
   }
 
+  /** Has the next snapshot read all its files: one of them no longer has its sum. */
+  void forgetSums() {
+    before = Map.of();
+  }
+
   private static Identity identity(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
     return new Identity(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size());

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -51,6 +52,7 @@ final class StateAdapter extends StateMachineAdapter {
   private final SnapshotFiles snapshotFiles = new SnapshotFiles();
   private volatile long leadingTerm = NOT_LEADING;
   private volatile long term;
+  private volatile LogId loaded = new LogId(0, 0);
   private final AtomicBoolean told = new AtomicBoolean();
 
   /**
@@ -76,6 +78,15 @@ final class StateAdapter extends StateMachineAdapter {
   /** The last term heard of. */
   long term() {
     return term;
+  }
+
+  /** The last entry of the snapshot that this server started with, or has received since. */
+  LogId loaded() {
+    return loaded;
+  }
+
+  SnapshotFiles snapshotFiles() {
+    return snapshotFiles;
   }
 
   @Override
@@ -202,6 +213,7 @@ final class StateAdapter extends StateMachineAdapter {
   @Override
   public boolean onSnapshotLoad(SnapshotReader reader) {
     long index = reader.load().getLastIncludedIndex();
+    loaded = new LogId(index, reader.load().getLastIncludedTerm());
     long applied = state.appliedIndex();
     if (applied >= index) {
       LOG.info("state is at entry {}, the snapshot at {}: nothing to load", applied, index);

@@ -19,9 +19,7 @@ import io.distfs.shared.id.ServerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /** What a member that does not run has in its folder: its log and its last snapshot. */
 public final class StoppedMember implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedMember.class);
-  private static final String SNAPSHOT_PREFIX = "snapshot_";
 
   private final RaftFolder folder;
   private final LogStore log;
@@ -61,6 +58,7 @@ public final class StoppedMember implements AutoCloseable {
       options.setConfigurationManager(new ConfigurationManager());
       options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
       if (!log.init(options)) {
+        log.shutdown();
         throw new FsException(
             Errno.EIO,
             "the Raft log "
@@ -133,7 +131,8 @@ public final class StoppedMember implements AutoCloseable {
   public void replay(ReplicatedState state) {
     try {
       Path snapshot = newestSnapshot();
-      if (snapshot != null && index(snapshot) > state.appliedIndex()) { // copied, and not loaded
+      if (snapshot != null
+          && folder.snapshotIndex() > state.appliedIndex()) { // copied, and not loaded
         state.loadSnapshot(snapshot.resolve(StateAdapter.STATE_FOLDER));
       }
     } catch (IOException e) {
@@ -167,16 +166,13 @@ public final class StoppedMember implements AutoCloseable {
   }
 
   private @Nullable Path newestSnapshot() throws IOException {
-    try (Stream<Path> snapshots = Files.list(folder.snapshot())) {
-      return snapshots
-          .filter(path -> path.getFileName().toString().startsWith(SNAPSHOT_PREFIX))
-          .max(Comparator.comparingLong(StoppedMember::index))
-          .orElse(null);
-    }
+    long index = folder.snapshotIndex();
+    return index == 0 ? null : folder.snapshot(index);
   }
 
-  private static long index(Path snapshot) {
-    return Long.parseLong(snapshot.getFileName().toString().substring(SNAPSHOT_PREFIX.length()));
+  /** The index of the first entry in its log. */
+  long logStart() {
+    return log.getFirstLogIndex();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.distfs.server.scrub;
 
 import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.StoredBlock;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One pass over a server's replicas: those in the store in disk order, then those that the block
- * table lists and the store lacks. Confined to one thread.
+ * table lists and the store lacks. Last, the metadata. Confined to one thread.
  */
 final class ScrubPass {
   private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
@@ -99,6 +100,10 @@ final class ScrubPass {
                   }
                 });
     if (reached == null) {
+      MetadataDamage damage = parts.metadata().get();
+      if (damage != null) {
+        failure = "its metadata is damaged, see 'distfs health': " + damage.finding();
+      }
       position = position.advanced(ScrubPosition.END, 0);
     } else {
       lastRow = reached;

@@ -3,6 +3,7 @@ package io.distfs.server.scrub;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.BlockStore;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.fs.BlockInfo;
@@ -58,6 +59,7 @@ public final class Scrubber {
    * What a scrub works with.
    *
    * @param assemble see {@link ReplicaReader#assemble}
+   * @param metadata reads this server's metadata, and returns the damage in it
    * @param period zero to scrub on request only
    * @param isBusy whether clients are using this server's disk
    * @param clock Unix time in milliseconds
@@ -67,6 +69,7 @@ public final class Scrubber {
       BlockStorage store,
       ListedReplicas listed,
       Function<BlockInfo, ByteBuffer> assemble,
+      Supplier<@Nullable MetadataDamage> metadata,
       Supplier<Duration> period,
       BooleanSupplier isBusy,
       LongSupplier clock,

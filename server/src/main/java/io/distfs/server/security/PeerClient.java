@@ -13,6 +13,7 @@ import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.ClusterCodec;
 import java.time.Duration;
@@ -105,6 +106,11 @@ public final class PeerClient implements AutoCloseable {
             (greeting, _) ->
                 greeting == null ? OptionalLong.empty() : greeting.incarnationOf(server))
         .join();
+  }
+
+  /** For other requests; closed with this client. */
+  public RpcClient rpc() {
+    return rpc;
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -40,6 +41,7 @@ final class Generation {
   private final RocksDB database;
   private final List<ColumnFamilyHandle> handles;
   private final RocksTuning tuning;
+  private final RocksErrors errors;
   private final Map<Table, Family> families = new ConcurrentHashMap<>();
 
   /** A flush that missed a new table would persist the applied index without that table's rows. */
@@ -58,20 +60,25 @@ final class Generation {
     }
   }
 
-  private Generation(Path folder, RocksTuning tuning) throws RocksDBException {
+  private Generation(Path folder, RocksTuning tuning, RocksErrors errors, boolean isReadOnly)
+      throws RocksDBException {
+    this.errors = errors;
     this.folder = folder;
     this.tuning = tuning;
     this.handles = new CopyOnWriteArrayList<>();
-    List<Table> tables = tablesIn(folder);
+    List<Table> tables = tablesIn(folder, !isReadOnly);
+    List<ColumnFamilyDescriptor> wanted = tuning.columnFamilies(tables);
     this.database =
-        RocksDB.open(tuning.database(), folder.toString(), tuning.columnFamilies(tables), handles);
+        isReadOnly
+            ? RocksDB.openReadOnly(tuning.database(), folder.toString(), wanted, handles)
+            : RocksDB.open(tuning.database(), folder.toString(), wanted, handles);
     int position = 1; // after RocksDB's own "default"
     for (Table table : tables) {
       families.put(table, new Family(handles.get(position++)));
     }
   }
 
-  private static List<Table> tablesIn(Path folder) throws RocksDBException {
+  private static List<Table> tablesIn(Path folder, boolean createsMissing) throws RocksDBException {
     try (Options options = new Options()) {
       List<byte[]> names =
           Files.exists(folder.resolve("CURRENT"))
@@ -80,18 +87,32 @@ final class Generation {
       Predicate<Table> exists =
           table -> names.stream().anyMatch(name -> Arrays.equals(name, RocksTuning.name(table)));
       return Stream.of(Table.values())
-          .filter(table -> !table.isCreatedOnDemand() || exists.test(table))
+          .filter(table -> (createsMissing && !table.isCreatedOnDemand()) || exists.test(table))
           .toList();
     }
   }
 
   /** Opens the database in a folder, making it if there is none. The caller is its first user. */
-  static Generation open(Path folder, RocksTuning tuning) {
+  static Generation open(Path folder, RocksTuning tuning, RocksErrors errors) {
     try {
-      return new Generation(folder, tuning);
+      return new Generation(folder, tuning, errors, false);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("opening the state in " + folder, e);
+      throw errors.mapped("opening the state in " + folder, e);
     }
+  }
+
+  /** Opens a checkpoint without changing it. Its damage is not reported as the store's. */
+  static Generation openCheckpoint(Path folder, RocksTuning tuning) {
+    RocksErrors errors = new RocksErrors();
+    try {
+      return new Generation(folder, tuning, errors, true);
+    } catch (RocksDBException e) {
+      throw errors.mapped("opening the checkpoint " + folder, e);
+    }
+  }
+
+  FsException failure(String doing, RocksDBException error) {
+    return errors.mapped(doing, error);
   }
 
   Path folder() {
@@ -129,7 +150,7 @@ final class Generation {
       handles.add(handle);
       return new Family(handle);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("creating table " + table + " in " + folder, e);
+      throw failure("creating table " + table + " in " + folder, e);
     } finally {
       creation.unlock();
     }
@@ -175,7 +196,7 @@ final class Generation {
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       database.flush(options, handles);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("flushing the state in " + folder, e);
+      throw failure("flushing the state in " + folder, e);
     } finally {
       creation.unlock();
     }
@@ -194,7 +215,7 @@ final class Generation {
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "looking at the state in " + folder + ": " + e, e);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("limiting compactions in " + folder, e);
+      throw failure("limiting compactions in " + folder, e);
     }
   }
 

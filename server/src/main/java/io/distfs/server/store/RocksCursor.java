@@ -75,7 +75,7 @@ final class RocksCursor implements MetaReader.Cursor {
       iterator.status();
       return false;
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("scanning the state in " + generation.folder(), e);
+      throw generation.failure("scanning the state in " + generation.folder(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.server.store;
 
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Table;
 import io.distfs.shared.error.Errno;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -35,16 +38,17 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
 
   private final StateFolders folders;
   private final RocksTuning tuning;
+  private final RocksErrors errors = new RocksErrors();
   private final FlushPace pace;
   private final WriteOptions writing = new WriteOptions().setDisableWAL(true);
   private volatile Generation current;
   private volatile boolean closed;
 
-  private RocksDbMetaStore(StateFolders folders, RocksTuning tuning, Generation current) {
+  private RocksDbMetaStore(StateFolders folders, RocksTuning tuning) throws IOException {
     this.folders = folders;
     this.tuning = tuning;
     this.pace = new FlushPace(tuning.memtableBytes());
-    this.current = current;
+    this.current = Generation.open(folders.current(), tuning, errors);
   }
 
   /**
@@ -56,7 +60,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     StateFolders folders = new StateFolders(folder);
     RocksTuning tuning = new RocksTuning(settings, diskBytes(folder));
     try {
-      return new RocksDbMetaStore(folders, tuning, Generation.open(folders.current(), tuning));
+      return new RocksDbMetaStore(folders, tuning);
     } catch (IOException e) {
       tuning.close();
       throw new FsException(Errno.EIO, "opening the state in " + folder + ": " + e, e);
@@ -80,7 +84,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     try {
       return generation.database().get(generation.readHandle(table), key);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("reading the state in " + generation.folder(), e);
+      throw generation.failure("reading the state in " + generation.folder(), e);
     } finally {
       generation.release();
     }
@@ -99,7 +103,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
             SerializedBatch.of(effective(changes, generation), generation::columnFamily))) {
       generation.database().write(writing, batch);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("writing the state in " + generation.folder(), e);
+      throw generation.failure("writing the state in " + generation.folder(), e);
     } finally {
       generation.release();
     }
@@ -170,7 +174,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
         generation.database().compactRange(inline);
       }
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("dropping removed data in " + generation.folder(), e);
+      throw generation.failure("dropping removed data in " + generation.folder(), e);
     } finally {
       generation.release();
     }
@@ -196,7 +200,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
       }
       return bytes;
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("measuring the state in " + generation.folder(), e);
+      throw generation.failure("measuring the state in " + generation.folder(), e);
     } finally {
       generation.release();
     }
@@ -208,7 +212,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     try {
       return generation.database().getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("measuring the state in " + generation.folder(), e);
+      throw generation.failure("measuring the state in " + generation.folder(), e);
     } finally {
       generation.release();
     }
@@ -226,7 +230,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
       generation.flush();
       checkpoint.createCheckpoint(fresh.toString());
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("checkpoint of the state into " + folder, e);
+      throw generation.failure("checkpoint of the state into " + folder, e);
     } finally {
       generation.release();
     }
@@ -243,12 +247,31 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
    */
   public void load(Path checkpoint) throws IOException {
     Generation old = current;
-    Path folder = folders.next(old.folder());
+    Path folder = folders.next();
     StateFolders.adopt(checkpoint, folder);
-    Generation loaded = Generation.open(folder, tuning);
+    Generation loaded = Generation.open(folder, tuning, errors);
     folders.commit(folder); // the commit: a restart finds the loaded state
     current = loaded;
     old.retire();
+  }
+
+  /** Reports each damage that is met from now on; the listener returns the error to throw. */
+  public void onDamage(Function<MetadataDamage, FsException> listener) {
+    errors.onDamage(listener);
+  }
+
+  /**
+   * Reads the whole state and verifies its checksums. May take minutes; on any thread.
+   *
+   * @throws FsException caused by a {@link MetadataDamage} if it is damaged; EINTR if cancelled
+   */
+  public void verify(BooleanSupplier isCancelled) {
+    Generation generation = acquire();
+    try {
+      ChecksumScan.run(generation, isCancelled);
+    } finally {
+      generation.release();
+    }
   }
 
   /** Flushes and closes, waiting some seconds for readers. */
@@ -259,11 +282,14 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
     closed = true;
     Generation last = current;
-    last.flush();
-    last.release();
-    last.awaitClosed();
-    writing.close();
-    tuning.close();
+    try {
+      last.flush();
+    } finally { // a damaged database cannot flush, and would keep its lock and memory
+      last.release();
+      last.awaitClosed();
+      writing.close();
+      tuning.close();
+    }
   }
 
   private Generation acquire() {

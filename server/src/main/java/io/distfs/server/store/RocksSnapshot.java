@@ -29,7 +29,7 @@ final class RocksSnapshot implements MetaStore.Snapshot {
     try {
       return generation.database().get(generation.readHandle(table), options, key);
     } catch (RocksDBException e) {
-      throw RocksErrors.mapped("reading the state in " + generation.folder(), e);
+      throw generation.failure("reading the state in " + generation.folder(), e);
     }
   }
 

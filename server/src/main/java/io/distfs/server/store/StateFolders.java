@@ -1,9 +1,11 @@
 package io.distfs.server.store;
 
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DirectoryTree;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.inspect.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -11,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +35,7 @@ final class StateFolders {
 
   private static final String MAGIC = "distfs-state";
   private static final String FOLDER_PREFIX = "generation-";
+  private static final Pattern FOLDER = Pattern.compile(FOLDER_PREFIX + "(\\d{1,9})");
 
   private final Path root;
   private final Path pointer;
@@ -49,7 +54,8 @@ final class StateFolders {
       commit(first);
       return first;
     }
-    Path current = root.resolve(named(Files.readString(pointer, StandardCharsets.US_ASCII)));
+    Path current =
+        root.resolve(named(new String(Files.readAllBytes(pointer), StandardCharsets.US_ASCII)));
     deleteAllBut(current);
     return current;
   }
@@ -59,22 +65,27 @@ final class StateFolders {
     for (Path path : list(root)) {
       String name = path.getFileName().toString();
       if (name.startsWith(FOLDER_PREFIX)) {
-        throw new FsException(
-            Errno.ENOENT,
-            String.format(
-                "%s is missing, which names the directory in use; if %s is the only one"
-                    + " there, write the line '%s %d %s' into it",
-                pointer, name, MAGIC, FORMAT_VERSION, name));
+        throw MetadataDamage.corrupt(
+                String.format(
+                    "%s is missing, which names the directory in use; if %s is the only one"
+                        + " there, write the line '%s %d %s' into it",
+                    pointer, name, MAGIC, FORMAT_VERSION, name),
+                null)
+            .asError(Errno.ENOENT);
       }
     }
   }
 
   /** A folder that does not exist yet, for the next generation. */
-  Path next(Path current) throws IOException {
-    String number = current.getFileName().toString().substring(FOLDER_PREFIX.length());
-    Path next = folder(Integer.parseInt(number) + 1);
-    DirectoryTree.delete(next);
-    return next;
+  Path next() throws IOException {
+    int highest = 0;
+    for (Path path : list(root)) {
+      Matcher name = FOLDER.matcher(path.getFileName().toString());
+      if (name.matches()) {
+        highest = Math.max(highest, Integer.parseInt(name.group(1)));
+      }
+    }
+    return folder(highest + 1);
   }
 
   /** Makes a folder the valid one, durably. */
@@ -113,9 +124,16 @@ final class StateFolders {
 
   private String named(String line) {
     String[] words = line.strip().split(" ", -1);
-    if (words.length != 3 || !words[0].equals(MAGIC) || !words[2].startsWith(FOLDER_PREFIX)) {
-      throw new FsException(
-          Errno.EIO, pointer + " is damaged: '" + line.strip() + "', want '" + MAGIC + " 1 ...'");
+    if (words.length != 3 || !words[0].equals(MAGIC) || !FOLDER.matcher(words[2]).matches()) {
+      throw MetadataDamage.corrupt(
+              pointer
+                  + " is damaged: '"
+                  + Printable.of(line.strip())
+                  + "', want '"
+                  + MAGIC
+                  + " 1 ...'",
+              null)
+          .asError(Errno.EIO);
     }
     if (!words[1].equals(Integer.toString(FORMAT_VERSION))) {
       throw new FsException(

@@ -3,6 +3,7 @@ package io.distfs.server.raft;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.damage.MetadataDamage;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class DamagedLogTest {
       Member back = group.start(late.id());
       assertThat(leader.failure().get(30, SECONDS))
           .hasMessageContaining("entry " + damaged + " of the Raft log " + log.toAbsolutePath())
-          .hasMessageContaining("replace this one");
+          .hasCauseInstanceOf(MetadataDamage.class);
       group.stop(leader);
       group.add(group.members(), "last");
       group.awaitSame(group.leader(), group.members());

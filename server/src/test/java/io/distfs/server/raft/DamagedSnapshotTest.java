@@ -58,15 +58,36 @@ class DamagedSnapshotTest {
         });
   }
 
+  @Test
+  void snapshotThatLacksAFileDoesNotStopTheServerThatNeedsIt() throws Exception {
+    Member late = stopAndPurge();
+    Member leader = group.leader();
+    Files.delete(words(leader));
+
+    Member back = group.start(late.id());
+    await().atMost(Group.ELECTION_MAX).until(() -> leader.filePieces() > PIECES);
+    assertThat(leader.engine().snapshots().damaged()).isNotNull();
+    group.add(List.of(leader), "next");
+    leader.engine().snapshot().join();
+
+    group.awaitSame(leader, List.of(back));
+    assertThat(back.failure()).isNotDone();
+  }
+
+  private Member stopAndPurge() throws Exception {
+    Member late = group.others(group.leader()).getFirst();
+    group.add(group.members(), "first");
+    group.stop(late);
+    group.purgeLogs();
+    return late;
+  }
+
   private interface Damage {
     byte[] of(byte[] whole);
   }
 
   private void requireCopiedAgain(Damage damage) throws Exception {
-    Member late = group.others(group.leader()).getFirst();
-    group.add(group.members(), "first");
-    group.stop(late);
-    group.purgeLogs();
+    Member late = stopAndPurge();
     Member leader = group.leader();
     Path file = words(leader);
     byte[] whole = Files.readAllBytes(file);

@@ -93,6 +93,7 @@ class ScrubberTest {
                 store,
                 new Rows(),
                 ScrubberTest::assemble,
+                () -> null,
                 () -> period,
                 () -> busy,
                 () -> second * 1000,

@@ -39,7 +39,7 @@ class SerializedBatchTest {
       }
     }
     RocksTuning tuning = new RocksTuning(SMALL, 1L << 30);
-    Generation generation = Generation.open(folder, tuning);
+    Generation generation = Generation.open(folder, tuning, new RocksErrors());
     try (WriteBatch expected = new WriteBatch()) {
       for (Change change : changes) {
         byte[] value = change.value();

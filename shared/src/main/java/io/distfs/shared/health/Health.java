@@ -293,6 +293,9 @@ public final class Health {
       }
     }
     MetadataDisk metadata = vitals.metadataDisk();
+    if (metadata != null && !metadata.damage().isEmpty()) {
+      add(HealthCode.METADATA_DAMAGED, who + " has damaged metadata: " + metadata.damage());
+    }
     if (metadata != null && metadata.isLow()) {
       add(
           HealthCode.METADATA_DISK_LOW,

@@ -17,6 +17,9 @@ public enum HealthCode {
   SERVER_STARTING(Severity.WARNING, "wait; other replicas serve its blocks"),
   SPACE_LOW(Severity.WARNING, "remove files, or add capacity"),
   SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),
+  METADATA_DAMAGED(
+      Severity.CRITICAL,
+      "it rebuilds from another server; if this lasts, see its log and docs/operations/recovery.md"),
   METADATA_DISK_LOW(
       Severity.WARNING, "free space on that disk, or grow it; small files are stored there"),
   METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyRules {
   /** Nobody is one before the cluster knows his key. */
   private static final Set<MessageKind> STRANGER =
-      EnumSet.of(MessageKind.HELLO, MessageKind.ENROLL);
+      EnumSet.of(MessageKind.HELLO, MessageKind.ENROLL, MessageKind.PRESENT_KEY);
 
   /** Blocks, Raft, what it says of itself, and questions: it holds all metadata anyway. */
   private static final Set<MessageKind> SERVER =
@@ -26,6 +26,9 @@ final class KeyRules {
           MessageKind.BLOCK_SALVAGE,
           MessageKind.BLOCK_BUILD,
           MessageKind.SCRUB,
+          MessageKind.OFFER_SNAPSHOT,
+          MessageKind.ENDORSE,
+          MessageKind.PRESENT_KEY,
           MessageKind.DISK_ADMIN,
           MessageKind.CLUSTER,
           MessageKind.QUERY,

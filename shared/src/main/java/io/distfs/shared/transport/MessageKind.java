@@ -103,7 +103,13 @@ public enum MessageKind {
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
   DISK_ADMIN(60),
   /** The leader starts or polls a server's scrub. */
-  SCRUB(54);
+  SCRUB(54),
+  /** A server that rebuilds its metadata has a peer take a snapshot and keep it for download. */
+  OFFER_SNAPSHOT(55),
+  /** A server has a peer sign its key. */
+  ENDORSE(56),
+  /** A server shows such signatures to a peer that may not know its key. */
+  PRESENT_KEY(57);
 
   private static final int NUMBER_LIMIT = 256;
   private static final @Nullable MessageKind[] BY_NUMBER = index();

@@ -57,7 +57,10 @@ final class ReadOnlyRequests {
           BLOCK_SALVAGE,
           BLOCK_BUILD,
           DISK_ADMIN,
-          SCRUB ->
+          SCRUB,
+          OFFER_SNAPSHOT,
+          ENDORSE,
+          PRESENT_KEY ->
           false;
     };
   }

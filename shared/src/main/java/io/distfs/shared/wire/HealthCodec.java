@@ -92,6 +92,7 @@ public final class HealthCodec {
       writer.u63("free", metadata.freeBytes());
       writer.u63("total", metadata.totalBytes());
       writer.flag(metadata.isLow());
+      MaintenanceCodec.writeLine(writer, metadata.damage());
       writeTimes(writer, vitals.times());
     }
     return writer.toBuffer();
@@ -116,7 +117,11 @@ public final class HealthCodec {
                         HealthCodec::readDisk),
                 reader.remaining() == 0
                     ? null
-                    : new MetadataDisk(reader.u63("free"), reader.u63("total"), reader.flag("low")),
+                    : new MetadataDisk(
+                        reader.u63("free"),
+                        reader.u63("total"),
+                        reader.flag("low"),
+                        reader.text("damage")),
                 readTimes(reader)));
   }
 

@@ -113,6 +113,8 @@ class HealthTest {
       case SPACE_LOW -> freeBytes--;
       case SPACE_FULL -> freeBytes = 19;
       case METADATA_DISK_FULL -> second = report(TWO, true);
+      case METADATA_DAMAGED ->
+          vitals = vitals.withMetadataDisk(new MetadataDisk(9, 9, false, "rot"));
       case METADATA_DISK_LOW -> vitals = vitals.withMetadataDisk(new MetadataDisk(1, 9, true));
       case BLOCKS_IN_ONE_DOMAIN ->
           activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
@@ -178,7 +180,7 @@ class HealthTest {
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(withDisk);
     Vitals all = withDisk.withMetadataDisk(new MetadataDisk(5, 6, true));
     assertThat(HealthCodec.encodeVitals(all, bytes("01"))).as("for 0.2.0").isEqualTo(bytes(golden));
-    golden += "0500000000000000" + "0600000000000000" + "01";
+    golden += "0500000000000000" + "0600000000000000" + "01" + "0000";
     assertThat(HealthCodec.encodeVitals(all, HealthCodec.encodeVitalsRequest()))
         .isEqualTo(bytes(golden));
     assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(all);
