@@ -35,6 +35,7 @@ final class MemberServices {
   private static final Duration STANDING_PERIOD = Duration.ofSeconds(1);
 
   private final Parts parts;
+  private final AccessParts access;
   private final Admission admission;
   private final EnrolService enrolment;
   private final AdminService administration;
@@ -71,7 +72,7 @@ final class MemberServices {
                 parts.whereabouts(),
                 parts.rpc(),
                 parts.board()));
-    AccessParts access =
+    access =
         new AccessParts(
             raft,
             parts.state(),
@@ -103,6 +104,10 @@ final class MemberServices {
   /** Who waits to come into the cluster. */
   List<WaitingServer> waiting() {
     return admission.waiting();
+  }
+
+  AccessParts access() {
+    return access;
   }
 
   LeaderRelay relay() {

@@ -387,6 +387,7 @@ public final class ServerAssembly implements AutoCloseable {
     handlers.putAll(blockServices.handlers());
     handlers.putAll(upkeep.handlers());
     handlers.putAll(rebuilds.handlers());
+    handlers.putAll(EndorsementServices.start(core, members.access(), network.key(), chores));
     handlers.putAll(repairs.handlers(members.relay()));
     handlers.put(MessageKind.DISK_ADMIN, disks::serveRelayed);
     handlers.put(MessageKind.CLUSTER, cluster::cluster);

@@ -78,6 +78,11 @@ final class ServerNetwork {
     }
   }
 
+  /** Null if this server stays on its machine. */
+  @Nullable NodeKey key() {
+    return key;
+  }
+
   /** Whose keys count from now on, and where the servers are. */
   void follow(KeyDirectory keys, Whereabouts whereabouts) {
     known = keys;

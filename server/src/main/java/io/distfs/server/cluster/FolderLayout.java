@@ -18,6 +18,7 @@ import java.nio.file.Path;
  * admin          the socket that takes what changes the cluster
  * key.p12        by which other machines know this server; not there if only its own reaches it
  * neighbours.json the servers of other machines, until the state tells of them
+ * endorsements.json other servers' signatures of its key
  * upgrade.json   when the next level begins
  * ended          why this folder must never be a server again
  * survived       ID of the cluster, if it kept its quorum although a server recovered it
@@ -73,6 +74,11 @@ public record FolderLayout(Path root) {
   /** {@code neighbours.json}. */
   public Path neighbours() {
     return root.resolve("neighbours.json");
+  }
+
+  /** {@code endorsements.json}. */
+  public Path endorsements() {
+    return root.resolve("endorsements.json");
   }
 
   /** {@code upgrade.json}. */

@@ -22,9 +22,12 @@ public record KeyId(ByteString sha256) {
 
   /** Of a public key, by its X.509 encoding. */
   public static KeyId of(PublicKey key) {
+    return ofEncoded(key.getEncoded());
+  }
+
+  static KeyId ofEncoded(byte[] x509) {
     try {
-      return new KeyId(
-          ByteString.wrap(MessageDigest.getInstance("SHA-256").digest(key.getEncoded())));
+      return new KeyId(ByteString.wrap(MessageDigest.getInstance("SHA-256").digest(x509)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }
