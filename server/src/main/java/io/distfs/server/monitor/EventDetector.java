@@ -107,7 +107,10 @@ final class EventDetector {
         history.stream()
             .filter(event -> event.is(Kind.ELECTED))
             .map(ClusterEvent::subject)
-            .reduce("term 0", (_, later) -> later);
+            .reduce("", (_, later) -> later);
+    if (term.isEmpty()) {
+      return List.of(); // a cluster that is being formed has lost nothing
+    }
     ServerId self = round.state().answering();
     return List.of(
         event(

@@ -45,6 +45,7 @@ class EventsTest {
   private ServerStatus.State second = ServerStatus.State.UP;
   private long millis = 1_000_000;
   private long term = 1;
+  private @Nullable ServerId leader = ONE;
   private boolean isComplete = true;
 
   private static Finding finding(HealthCode code, @Nullable ServerId server, String object) {
@@ -71,7 +72,7 @@ class EventsTest {
         new ClusterState(
             map,
             ONE,
-            ONE,
+            leader,
             up.stream()
                 .map(id -> new ClusterState.Member(new ServerReport(id, 1, 0, 0, 0, 0, false), 0))
                 .toList(),
@@ -151,6 +152,22 @@ class EventsTest {
         .extracting(ClusterEvent::kind)
         .containsExactly("raised", "cleared");
     assertThat(kinds()).doesNotContain("down");
+  }
+
+  @Test
+  void lackOfALeaderIsRecordedOncePerTermButNotBeforeTheFirstElection() {
+    Finding none = finding(HealthCode.NO_LEADER, null, "");
+    leader = null;
+    rounds(5, none);
+    leader = ONE;
+    rounds(1);
+    leader = null;
+    rounds(1, none);
+    assertThat(kinds()).containsExactly("elected");
+
+    rounds(5, none);
+
+    assertThat(kinds()).containsExactly("elected", "leaderless");
   }
 
   @Test
