@@ -17,6 +17,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -222,6 +223,19 @@ class ContentRulesTest {
     counters = new Records(scenario.store()).counters();
     counters.inlineBytes = 10;
     plant(counters);
+  }
+
+  @Test
+  void acknowledgedInlineDataIsAcceptedBeyondTheBudget() {
+    scenario.system(new Mutation.RaiseLevel(Level.DATA_SERVICES));
+    InlineTotal.plant(scenario.store(), Limits.INLINE_TOTAL_BYTES_MAX);
+    Mutation write = Scenario.write(file, List.of(Scenario.inline(0, 10, 1)));
+    var part = new Mutation.Together.Part(scenario.now(), write);
+
+    var parts = (Result.Parts) scenario.ok(new Mutation.Together(List.of(part), true, List.of()));
+
+    assertThat(parts.outcomes().getFirst().errno()).isEqualTo(Errno.OK);
+    InlineTotal.plant(scenario.store(), 10);
   }
 
   @Test
