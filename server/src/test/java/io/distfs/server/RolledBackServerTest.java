@@ -169,6 +169,27 @@ class RolledBackServerTest {
   }
 
   @Test
+  void diskThatWasAbsentUntilTheLogPassedItsMarkStillExposesTheRollback() throws IOException {
+    format(Level.HIGHEST, true);
+    runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    runAndWrite("new");
+    copy(folder.resolve("image"), data());
+    Files.move(disks.getFirst(), folder.resolve("away"));
+    start();
+    try (TestClient client = new TestClient(List.of(address))) {
+      client.open();
+      for (int i = 0; i < 50; i++) {
+        client.create("file" + i);
+      }
+    }
+    stop();
+
+    Files.move(folder.resolve("away"), disks.getFirst());
+    assertRefused();
+  }
+
+  @Test
   void nothingIsRecordedBelowTheFeatureLevel() throws IOException {
     format(Level.RESILIENCE - 1, false);
     runAndWrite("old");

@@ -30,6 +30,7 @@ final class RecentLogStorage extends LogStore {
       new AtomicReferenceArray<>(ENTRIES_MAX);
 
   private final LogDisk disk;
+  private final boolean isFsynced;
 
   /**
    * @param disk told of each write
@@ -37,6 +38,7 @@ final class RecentLogStorage extends LogStore {
   RecentLogStorage(Path folder, RaftOptions options, LogDisk disk) {
     super(folder, options.isSync());
     this.disk = disk;
+    this.isFsynced = options.isSync();
   }
 
   @Override
@@ -59,7 +61,7 @@ final class RecentLogStorage extends LogStore {
       recent.set(slot(entry.getId().getIndex()), entry);
     }
     if (written > 0) {
-      disk.setDurableIndex(entries.get(written - 1).getId().getIndex());
+      disk.setDurableIndex(isFsynced ? entries.get(written - 1).getId().getIndex() : 0);
       forgetLong(entries.get(written - 1).getId().getIndex());
     }
     return written;

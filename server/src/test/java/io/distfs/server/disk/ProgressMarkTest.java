@@ -3,6 +3,7 @@ package io.distfs.server.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -61,6 +62,22 @@ final class ProgressMarkTest {
       assertThat(history.covers(mark(first, 10), 10)).isTrue();
     }
     assertThat(history.runs()).hasSize(RunHistory.RUNS_MAX);
+  }
+
+  @Test
+  void diskOfALostRunThatIsMountedLateIsNotUsed(@TempDir Path folder) throws IOException {
+    Path disk = folder.resolve("disk");
+    try (TestDisks disks = new TestDisks(folder.resolve("data"))) {
+      disks.configure(disk);
+      Path away = Files.move(disk, folder.resolve("away"));
+      disks.awaitState(disk, "missing");
+      new ProgressMark(disks.server, new RunHistory.RunId(7, 7), 0, 0, 0)
+          .write(away.resolve("blocks"));
+
+      Files.move(away, disk);
+      disks.tickUntil(() -> disks.status(disk).orElseThrow().detail().contains("rolled back"));
+      assertThat(disks.array.disks().open()).isEmpty();
+    }
   }
 
   @Test
