@@ -98,7 +98,7 @@ record FileChecks(Findings findings) {
       findings.critical(
           Code.DATA_DIRECTORY,
           data + " is retired",
-          "rejoin with 'distfs-server join': see docs/operations/recovery.md#replace-a-disk");
+          "rejoin with 'distfs-server join': see docs/operations/recovery.md#replace-the-data-directory");
     }
     if (data.toString().getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
       findings.warning(

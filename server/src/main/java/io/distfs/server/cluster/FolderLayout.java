@@ -15,6 +15,7 @@ import java.nio.file.Path;
  * blocks.txt     which block files there must be
  * disks.json     the disks, once there are others than blocks/
  * runs.json      the runs of this server, which the progress marks of its disks name
+ * predecessor.json the replaced server, whose disks are adopted
  * admin          the socket that takes what changes the cluster
  * key.p12        by which other machines know this server; not there if only its own reaches it
  * neighbours.json the servers of other machines, until the state tells of them
@@ -124,6 +125,11 @@ public record FolderLayout(Path root) {
   /** {@code events.json}. */
   public Path events() {
     return root.resolve("events.json");
+  }
+
+  /** {@code predecessor.json}. */
+  public Path predecessor() {
+    return root.resolve("predecessor.json");
   }
 
   /** {@code scrub.json}. */

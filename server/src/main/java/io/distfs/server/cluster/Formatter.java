@@ -165,6 +165,7 @@ public final class Formatter {
   private static boolean isOfInterruptedFormat(FolderLayout layout, Path file) {
     String name = file.getFileName().toString();
     return Set.of(layout.cluster(), layout.key(), layout.neighbours(), layout.lock()).contains(file)
+        || file.equals(layout.predecessor())
         || name.startsWith(".key")
         || FormerFolder.isOne(file)
         || name.endsWith(".json.new")

@@ -54,7 +54,7 @@ final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       paramLabel = "N",
-      description = "Replace the permanently lost server N.")
+      description = "Replace the permanently lost server N, and adopt the blocks on its disks.")
   private @Nullable Integer replace;
 
   @Option(
@@ -79,9 +79,11 @@ final class JoinCommand implements Callable<Integer> {
             settings.here(),
             settings.address(),
             replaces,
-            lost);
+            lost,
+            made.disks().labelledOwner());
     boolean joins = join(joining, System.nanoTime() + limit.toNanos());
     if (joins) {
+      made.disks().inherit().forEach(this::sayAdopted);
       made.disks().setAsideFormer().forEach(former -> sayWhereFormerIs("a disk", former));
     }
     if (replaces != null) {
@@ -123,6 +125,14 @@ final class JoinCommand implements Callable<Integer> {
             until,
             () -> joining.by(entry, former -> sayWhereFormerIs("the data directory", former)));
     return true;
+  }
+
+  private void sayAdopted(Path disk) {
+    say(
+        "Disk "
+            + disk
+            + " holds blocks of the replaced server. The new server verifies and adopts those"
+            + " that are still needed, and frees the others.");
   }
 
   private void sayWhereFormerIs(String what, Path former) {

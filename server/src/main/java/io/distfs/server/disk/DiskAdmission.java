@@ -1,6 +1,7 @@
 package io.distfs.server.disk;
 
 import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.server.cluster.Predecessor;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -79,10 +80,18 @@ record DiskAdmission(Path path, DiskContext context) {
     return label.disk();
   }
 
-  /** An unlisted disk of this server keeps its blocks, as after a crash between label and list. */
+  /**
+   * An unlisted disk of this server keeps its blocks, as after a crash between label and list. So
+   * does one of its predecessor: no row lists them here, so they count only once repair has
+   * verified them, as any stray.
+   */
   private UUID newDisk(DiskDirectory directory) throws IOException {
     DiskList.Entry forgotten = context.list.get(path);
     DiskDirectory.Label label = directory.label();
+    if (label != null && Predecessor.is(context.parts.layout(), label.server())) {
+      directory.relabel(label, context.parts.server());
+      return label.disk();
+    }
     if (label != null) {
       requireOwn(label);
       if (forgotten != null && forgotten.disk().equals(label.disk())) {

@@ -1,5 +1,8 @@
 package io.distfs.server.disk;
 
+import java.util.ArrayList;
+import java.nio.file.LinkOption;
+import java.nio.file.attribute.UserPrincipal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * disk.json    which disk of which server this is
  * blocks/      the block files; one level down, so that none can be created in a bare mount point
  * blocks.txt   which block files there must be
- * former-N/    what an earlier server left, moved aside by join
+ * former-N/    what an unrelated server left, moved aside by join
  * </pre>
  */
 record DiskDirectory(Path root) {
@@ -97,6 +100,27 @@ record DiskDirectory(Path root) {
     Label label = new Label(FORMAT_VERSION, server, UUID.randomUUID());
     JsonFile.write(labelFile(), label);
     return label;
+  }
+
+  /** Makes it a disk of another server. The block files keep the disk's UUID. */
+  void relabel(Label label, UUID server) throws IOException {
+    requireWritable();
+    JsonFile.write(labelFile(), new Label(FORMAT_VERSION, server, label.disk()));
+  }
+
+  /** Changes the owner of what a server uses here, without following links. */
+  void giveTo(UserPrincipal owner) throws IOException {
+    List<Path> files = new ArrayList<>(List.of(root.toRealPath(), labelFile(), blockRecord()));
+    if (Files.exists(blocks())) {
+      try (Stream<Path> tree = Files.walk(blocks(), 1)) {
+        tree.forEach(files::add);
+      }
+    }
+    for (Path file : files) {
+      if (Files.exists(file) && !Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+        Files.setAttribute(file, "posix:owner", owner, LinkOption.NOFOLLOW_LINKS);
+      }
+    }
   }
 
   /** Creates {@code blocks/} if need be; private, since it holds every user's data. */

@@ -1,6 +1,8 @@
 package io.distfs.server.disk;
 
+import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.cluster.Predecessor;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
@@ -11,6 +13,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +68,49 @@ public record DiskSetup(Path data, List<Path> configured) {
     }
   }
 
+  /** The UUID of the server that the first labelled disk belongs to; null if none has a label. */
+  public @Nullable UUID labelledOwner() {
+    return unclaimed()
+        .flatMap(path -> Stream.ofNullable(new DiskDirectory(path).label()))
+        .map(DiskDirectory.Label::server)
+        .findFirst()
+        .orElse(null);
+  }
+
   /**
-   * For a server that has just joined: moves aside what its predecessor left, and returns where to.
+   * For a server that has just joined: gives it the files on the disks of the server that it
+   * replaces, since a reinstalled system may have other user IDs. Returns those disks.
+   */
+  public List<Path> inherit() {
+    List<Path> inherited = unclaimed().filter(this::isInherited).toList();
+    for (Path path : inherited) {
+      try {
+        new DiskDirectory(path).giveTo(Files.getOwner(data));
+      } catch (IOException e) {
+        throw new FsException(
+            Errno.EACCES,
+            "cannot give disk %s to the owner of %s: %s; use chown -R"
+                .formatted(path, data, Reasons.of(e)),
+            e);
+      }
+    }
+    return inherited;
+  }
+
+  /** Leaves out the disks of a server that stays: one of those may have failed, or hang. */
+  private Stream<Path> unclaimed() {
+    DiskList list = list();
+    return configured.stream().filter(path -> !list.expects(path) || DataFolder.isEnded(data));
+  }
+
+  private boolean isInherited(Path disk) {
+    DiskDirectory.Label label = new DiskDirectory(disk).label();
+    return label != null && Predecessor.is(new FolderLayout(data), label.server());
+  }
+
+  /**
+   * For a server that has just joined: moves aside what a server left that it does not replace, and
+   * returns where to.
    */
   public List<Path> setAsideFormer() {
     DiskList list = list();
@@ -74,7 +118,7 @@ public record DiskSetup(Path data, List<Path> configured) {
     for (Path path : configured) {
       DiskDirectory directory = new DiskDirectory(path);
       try {
-        if (!list.exists() && directory.label() != null) {
+        if (!list.exists() && directory.label() != null && !isInherited(path)) {
           moved.add(directory.setAside());
         }
       } catch (IOException e) {

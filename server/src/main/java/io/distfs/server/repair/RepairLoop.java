@@ -172,7 +172,9 @@ final class RepairLoop {
   }
 
   private void takeStrays(RepairSnapshot state, Topology cluster) {
-    while (!strays.isEmpty() && backlog.isLow(Priority.SURPLUS)) {
+    while (!strays.isEmpty()
+        && backlog.isLow(Priority.SURPLUS)
+        && backlog.isLow(Priority.SALVAGE)) {
       LostCopies report = strays.remove();
       report
           .blocks()

@@ -115,8 +115,12 @@ public final class StoreAudit {
       if (inputs.caughtUp() && Level.of(snapshot) >= Level.SELF_HEALING) {
         findUnlisted(facts);
       }
+      // An adopted disk has more strays than one pass takes: that is no reason to back off.
+      boolean isCutShort = unlisted.size() == ReplicaReports.BLOCKS_MAX;
       periodNanos =
-          unlisted.isEmpty() ? PERIOD_NANOS_MIN : Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
+          unlisted.isEmpty() || isCutShort
+              ? PERIOD_NANOS_MIN
+              : Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
       long ended = parts.nanoClock().getAsLong();
       return new Pass(
           inputs, facts.newestReclaim(parts.self()), !unlisted.isEmpty(), ended, ended - began);

@@ -69,12 +69,15 @@ public final class JoinService {
           Errno.ESTALE, "server %s has been replaced by another".formatted(wish.number()));
     }
     ServerId replaced = isKnown ? null : replaced(wish);
+    UUID predecessor = predecessor(wish.folder(), replaced);
+    // The replicas that only the replaced server had arrive with its disks.
+    boolean bringsDisks = predecessor != null && predecessor.equals(wish.diskOwner());
     CompletableFuture<Void> isGone = requireGone(replaced, wish.folder());
     return requireReached(newcomer)
         .thenCompose(_ -> isGone)
-        .thenCompose(_ -> requireOtherCopies(replaced, wish.lost()))
+        .thenCompose(_ -> requireOtherCopies(replaced, wish.lost() || bringsDisks))
         .thenCompose(_ -> parts.propose(change(newcomer)))
-        .thenApply(outcome -> reply(newcomer, outcome));
+        .thenApply(outcome -> reply(newcomer, outcome, predecessor));
   }
 
   private void requireLevel(ServerWish wish) {
@@ -121,11 +124,31 @@ public final class JoinService {
   }
 
   private boolean isKnown(UUID folder) {
+    return servers().map(ServerInfo::uuid).anyMatch(folder::equals);
+  }
+
+  private Stream<ServerInfo> servers() {
     return Stream.concat(
-            parts.state().clusterMap().servers().stream(),
-            parts.state().members().waiting().stream().map(each -> each.server()))
+        parts.state().clusterMap().servers().stream(),
+        parts.state().members().waiting().stream().map(each -> each.server()));
+  }
+
+  /** The UUID of the server whose disks a folder may adopt, also if it repeats its join. */
+  private @Nullable UUID predecessor(UUID folder, @Nullable ServerId replaced) {
+    if (parts.state().level() < FeatureLevel.RESILIENCE) {
+      return null;
+    }
+    ServerId id =
+        parts.state().members().waiting().stream()
+            .filter(each -> each.server().uuid().equals(folder))
+            .flatMap(each -> Stream.ofNullable(each.replaces()))
+            .findFirst()
+            .orElse(replaced);
+    return servers()
+        .filter(server -> server.id().equals(id))
         .map(ServerInfo::uuid)
-        .anyMatch(folder::equals);
+        .findFirst()
+        .orElse(null);
   }
 
   /** Whose place a new folder is to take: as asked for, or by its address. */
@@ -223,14 +246,16 @@ public final class JoinService {
         wish.replaces());
   }
 
-  private EnrolReply reply(Newcomer newcomer, Outcome outcome) {
+  private EnrolReply reply(Newcomer newcomer, Outcome outcome, @Nullable UUID predecessor) {
     ServerId replaces = newcomer.wish().replaces();
     return switch (outcome.errno()) {
       case OK -> {
         ServerId number = new ServerId((int) ((Result.Granted) outcome.result()).first());
         EnrolReply welcome = parts.welcome();
         yield new EnrolReply(
-            welcome.cluster(), welcome.servers(), new EnrolReply.Place(number, born, bornLevel));
+            welcome.cluster(),
+            welcome.servers(),
+            new EnrolReply.Place(number, born, bornLevel, predecessor));
       }
       case ENODEV ->
           throw new FsException(

@@ -3,6 +3,7 @@ package io.distfs.server.setup;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.JoiningFolder;
+import io.distfs.server.cluster.Predecessor;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.security.MachineName;
 import io.distfs.server.security.Neighbours;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where the others will
  * @param replaces whose place it is to take; null for none, or that of the server at its address
  * @param lost whether files may be given up of which only that server has a copy
+ * @param diskOwner the UUID of the server whose label the configured disks carry, if any
  */
 public record Joining(
     Path data,
@@ -57,7 +59,19 @@ public record Joining(
     HostPort here,
     HostPort address,
     @Nullable ServerId replaces,
-    boolean lost) {
+    boolean lost,
+    @Nullable UUID diskOwner) {
+  /** Without labelled disks. */
+  public Joining(
+      Path data,
+      HostPort listen,
+      HostPort here,
+      HostPort address,
+      @Nullable ServerId replaces,
+      boolean lost) {
+    this(data, listen, here, address, replaces, lost, null);
+  }
+
   /**
    * Whether the directory is a member of a cluster of several servers, with nothing for {@link #by}
    * to do. Servers that do not respond are no evidence against that.
@@ -158,6 +172,7 @@ public record Joining(
             // Follows from the key: there is nothing to note before the cluster knows both.
             UUID identity = UUID.nameUUIDFromBytes(key.id().sha256().toByteArray());
             EnrolReply.Place place = show(entry, folder.layout(), key, wish(identity, null));
+            Predecessor.write(folder.layout(), place.predecessor());
             folder.become(place.number(), identity, here, place.born(), place.level());
             return place.number();
           });
@@ -214,7 +229,8 @@ public record Joining(
   }
 
   private ServerWish wish(UUID identity, @Nullable ServerId number) {
-    return new ServerWish(identity, number, here, address, Level.HIGHEST, replaces, lost);
+    return new ServerWish(
+        identity, number, here, address, Level.HIGHEST, replaces, lost, diskOwner);
   }
 
   private EnrolReply.Place show(Entry entry, FolderLayout layout, NodeKey key, ServerWish wish) {

@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,12 @@ public record EnrolReply(ClusterId cluster, List<KeyedServer> servers, @Nullable
    * @param number the same whenever the same folder asks
    * @param born the map that the cluster began with
    * @param level that the cluster's log began with
+   * @param predecessor the UUID of the server that it replaces, whose disks it may adopt
    */
-  public record Place(ServerId number, ClusterMap born, int level) {}
+  public record Place(ServerId number, ClusterMap born, int level, @Nullable UUID predecessor) {
+    /** Without disks to adopt. */
+    public Place(ServerId number, ClusterMap born, int level) {
+      this(number, born, level, null);
+    }
+  }
 }

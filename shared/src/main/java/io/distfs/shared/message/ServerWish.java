@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param levelHighest the highest level that its program knows
  * @param replaces whose place it is to take, if it is another's
  * @param lost whether files may be given up of which only that server has a copy
+ * @param diskOwner the UUID of the server whose label its disks carry, if they have one
  */
 public record ServerWish(
     UUID folder,
@@ -23,4 +24,17 @@ public record ServerWish(
     HostPort address,
     int levelHighest,
     @Nullable ServerId replaces,
-    boolean lost) {}
+    boolean lost,
+    @Nullable UUID diskOwner) {
+  /** Without labelled disks. */
+  public ServerWish(
+      UUID folder,
+      @Nullable ServerId number,
+      HostPort here,
+      HostPort address,
+      int levelHighest,
+      @Nullable ServerId replaces,
+      boolean lost) {
+    this(folder, number, here, address, levelHighest, replaces, lost, null);
+  }
+}

@@ -21,7 +21,9 @@ public final class EnrolCodec {
   private static final int SERVER = 2;
   private static final int REPLACES = 1;
   private static final int NUMBER = 2;
+  private static final int DISK_OWNER = 3;
   private static final int PLACE = 1;
+  private static final int PREDECESSOR = 2;
 
   /** Number, host of one letter, port, key. */
   private static final int SERVER_BYTES_MIN = 2 + 3 + 2 + 32;
@@ -87,6 +89,10 @@ public final class EnrolCodec {
     if (number != null) {
       fields.put(NUMBER, field -> IdCodec.write(field, number));
     }
+    UUID diskOwner = wish.diskOwner();
+    if (diskOwner != null) {
+      fields.put(DISK_OWNER, field -> field.uuid(diskOwner));
+    }
     fields.write(writer);
   }
 
@@ -104,7 +110,8 @@ public final class EnrolCodec {
         address,
         levelHighest,
         fields.get("replaced server", REPLACES, IdCodec::readServer),
-        lost);
+        lost,
+        fields.get("owner of the disks", DISK_OWNER, WireReader::uuid));
   }
 
   /** The answer as a message. */
@@ -134,6 +141,10 @@ public final class EnrolCodec {
             ClusterMapCodec.write(field, place.born());
             field.u8(place.level());
           });
+      UUID predecessor = place.predecessor();
+      if (predecessor != null) {
+        fields.put(PREDECESSOR, field -> field.uuid(predecessor));
+      }
     }
     fields.writeLast(writer);
   }
@@ -141,16 +152,20 @@ public final class EnrolCodec {
   static EnrolReply readReply(WireReader reader) {
     ClusterId cluster = new ClusterId(reader.uuid());
     List<KeyedServer> servers = readServers(reader);
+    TaggedFields fields = TaggedFields.readLast(reader);
+    UUID predecessor = fields.get("predecessor", PREDECESSOR, WireReader::uuid);
     return new EnrolReply(
         cluster,
         servers,
-        TaggedFields.readLast(reader)
-            .get(
-                "place in the cluster",
-                PLACE,
-                field ->
-                    new EnrolReply.Place(
-                        IdCodec.readServer(field), ClusterMapCodec.read(field), field.u8())));
+        fields.get(
+            "place in the cluster",
+            PLACE,
+            field ->
+                new EnrolReply.Place(
+                    IdCodec.readServer(field),
+                    ClusterMapCodec.read(field),
+                    field.u8(),
+                    predecessor)));
   }
 
   static void writeServers(WireWriter writer, List<KeyedServer> servers) {
