@@ -3,6 +3,7 @@ package io.distfs.server;
 import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -79,7 +80,8 @@ final class BlockSpace {
       FileStore device = Files.getFileStore(folder);
       return device.getTotalSpace();
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "reading the size of the disk under " + folder, e);
+      throw new FsException(
+          Errno.EIO, "reading the size of the disk under " + folder + ": " + Reasons.of(e), e);
     }
   }
 }

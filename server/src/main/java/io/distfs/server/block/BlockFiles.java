@@ -43,7 +43,8 @@ final class BlockFiles {
   private static final int NEARLY_EMPTY_PART = 8;
 
   private final StoreContext context;
-  private final BlockStoreSettings settings;
+  private volatile BlockStoreSettings settings;
+  private volatile DeviceShare share = DeviceShare.WHOLE;
   private final BlockFileOpening opening;
   private final ConcurrentSkipListMap<Integer, BlockFile> files = new ConcurrentSkipListMap<>();
 
@@ -201,7 +202,8 @@ final class BlockFiles {
 
   private boolean makeFile() {
     int number = nextNumber;
-    if (number > BlockLocation.FILE_MAX || filesPossible(context.directory().usableBytes()) == 0) {
+    if (number > BlockLocation.FILE_MAX
+        || filesPossible(context.directory().usableBytes(), DeviceShare.WHOLE) == 0) {
       return false;
     }
     BlockFile file = opening.create(number, settings.blockFileBytes(), settings.unitBytes());
@@ -289,14 +291,29 @@ final class BlockFiles {
     LOG.info("{}: empty block file removed to free disk space", file.name());
   }
 
-  private long filesPossible(long usableBytes) {
+  private long filesPossible(long usableBytes, DeviceShare part) {
     long made = 0;
     for (BlockFile file : files.values()) {
       made += file.geometry().fileBytes();
     }
-    long allowed = settings.capacityBytes() - made;
-    long usable = usableBytes - settings.reserveBytes();
-    return Math.max(0, Math.min(allowed, usable) / settings.blockFileBytes());
+    BlockStoreSettings sizes = settings;
+    long allowed = (sizes.capacityBytes() - made) / sizes.blockFileBytes();
+    long usable = Math.max(0, usableBytes - sizes.reserveBytes()) / sizes.blockFileBytes();
+    return Math.max(0, Math.min(allowed, part.of(usable)));
+  }
+
+  /** The reserve never falls: the metadata's limits were derived from it at the start. */
+  void resize(BlockStoreSettings next) {
+    settings =
+        new BlockStoreSettings(
+            next.capacityBytes(),
+            next.blockFileBytes(),
+            next.unitBytes(),
+            Math.max(next.reserveBytes(), settings.reserveBytes()));
+  }
+
+  void setShare(DeviceShare part) {
+    share = part;
   }
 
   /** Space now; deleted blocks count as free. */
@@ -312,7 +329,7 @@ final class BlockFiles {
     }
     long used = total - free;
     long more =
-        filesPossible(context.directory().lastUsableBytes())
+        filesPossible(context.directory().lastUsableBytes(), share)
             * Geometry.of(settings.blockFileBytes(), settings.unitBytes()).dataBytes();
     return new BlockUsage(total + more, used, free + more, context.index().size());
   }

@@ -535,6 +535,16 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     return files.usage();
   }
 
+  /** Takes over the sizes for a filesystem that has grown or shrunk. For one thread. */
+  public void resize(BlockStoreSettings settings) {
+    files.resize(settings);
+  }
+
+  /** Has {@link #usage} count only a part of the device's free space. Writes may take all of it. */
+  public void setShare(DeviceShare share) {
+    files.setShare(share);
+  }
+
   /** Exports the store's I/O under that disk label. */
   public void export(Metrics metrics, String disk, String poolSuffix) {
     context.counters().export(metrics, disk);

@@ -43,6 +43,9 @@ final class Disk {
   /** Opening reads all tables, which a bad disk should not have to do without a pause. */
   private static final Duration REOPEN_PAUSE = Duration.ofSeconds(10);
 
+  /** Finding a filesystem's size reads the mount table. */
+  private static final long RESIZE_TICKS = Duration.ofSeconds(2).dividedBy(Disks.TICK);
+
   private static final Duration IDLE_POLL = Duration.ofMillis(10);
   private static final long STOP_TICKS = Duration.ofSeconds(5).dividedBy(Disks.TICK);
 
@@ -59,6 +62,7 @@ final class Disk {
   private volatile boolean returning;
   private volatile boolean stopped;
   private volatile boolean sharesMetadataDisk;
+  private volatile Object filesystem = this;
 
   /** Confined to the thread once that runs. */
   private @Nullable Object fingerprint;
@@ -101,6 +105,11 @@ final class Disk {
   /** Whether its blocks take space from the metadata. */
   boolean sharesMetadataDisk() {
     return sharesMetadataDisk;
+  }
+
+  /** Equal for the disks on one filesystem; known once it is open. */
+  Object filesystem() {
+    return filesystem;
   }
 
   /** Whether the first attempt to open it has an outcome. */
@@ -203,6 +212,7 @@ final class Disk {
     UUID id = watch.get(admission::admit);
     DiskDirectory files = admission.files();
     sharesMetadataDisk = watch.get(() -> files.sharesFilesystemWith(context.parts.layout().root()));
+    filesystem = watch.get(files::filesystem);
     BlockStoreSettings sizes = watch.get(() -> admission.sizes(sharesMetadataDisk));
     MarkWriter marks = new MarkWriter(files.blocks(), context.parts.guard(), watch);
     WatchedDirectory directory =
@@ -267,6 +277,9 @@ final class Disk {
     }
     if (++probes % MarkWriter.PERIOD_TICKS == 0 && disk.isInService()) {
       disk.marks().update();
+    }
+    if (probes % RESIZE_TICKS == 0) {
+      disk.store().resize(watch.get(() -> admission.sizes(sharesMetadataDisk)));
     }
     disk.readFreeSpace();
     disk.sample();

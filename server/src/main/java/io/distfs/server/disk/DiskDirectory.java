@@ -1,18 +1,19 @@
 package io.distfs.server.disk;
 
-import java.util.ArrayList;
-import java.nio.file.LinkOption;
-import java.nio.file.attribute.UserPrincipal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.json.JsonFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -135,6 +136,15 @@ record DiskDirectory(Path root) {
 
   boolean sharesFilesystemWith(Path other) throws IOException {
     return Files.getAttribute(root, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
+  }
+
+  /**
+   * Equal for directories that draw on the same free space. The subvolumes of one btrfs have
+   * different device numbers, but one source in the mount table.
+   */
+  Object filesystem() throws IOException {
+    FileStore store = Files.getFileStore(root);
+    return store.type().equals("btrfs") ? store.name() : Files.getAttribute(root, "unix:dev");
   }
 
   /** The highest directory of its path that lies on the same filesystem. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.server.block.BlockUsage;
+import io.distfs.server.block.DeviceShare;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.FsException;
@@ -155,8 +156,26 @@ public final class Disks implements AutoCloseable {
     if (list.exists()) {
       followConfiguration();
     }
-    if (disks.stream().allMatch(Disk::isSettled)) {
+    boolean isSettled = disks.stream().allMatch(Disk::isSettled);
+    shareFilesystems();
+    if (isSettled) {
       opened.complete(null);
+    }
+  }
+
+  /** Or each disk on a filesystem would count all of its free space. */
+  private void shareFilesystems() {
+    Map<Object, List<OpenDisk>> byFilesystem = new HashMap<>();
+    for (Disk disk : disks) {
+      OpenDisk open = disk.open();
+      if (open != null && open.acceptsBlocks()) {
+        byFilesystem.computeIfAbsent(disk.filesystem(), _ -> new ArrayList<>()).add(open);
+      }
+    }
+    for (List<OpenDisk> sharing : byFilesystem.values()) {
+      for (int rank = 0; rank < sharing.size(); rank++) {
+        sharing.get(rank).store().setShare(new DeviceShare(rank, sharing.size()));
+      }
     }
   }
 

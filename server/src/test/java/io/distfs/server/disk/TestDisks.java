@@ -46,12 +46,17 @@ import java.util.stream.LongStream;
 /** A server's disks in directories, with a hand-driven timer and injected faults. */
 final class TestDisks implements AutoCloseable {
   static final int BLOCK_BYTES = 8192;
-  private static final int FILE_BYTES = 256 << 10;
+  static final int FILE_BYTES = 256 << 10;
 
   final Path data;
   final UUID server = UUID.randomUUID();
   volatile List<Path> configured = List.of();
   volatile boolean enabled = true;
+  volatile long capacityBytes = 8 * FILE_BYTES;
+
+  /** What the filesystem under all disks has free. */
+  volatile long usableBytes = 1L << 30;
+
   volatile long nextBlock;
 
   /** Writes and fsyncs of block files on these disks fail, or wait. */
@@ -80,7 +85,7 @@ final class TestDisks implements AutoCloseable {
                     guard,
                     () -> configured,
                     () -> enabled,
-                    (_, _) -> new BlockStoreSettings(8 * FILE_BYTES, FILE_BYTES, 4096, 0),
+                    (_, _) -> new BlockStoreSettings(capacityBytes, FILE_BYTES, 4096, 0),
                     (blocks, record) ->
                         faulty(
                             BlockFileDirectory.class,
@@ -101,6 +106,9 @@ final class TestDisks implements AutoCloseable {
                 if (broken.contains(disk)) {
                   throw new IOException("the device is dead");
                 }
+              }
+              if (method.getName().equals("usableBytes")) {
+                return usableBytes;
               }
               try {
                 Object result = method.invoke(real, arguments);
