@@ -34,6 +34,9 @@
 # How long a server may be unresponsive before its blocks are copied to others. The leader's value counts. Reloaded on SIGHUP.
 #heal-after: 10m
 
+# Bytes per second that a rebalance moves in the whole cluster; healing and drains are not limited. The leader's value counts. Reloaded on SIGHUP.
+#rebalance-rate: unlimited
+
 # Time in which the server reads and verifies every stored byte once; 0 scrubs only on command. Reloaded on SIGHUP.
 #scrub-period: 7d
 

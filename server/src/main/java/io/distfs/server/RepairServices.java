@@ -66,7 +66,8 @@ final class RepairServices {
                 log,
                 core.parts().copies(messages),
                 step -> repairThread.soon("repair", step),
-                System::nanoTime));
+                System::nanoTime,
+                () -> core.live().rebalanceBytesPerSecond()));
     reports = new LostCopiesService(state, log, repair, core.pools().readers());
     monitor =
         new ServerMonitor(

@@ -83,6 +83,7 @@ final class ServerCommand implements Callable<Integer> {
                 ServerKeys.LOG_LEVEL,
                 ServerKeys.LOG_FILE,
                 ServerKeys.HEAL_AFTER,
+                ServerKeys.REBALANCE_RATE,
                 ServerKeys.SCRUB_PERIOD,
                 ServerKeys.DOMAIN,
                 ServerKeys.DISKS,

@@ -116,6 +116,12 @@ final class ServerKeys {
           "How long a server may be unresponsive before its blocks are copied to others. The"
               + " leader's value counts. Reloaded on SIGHUP.");
 
+  static final ConfigKey<Long> REBALANCE_RATE =
+      ConfigKey.of(
+          "rebalance-rate",
+          ConfigType.orWord("unlimited", 0L, ConfigType.bytes(MIB, TIB)),
+          "unlimited",
+          "Bytes per second that a rebalance moves in the whole cluster; healing and drains are not limited. The leader's value counts. Reloaded on SIGHUP.");
   static final ConfigKey<String> DOMAIN =
       ConfigKey.of(
           "domain",
@@ -168,6 +174,7 @@ final class ServerKeys {
           METADATA_BUFFER,
           SESSION_TIMEOUT,
           HEAL_AFTER,
+          REBALANCE_RATE,
           SCRUB_PERIOD,
           DOMAIN,
           HTTP,
@@ -231,7 +238,11 @@ final class ServerKeys {
   /** The part of a configuration that a running server takes over. */
   static LiveSettings live(Config config) {
     return new LiveSettings(
-        config.get(HEAL_AFTER), config.get(DOMAIN), config.get(SCRUB_PERIOD), config.get(DISKS));
+        config.get(HEAL_AFTER),
+        config.get(DOMAIN),
+        config.get(SCRUB_PERIOD),
+        config.get(DISKS),
+        config.get(REBALANCE_RATE));
   }
 
   /** The settings with {@code address: auto} resolved, as the server would announce it now. */

@@ -46,6 +46,7 @@ final class Dispatcher {
   private final Retries retries;
   private final SpaceLedger ledger;
   private final Orders orders = new Orders();
+  private final RateLimit rebalanceLimit;
   private final Speed speed = new Speed();
 
   // Filled by the threads that receive responses; bounded by the orders in flight.
@@ -70,6 +71,7 @@ final class Dispatcher {
     this.backlog = backlog;
     this.retries = retries;
     this.ledger = ledger;
+    this.rebalanceLimit = new RateLimit(ports.rebalanceBytesPerSecond(), ports.nanoClock());
   }
 
   /**
@@ -92,7 +94,8 @@ final class Dispatcher {
     Topology cluster = ledger.update(reported);
     for (Priority priority : Priority.values()) {
       int busy = 0;
-      while (busy < BUSY_MAX) {
+      while (busy < BUSY_MAX
+          && (!Priority.REBALANCING.contains(priority) || rebalanceLimit.admits())) {
         Map.Entry<BlockId, Hints> next = backlog.poll(priority);
         if (next == null) {
           break;
@@ -124,6 +127,9 @@ final class Dispatcher {
       // listed replica.
       long deletions = action.added().contains(target) ? state.newestReclaim(target) : 0;
       responses.add(ports.copies().order(target, new BlockCopy(sources, deletions, urgent)));
+    }
+    if (Priority.REBALANCING.contains(action.priority())) {
+      rebalanceLimit.spend(action.bytes());
     }
     orders.begin(action);
     ledger.begin(action);

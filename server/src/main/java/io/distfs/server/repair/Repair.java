@@ -53,7 +53,8 @@ public final class Repair {
       SystemCommands commands,
       CopyClient copies,
       Executor thread,
-      LongSupplier nanoClock) {}
+      LongSupplier nanoClock,
+      LongSupplier rebalanceBytesPerSecond) {}
 
   private record Term(long number, RepairLoop loop) {}
 
@@ -67,7 +68,8 @@ public final class Repair {
             parts.copies(),
             parts.commands()::propose,
             this::wake,
-            parts.nanoClock());
+            parts.nanoClock(),
+            parts.rebalanceBytesPerSecond());
     parts.state().onApplied((commands, _) -> applied(commands));
   }
 

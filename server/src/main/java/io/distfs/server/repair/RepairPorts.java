@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  *
  * @param log proposes a command; completes once it is applied on this server
  * @param wake has the repair thread take another step soon; called from any thread
+ * @param rebalanceBytesPerSecond the limit for the whole cluster; 0 for none
  */
 record RepairPorts(
     Supplier<RepairSnapshot> state,
@@ -20,4 +21,5 @@ record RepairPorts(
     CopyClient copies,
     Function<Mutation, CompletableFuture<?>> log,
     Runnable wake,
-    LongSupplier nanoClock) {}
+    LongSupplier nanoClock,
+    LongSupplier rebalanceBytesPerSecond) {}

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * How long a server rests after it has made a copy, so that those who work with files hardly
- * notice. There is no rate to configure: a slow disk makes slow copies and long rests. Pure.
+ * notice. A slow disk makes slow copies and long rests. Pure.
  */
 final class CopyPace {
   /** Somebody asked for data within this time: there is work that copies would disturb. */

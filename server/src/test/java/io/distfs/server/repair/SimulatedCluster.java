@@ -57,7 +57,13 @@ final class SimulatedCluster implements RepairSnapshot {
   final RepairLoop loop =
       new RepairLoop(
           new RepairPorts(
-              () -> this, this::reports, this::order, this::apply, this::wake, this::now));
+              () -> this,
+              this::reports,
+              this::order,
+              this::apply,
+              this::wake,
+              this::now,
+              () -> this.rebalanceBytesPerSecond));
 
   /** Orders for which this holds fail. */
   BiPredicate<ServerId, BlockId> failing = (_, _) -> false;
@@ -67,6 +73,7 @@ final class SimulatedCluster implements RepairSnapshot {
 
   boolean ordersHang;
   int level = Level.HIGHEST;
+  long rebalanceBytesPerSecond;
   long rowsRead;
   long ordersSent;
   int trackedMax;
