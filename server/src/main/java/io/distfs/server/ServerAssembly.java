@@ -10,6 +10,7 @@ import io.distfs.server.cluster.Reporter;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.MaintenanceService;
+import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.membership.FirstContact;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
@@ -21,6 +22,7 @@ import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.rebuild.DamageWatch;
+import io.distfs.server.recovery.BackupService;
 import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
@@ -379,6 +381,11 @@ public final class ServerAssembly implements AutoCloseable {
     adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
     adminHandlers.putAll(monitoring.adminHandlers());
     adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
+    BackupService backups = new BackupService(folder, state);
+    room.every(Duration.ofMinutes(1), "deleting abandoned checkpoints", backups::deleteAbandoned);
+    adminHandlers.put(
+        MessageKind.BACKUP,
+        PooledHandler.ofHeaders(pools.maintenance(), _ -> backups.checkpoint()));
     serveAdmin(folder.layout(), identity, adminHandlers);
     Map<MessageKind, RequestHandler> handlers =
         new EnumMap<>(members.handlers(upgrades, maintenance));

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.recovery.Backup;
 import io.distfs.server.recovery.Recovery;
+import io.distfs.server.recovery.Restore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -18,6 +20,7 @@ import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.OtherUsers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,6 +190,55 @@ class RolledBackServerTest {
 
     Files.move(folder.resolve("away"), disks.getFirst());
     assertRefused();
+  }
+
+  @Test
+  void backupOfABusyServerReplacesALostDataDirectoryOnceThatIsAccepted() throws IOException {
+    format(Level.HIGHEST, true);
+    start();
+    BlockId old = write("old");
+    Path backup = folder.resolve("backup");
+    try (FileWriter writer = new FileWriter(List.of(address), "busy")) {
+      writer.awaitMore();
+      Backup.create(data(), backup);
+    }
+    assertThat(data()).isDirectoryNotContaining("glob:**/checkpoint-*");
+    BlockId newer = write("new");
+    stop();
+    assertThatThrownBy(() -> Restore.into(data(), backup))
+        .hasMessageContaining("still has metadata");
+
+    DirectoryTree.delete(data());
+    Restore.into(data(), backup);
+    assertThatThrownBy(this::start).hasMessageContaining("distfs-server recover");
+    acceptRollback();
+    start();
+
+    assertReadable(old, "old");
+    assertThat(write("new").value()).isGreaterThan(newer.value());
+    try (TestClient client = new TestClient(List.of(address))) {
+      assertThat(client.verify(address).problems()).isEmpty();
+      client.open();
+      assertThatThrownBy(() -> client.create("old")).hasMessageContaining("EEXIST");
+    }
+  }
+
+  @Test
+  void damagedBackupIsNotRestored() throws IOException {
+    format(Level.HIGHEST, false);
+    start();
+    write("old");
+    Path backup = folder.resolve("backup");
+    Backup.create(data(), backup);
+    try (DirectoryStream<Path> tables = Files.newDirectoryStream(backup.resolve("meta"), "*.sst")) {
+      Path table = tables.iterator().next();
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[4] ^= 1;
+      Files.write(table, bytes);
+    }
+    Path empty = folder.resolve("empty");
+    assertThatThrownBy(() -> Restore.into(empty, backup)).hasMessageContaining("checksum");
+    assertThat(empty.resolve("meta")).doesNotExist();
   }
 
   @Test

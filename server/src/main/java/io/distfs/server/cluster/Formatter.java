@@ -141,6 +141,17 @@ public final class Formatter {
     }
   }
 
+  /**
+   * Makes a private data directory for the files of a backup. It may hold blocks.
+   *
+   * @throws FsException EACCES unless it belongs to this user
+   */
+  public static void prepareForRestore(Path root) throws IOException {
+    Files.createDirectories(root);
+    FolderAccess.requireOwner(root);
+    FolderAccess.closeToOthers(root);
+  }
+
   static void refuseUnlessEmpty(FolderLayout layout) throws IOException {
     Path root = layout.root().toAbsolutePath();
     if (Files.exists(layout.identity())) {

@@ -42,7 +42,14 @@ import picocli.CommandLine.Option;
       "7:The data directory is retired; run 'distfs-server join'.",
       "143:Stopped by SIGTERM during startup."
     },
-    subcommands = {InitCommand.class, JoinCommand.class, FormatCommand.class, RecoverCommand.class})
+    subcommands = {
+      InitCommand.class,
+      JoinCommand.class,
+      FormatCommand.class,
+      RecoverCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class
+    })
 final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--config",

@@ -102,6 +102,8 @@ public enum MessageKind {
   BLOCK_BUILD(53),
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
   DISK_ADMIN(60),
+  /** On the admin socket: has the server make a checkpoint of its metadata. */
+  BACKUP(61),
   /** The leader starts or polls a server's scrub. */
   SCRUB(54),
   /** A server that rebuilds its metadata has a peer take a snapshot and keep it for download. */

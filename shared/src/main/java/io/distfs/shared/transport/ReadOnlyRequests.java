@@ -57,6 +57,7 @@ final class ReadOnlyRequests {
           BLOCK_SALVAGE,
           BLOCK_BUILD,
           DISK_ADMIN,
+          BACKUP,
           SCRUB,
           OFFER_SNAPSHOT,
           ENDORSE,
