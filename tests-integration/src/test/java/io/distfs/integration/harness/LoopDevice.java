@@ -50,6 +50,11 @@ public final class LoopDevice implements AutoCloseable {
     Shell.ok(List.of("xfs_io", "-x", "-c", "shutdown", mountPoint.toString()));
   }
 
+  /** Turns an ext4 filesystem read-only, as an I/O error in its journal does. */
+  public void abortJournal() {
+    Shell.ok(List.of("mount", "-o", "remount,abort", mountPoint.toString()));
+  }
+
   /** From now on whoever writes waits, and cannot be killed, until {@link #thaw}. */
   public void freeze() {
     Shell.ok(List.of("fsfreeze", "--freeze", mountPoint.toString()));

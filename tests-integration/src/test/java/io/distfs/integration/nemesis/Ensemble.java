@@ -1,5 +1,7 @@
 package io.distfs.integration.nemesis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.machine.Enrolment;
 import io.distfs.integration.faults.ClusterCheck;
@@ -14,15 +16,18 @@ import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +52,9 @@ import org.awaitility.Awaitility;
  * one thread.
  */
 final class Ensemble implements AutoCloseable {
+  /** The others have XFS. */
+  static final int ON_EXT4 = 2;
+
   private static final int DEVICE_MEBIBYTES = 800;
   private static final String CAPACITY = "200MiB";
 
@@ -75,7 +83,7 @@ final class Ensemble implements AutoCloseable {
    * Gives them disks below a folder.
    *
    * @param prefix command they run under, usually empty
-   * @param keepPromises whether they are the product's, which refuse an older copy of a folder
+   * @param keepPromises whether they are the product's, which notice an older copy of a folder
    */
   Ensemble(Path folder, int servers, List<String> prefix, boolean keepPromises) {
     this.keepPromises = keepPromises;
@@ -83,7 +91,11 @@ final class Ensemble implements AutoCloseable {
     cluster = new JoinedCluster(folder, wires.hosts());
     try {
       for (int server = 1; server <= servers; server++) {
-        devices.add(LoopDevice.xfs(folder.resolve("disk" + server), DEVICE_MEBIBYTES));
+        Path disk = folder.resolve("disk" + server);
+        devices.add(
+            server == ON_EXT4
+                ? LoopDevice.ext4(disk, DEVICE_MEBIBYTES)
+                : LoopDevice.xfs(disk, DEVICE_MEBIBYTES));
         members.add(cluster.install(server - 1, device(server).mountPoint(), CAPACITY, prefix));
         if (keepPromises && server % 2 == 1) {
           process(server).addDisks();
@@ -118,12 +130,13 @@ final class Ensemble implements AutoCloseable {
     devices.forEach(device -> Shell.ok(List.of("sync", "-f", device.mountPoint().toString())));
   }
 
-  void awaitLeader() {
+  ServerId awaitLeader() {
     try (AdminClient admin = new AdminClient(addresses())) {
-      Awaitility.await()
+      return Awaitility.await()
           .atMost(LIMIT)
           .ignoreExceptionsInstanceOf(FsException.class)
-          .until(() -> !admin.clusterState().reports().isEmpty());
+          .until(admin::clusterState, state -> !state.reports().isEmpty())
+          .answering();
     }
   }
 
@@ -140,7 +153,12 @@ final class Ensemble implements AutoCloseable {
     return hadDiskFault;
   }
 
-  synchronized void begin(Fault fault) {
+  synchronized void begin(Fault fault, MetadataRot rot) {
+    if (fault.kind() == Fault.Kind.LEADER_METADATA
+        || fault.kind() == Fault.Kind.FOLLOWER_METADATA) {
+      damageMetadata(fault.kind() == Fault.Kind.LEADER_METADATA, rot);
+      return;
+    }
     ill.addAll(fault.servers());
     hadDiskFault |= !SPARING_DISKS.contains(fault.kind());
     fault.servers().forEach(server -> begin(fault, server));
@@ -159,6 +177,8 @@ final class Ensemble implements AutoCloseable {
       case FULL_DISK -> fill(server);
       case BIT_ROT ->
           System.out.printf("%d bits flipped%n", BitRot.scatter(process(server), server));
+      case READ_ONLY -> device(server).abortJournal();
+      case LEADER_METADATA, FOLLOWER_METADATA -> throw new AssertionError("names no server");
       case CLONE -> beginClone(server);
       case NEW_DISK -> {
         process(server).kill();
@@ -187,7 +207,12 @@ final class Ensemble implements AutoCloseable {
       case PAUSE -> signal("CONT", server);
       case CUT_OFF, DEAF, MUTE -> wire(fault, server, false);
       case FULL_DISK -> remove(filler(server));
-      case BIT_ROT -> {} // the servers repair it
+      case READ_ONLY -> {
+        process(server).kill();
+        device(server).remount();
+        process(server).start();
+      }
+      case BIT_ROT, LEADER_METADATA, FOLLOWER_METADATA -> {} // the servers repair it
       case CLONE -> endClone(server);
       case NEW_DISK -> replace(server);
       case OLD_FOLDER -> {
@@ -201,15 +226,56 @@ final class Ensemble implements AutoCloseable {
         remove(process(server).data());
         copy(aside(server).resolve("data"), process(server).data());
         process(server).start();
-        if (keepPromises) {
-          if (!process(server).endsWithin(LIMIT)) {
-            throw new AssertionError("a server runs with an older copy of its folder");
-          }
-          remove(process(server).data());
-          replace(server);
-        }
       }
     }
+  }
+
+  private void damageMetadata(boolean ofLeader, MetadataRot rot) {
+    ServerId leader = awaitLeader();
+    int server =
+        IntStream.rangeClosed(1, devices.size())
+            .filter(each -> process(each).id().orElseThrow().equals(leader) == ofLeader)
+            .findFirst()
+            .orElseThrow();
+    ServerProcess victim = process(server);
+    hadDiskFault = true; // it restarts, as after a kill
+    if (rot == MetadataRot.SNAPSHOT || rot == MetadataRot.TABLES) {
+      takeSnapshot(server); // which also flushes the state
+    }
+    if (rot.needsRestart()) {
+      victim.kill();
+    }
+    int files = rot.strike(victim.data());
+    System.out.printf("%s of server %d: %d files damaged%n", rot, server, files);
+    assertThat(files).isPositive();
+    if (rot.needsRestart()) {
+      victim.start();
+    }
+  }
+
+  /** By asking for one as a rebuilding server does: {@code server u16 | needs a commit u8}. */
+  private void takeSnapshot(int server) {
+    ByteBuffer request =
+        ByteBuffer.wrap(new byte[] {(byte) process(server).id().orElseThrow().value(), 0, 0});
+    try (NettyRpcClient rpc = clientOf(server)) {
+      Awaitility.await()
+          .atMost(LIMIT)
+          .ignoreExceptionsInstanceOf(FsException.class)
+          .until(
+              () ->
+                  rpc.ask(
+                      addresses().get(server - 1),
+                      MessageKind.OFFER_SNAPSHOT,
+                      request.duplicate(),
+                      LIMIT),
+              ByteBuffer::hasRemaining);
+    }
+  }
+
+  private NettyRpcClient clientOf(int server) {
+    Path data = process(server).data();
+    ClientTls tls = new ClientTls(NodeKey.load(new FolderLayout(data).key()), _ -> true);
+    return new NettyRpcClient(DataFolder.identity(data), ServerTrust.own(), null, tls);
   }
 
   /** What another server says to one in the end; on a busy machine it may not answer at first. */
@@ -222,10 +288,7 @@ final class Ensemble implements AutoCloseable {
 
   private Introduction saidOf(int server) {
     HostPort other = addresses().get(server % devices.size());
-    Path data = process(server).data();
-    ClientTls tls = new ClientTls(NodeKey.load(new FolderLayout(data).key()), _ -> true);
-    try (NettyRpcClient rpc =
-        new NettyRpcClient(DataFolder.identity(data), ServerTrust.own(), null, tls)) {
+    try (NettyRpcClient rpc = clientOf(server)) {
       return Objects.requireNonNull(rpc.greet(other).join().introduction());
     }
   }

@@ -1,8 +1,8 @@
 package io.distfs.integration.nemesis;
 
-import io.distfs.server.ServerAssembly;
 import io.distfs.server.ServerParts;
 import io.distfs.server.ServerSettings;
+import io.distfs.server.SupervisedServer;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
@@ -48,12 +48,12 @@ final class PlantedServer {
         arguments[0].equals(NO_BUG)
             ? new PlantedParts.SoonNoted()
             : PlantedBug.valueOf(arguments[0]).parts();
-    ServerAssembly server =
-        ServerAssembly.start(
+    SupervisedServer _ =
+        SupervisedServer.start(
             settings.withAddress(OwnAddress.detect(settings.data(), settings.listen())),
             parts,
             failure::complete);
-    System.out.println("server " + server.self().id() + " runs with the bug " + arguments[0]);
+    System.out.println("the server runs with the bug " + arguments[0]);
     System.out.println("it has failed: " + failure.join());
     Runtime.getRuntime().halt(1);
   }

@@ -69,7 +69,7 @@ final class Round {
       List<Path> data = ensemble.servers().stream().map(ServerProcess::data).toList();
       try (var compaction = new ConstantMaintenance(Operation.COMPACT, data);
           var scrub = new ConstantMaintenance(Operation.SCRUB, data)) {
-        play(scenario.has(Fault.Kind.BIT_ROT) ? scrub::awaitSuccess : () -> {});
+        play(scenario.hasRot() ? scrub::awaitSuccess : () -> {});
         System.out.printf(
             "%d bytes compacted, %d replicas restored by scrubs%n",
             compaction.total("bytesFreed"), scrub.total("repaired"));
@@ -190,7 +190,7 @@ final class Round {
       ensemble.awaitAllBack();
       awaitRepair.run();
     }
-    ensemble.begin(fault);
+    ensemble.begin(fault, scenario.metadataRot());
   }
 
   private static void pause(int millis) {

@@ -18,10 +18,14 @@ record Scenario(long seed, int servers, List<Fault> faults) {
   /** After which a server begins with an empty disk. */
   private static final List<Fault.Kind> LAST = List.of(Fault.Kind.NEW_DISK, Fault.Kind.OLD_FOLDER);
 
+  /** One of these begins each round, so that the other faults meet its repair. */
+  private static final List<Fault.Kind> FIRST =
+      List.of(Fault.Kind.LEADER_METADATA, Fault.Kind.FOLLOWER_METADATA, Fault.Kind.BIT_ROT);
+
   /** Those that may come at any time. */
   private static final List<Fault.Kind> KINDS =
       Stream.of(Fault.Kind.values())
-          .filter(kind -> !LAST.contains(kind) && kind != Fault.Kind.BIT_ROT)
+          .filter(kind -> !LAST.contains(kind) && !FIRST.contains(kind))
           .toList();
 
   /** The clients have begun by then. */
@@ -55,7 +59,8 @@ record Scenario(long seed, int servers, List<Fault> faults) {
           spares && i == count - 1 && random.nextBoolean()
               ? LAST.get(random.nextInt(LAST.size()))
               : KINDS.get(random.nextInt(KINDS.size()));
-      List<Integer> hit = hit(random, servers, spares);
+      List<Integer> hit =
+          kind == Fault.Kind.READ_ONLY ? List.of(Ensemble.ON_EXT4) : hit(random, servers, spares);
       int begin = at;
       for (int server : hit) {
         begin = Math.max(begin, free[server]);
@@ -65,10 +70,10 @@ record Scenario(long seed, int servers, List<Fault> faults) {
       faults.add(new Fault(kind, hit, begin, end));
       at = spares ? end + RETURN_MILLIS : begin + random.nextInt(QUIET_MILLIS_MAX);
     }
-    if (Math.floorMod(seed, 3) == 2) { // first, so that the other faults meet its repair
-      int end = FIRST_MILLIS - RETURN_MILLIS;
-      faults.add(new Fault(Fault.Kind.BIT_ROT, hit(random, servers, spares), end - 1, end));
-    }
+    Fault.Kind first = FIRST.get(Math.floorMod(seed, FIRST.size()));
+    List<Integer> hit = first == Fault.Kind.BIT_ROT ? hit(random, servers, spares) : List.of();
+    int end = FIRST_MILLIS - RETURN_MILLIS;
+    faults.add(new Fault(first, hit, end - 1, end));
     return new Scenario(seed, servers, faults);
   }
 
@@ -87,11 +92,22 @@ record Scenario(long seed, int servers, List<Fault> faults) {
     return Math.floorMod(seed, 5) != 1;
   }
 
+  /** Which file is damaged, if the round has such a fault. */
+  MetadataRot metadataRot() {
+    List<MetadataRot> all = List.of(MetadataRot.values());
+    return all.get(Math.floorMod(seed / FIRST.size(), all.size()));
+  }
+
+  /** Whether there is damage that only a scrub is sure to find. */
+  boolean hasRot() {
+    return FIRST.stream().anyMatch(this::has);
+  }
+
   boolean has(Fault.Kind kind) {
     return faults.stream().anyMatch(fault -> fault.kind() == kind);
   }
 
-  /** Whether a server begins anew in the end. */
+  /** Whether a server loses its blocks in the end. */
   boolean losesDisk() {
     return LAST.stream().anyMatch(this::has);
   }

@@ -36,6 +36,16 @@ class ScenarioTest {
   }
 
   @Test
+  void fifteenRoundsDamageEachMetadataFileOnALeaderAndOnAFollower() {
+    for (Fault.Kind role : List.of(Fault.Kind.LEADER_METADATA, Fault.Kind.FOLLOWER_METADATA)) {
+      assertThat(HUNDRED.subList(0, 15))
+          .filteredOn(scenario -> scenario.has(role))
+          .extracting(Scenario::metadataRot)
+          .containsExactlyInAnyOrder(MetadataRot.values());
+    }
+  }
+
+  @Test
   void afterALostDiskNothingElseGoesWrong() {
     for (Scenario scenario : HUNDRED) {
       List<Fault> faults = scenario.faults();
