@@ -60,9 +60,14 @@ class LogStore implements LogStorage {
 
   @Override
   public boolean init(LogStorageOptions options) {
+    return changed("open", () -> load(options));
+  }
+
+  /** As {@link #init}, but throws instead of logging. */
+  void load(LogStorageOptions options) {
     encoder = options.getLogEntryCodecFactory().encoder();
     decoder = options.getLogEntryCodecFactory().decoder();
-    return changed("open", () -> load(openFiles(), options.getConfigurationManager()));
+    load(openFiles(), options.getConfigurationManager());
   }
 
   /**

@@ -57,15 +57,15 @@ public final class StoppedMember implements AutoCloseable {
       LogStorageOptions options = new LogStorageOptions();
       options.setConfigurationManager(new ConfigurationManager());
       options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-      if (!log.init(options)) {
+      try {
+        log.load(options);
+      } catch (FsException | LogEntryCorruptedException e) {
         log.shutdown();
         throw new FsException(
             Errno.EIO,
-            "the Raft log "
-                + folder.log()
-                + " cannot be read; to continue without its changes, move "
-                + root
-                + " away");
+            "the Raft log %s cannot be read (%s); to continue without its changes, move %s away"
+                .formatted(folder.log(), Reasons.of(e), root),
+            e);
       }
       return new StoppedMember(
           folder, log, options.getConfigurationManager().getLastConfiguration());
