@@ -56,6 +56,19 @@ public final class Drainer implements AutoCloseable {
     this.turns = thread.scheduleWithFixedDelay(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Waits for the first drains: faults may leave no leader for the rest of a round. */
+  public void awaitBegun() {
+    Awaitility.await("the first drains")
+        .atMost(END_LIMIT)
+        .until(
+            () ->
+                (drains.get() > 0 || !drainsServers()) && (diskDrains.get() > 0 || !drainsDisks()));
+  }
+
+  private boolean drainsDisks() {
+    return processes.stream().anyMatch(server -> !server.disks().isEmpty());
+  }
+
   private void turn() {
     try {
       if (drainsServers()) {
@@ -159,8 +172,6 @@ public final class Drainer implements AutoCloseable {
     }
     System.out.printf("%s drains of servers and %s of disks begun%n", drains, diskDrains);
     assertThat(drains.get() > 0).as("a server was drained").isEqualTo(drainsServers());
-    assertThat(diskDrains.get() > 0)
-        .as("a disk was drained")
-        .isEqualTo(processes.stream().anyMatch(server -> !server.disks().isEmpty()));
+    assertThat(diskDrains.get() > 0).as("a disk was drained").isEqualTo(drainsDisks());
   }
 }

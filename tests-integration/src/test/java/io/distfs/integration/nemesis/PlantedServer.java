@@ -1,5 +1,7 @@
 package io.distfs.integration.nemesis;
 
+import io.distfs.integration.harness.ServerProcess;
+import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerParts;
 import io.distfs.server.ServerSettings;
 import io.distfs.server.SupervisedServer;
@@ -10,10 +12,13 @@ import io.distfs.shared.transport.OtherUsers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A server with other parts than usual, as a program that runs in place of the product's. */
 final class PlantedServer {
@@ -25,7 +30,7 @@ final class PlantedServer {
   private PlantedServer() {}
 
   /**
-   * Runs until it fails or is killed.
+   * Runs until it fails or is stopped.
    *
    * @param arguments the bug's name, then the command that it takes the place of
    */
@@ -43,18 +48,38 @@ final class PlantedServer {
             StoreSettings.DEFAULT,
             ServerSettings.SESSION_DEFAULT,
             OtherUsers.REFUSED);
+    LiveSettings usual = LiveSettings.DEFAULT;
+    LiveSettings live =
+        new LiveSettings(
+            usual.healAfter(), usual.domain(), usual.scrubPeriod(), disks(config.get("disks")));
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     ServerParts parts =
         arguments[0].equals(NO_BUG)
             ? new PlantedParts.SoonNoted()
             : PlantedBug.valueOf(arguments[0]).parts();
-    SupervisedServer _ =
+    SupervisedServer server =
         SupervisedServer.start(
-            settings.withAddress(OwnAddress.detect(settings.data(), settings.listen())),
+            settings
+                .withAddress(OwnAddress.detect(settings.data(), settings.listen()))
+                .withLive(() -> live),
             parts,
             failure::complete);
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> stop(server)));
     System.out.println("the server runs with the bug " + arguments[0]);
     System.out.println("it has failed: " + failure.join());
     Runtime.getRuntime().halt(1);
+  }
+
+  /** On SIGTERM, with the product's exit status. */
+  private static void stop(SupervisedServer server) {
+    server.close();
+    Runtime.getRuntime().halt(0);
+  }
+
+  /** Of the line that {@link ServerProcess#addDisks} writes, such as {@code [/a, /b]}. */
+  private static List<Path> disks(@Nullable String value) {
+    return value == null
+        ? List.of()
+        : Stream.of(value.substring(1, value.length() - 1).split(", ", -1)).map(Path::of).toList();
   }
 }

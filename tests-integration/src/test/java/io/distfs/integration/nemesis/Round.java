@@ -142,7 +142,8 @@ final class Round {
     try {
       List<Future<?>> running = new ArrayList<>();
       clients.forEach(client -> running.add(threads.submit(() -> client.accept(over))));
-      try (Drainer _ = new Drainer(ensemble.addresses(), ensemble.servers())) {
+      try (Drainer drainer = new Drainer(ensemble.addresses(), ensemble.servers())) {
+        drainer.awaitBegun();
         harm(awaitRepair);
         pause(REST_MILLIS);
       }
