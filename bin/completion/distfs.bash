@@ -15,7 +15,7 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status health servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
+    _distfs_words "status health events servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
       snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
@@ -41,6 +41,8 @@ _distfs() {
     _distfs_words "--user --group --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == scrub ]]; then
     _distfs_words "--server --wait --timeout --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == events ]]; then
+    _distfs_words "--last --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == bench ]]; then
     _distfs_words "--size --files --threads --json --help"
   elif [[ ${COMP_WORDS[1]} == doctor ]]; then
@@ -70,7 +72,8 @@ _distfs_server() {
     join) _distfs_words "--config --address --token-file --wait --replace --lost --no-start --help" ;;
     format) _distfs_words "--config --servers --id --cluster --replicas --help" ;;
     recover) _distfs_words "--config --as-new-cluster --join --yes --help" ;;
-    *) _distfs_words "init join format recover --config --make-once --peer --help --version" ;;
+    backup | restore) _distfs_words "--config --json --help" ;;
+    *) _distfs_words "init join format recover backup restore --config --make-once --peer --help --version" ;;
   esac
 }
 
