@@ -59,7 +59,15 @@ final class ContentCalls {
   }
 
   static String ftruncate(Actor actor, Step step) {
-    Data.ftruncate(actor.fd(step.slot()), step.a() - 1L);
+    int fd = actor.fd(step.slot());
+    if (step.b() % 4 == 1) { // independent calls rarely cut data off and then grow past it
+      long size = Attributes.fstat(fd).size();
+      long written = Data.pwrite(fd, content(step.a()), size);
+      Data.ftruncate(fd, size);
+      Data.ftruncate(fd, size + written);
+    } else {
+      Data.ftruncate(fd, step.a() - 1L);
+    }
     return "";
   }
 
