@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +40,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MutantsIT {
   private static final int MEBIBYTES = 512;
-  private static final Duration FOUND_MAX = Duration.ofMinutes(1);
-  private static final Duration CONTROL = Duration.ofSeconds(20);
+
+  /** Counted, not timed: a busy machine plays fewer in a minute. */
+  private static final int SEQUENCES_MAX = 60;
+
+  private static final int CONTROL_SEQUENCES = 30;
   private static final Duration END_MAX = Duration.ofSeconds(20);
   private static final Duration KERNEL_CACHE = Duration.ofMillis(500);
   private static final int THREADS = 8;
@@ -74,19 +79,18 @@ class MutantsIT {
   /** Else the way they are mounted is what is found. */
   @Test
   void whatIsNoMutantIsNotFound() throws InterruptedException {
-    assertThat(secondsUntilFound("none", new ForwardingVfs(client), CONTROL)).isNaN();
+    assertThat(findingSeed("none", new ForwardingVfs(client), CONTROL_SEQUENCES)).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
-  void isFoundWithinAMinute(Mutant mutant) throws InterruptedException {
-    double seconds = secondsUntilFound(mutant.name(), mutant.of(client), FOUND_MAX);
-    System.out.printf("mutant %s found after %.1f s%n", mutant, seconds);
-    assertThat(seconds).isLessThan((double) FOUND_MAX.toSeconds());
+  void isFound(Mutant mutant) throws InterruptedException {
+    OptionalLong seed = findingSeed(mutant.name(), mutant.of(client), SEQUENCES_MAX);
+    System.out.printf("mutant %s found by %s%n", mutant, seed);
+    assertThat(seed).isPresent();
   }
 
-  // NaN if nothing is.
-  private double secondsUntilFound(String name, Vfs vfs, Duration limit)
+  private OptionalLong findingSeed(String name, Vfs vfs, int sequences)
       throws InterruptedException {
     Path point = folder.resolve("mnt");
     FuseSettings settings =
@@ -102,7 +106,7 @@ class MutantsIT {
             new NodeIds(InodeId.ROOT));
     try (FuseAdapter mount = DirectMount.open(settings, vfs);
         Unmounting _ = () -> unmount(mount, point)) {
-      return OwnThread.run(() -> secondsUntilFound(name, limit));
+      return OwnThread.run(() -> findingSeed(name, sequences));
     }
   }
 
@@ -131,7 +135,7 @@ class MutantsIT {
   }
 
   // In folders of its own: what a mutant made may not even be removable.
-  private double secondsUntilFound(String name, Duration limit) {
+  private OptionalLong findingSeed(String name, int sequences) {
     Path judge = ext4.mountPoint().resolve(name);
     Path subject = folder.resolve("mnt").resolve(name);
     Names.mkdir(judge.toString(), 0755);
@@ -139,13 +143,6 @@ class MutantsIT {
     Choice choice = Choice.all().withoutPages();
     Differential differential =
         new Differential(judge, Differential.Subject.mounted(subject), choice);
-    long start = System.nanoTime();
-    long end = start + limit.toNanos();
-    for (long seed = 1; System.nanoTime() < end; seed++) {
-      if (differential.differs(seed)) {
-        return (System.nanoTime() - start) / 1e9;
-      }
-    }
-    return Double.NaN;
+    return LongStream.rangeClosed(1, sequences).filter(differential::differs).findFirst();
   }
 }
