@@ -256,6 +256,7 @@ public final class ServerAssembly implements AutoCloseable {
                 parts.state(state),
                 rpc,
                 onFailure));
+    network.catchUpBy(raft);
     oldCopies.logRead(raft.logEndAtStart());
     guard.begin(Math.max(appliedAtStart, raft.logEndAtStart()), DiskServices.progress(state, raft));
 

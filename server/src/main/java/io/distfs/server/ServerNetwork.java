@@ -1,6 +1,7 @@
 package io.distfs.server;
 
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.shared.cluster.HostPort;
@@ -9,6 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyHolder;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,9 @@ final class ServerNetwork {
 
   /** As long as there is no state nobody's key counts. */
   private volatile KeyDirectory known = _ -> null;
+
+  private volatile Supplier<CompletableFuture<Void>> catchUp =
+      () -> CompletableFuture.failedFuture(new FsException(Errno.EAGAIN, "no state yet"));
 
   private volatile Supplier<Set<InetAddress>> servers = Set::of;
 
@@ -89,10 +95,26 @@ final class ServerNetwork {
     servers = () -> addresses(whereabouts.all());
   }
 
+  /** From now on this server can make sure that a key is unknown to the whole cluster. */
+  void catchUpBy(JRaftEngine raft) {
+    catchUp = raft::catchUp;
+  }
+
   /** Takes requests from now on, from other machines too if this server has a key. */
   TransportServer listen(Reception reception) {
-    ServerTls tls =
-        key == null ? null : new ServerTls(key, other -> known.holder(other), () -> servers.get());
+    KeyDirectory keys =
+        new KeyDirectory() {
+          @Override
+          public @Nullable KeyHolder holder(KeyId other) {
+            return known.holder(other);
+          }
+
+          @Override
+          public CompletableFuture<Void> awaitCurrent() {
+            return catchUp.get();
+          }
+        };
+    ServerTls tls = key == null ? null : new ServerTls(key, keys, () -> servers.get());
     return TransportServer.bind(
         TransportServer.Settings.of(settings.listen(), settings.otherUsers(), tls), reception);
   }

@@ -313,7 +313,20 @@ public final class JRaftEngine implements RaftEngine, Voters {
     if (term == StateAdapter.NOT_LEADING) {
       return CompletableFuture.failedFuture(new NotLeaderException(leader()));
     }
-    ReadBarrier barrier = new ReadBarrier(() -> leadingTerm() == term);
+    return pass(new ReadBarrier(() -> leadingTerm() == term));
+  }
+
+  /**
+   * Completes when this server, leader or not, has applied all that was committed before the call.
+   * Fails within two seconds if no leader confirms how much that is.
+   */
+  public CompletableFuture<Void> catchUp() {
+    return disk.hangs()
+        ? CompletableFuture.failedFuture(new NotLeaderException(null))
+        : pass(new ReadBarrier(() -> true));
+  }
+
+  private CompletableFuture<Void> pass(ReadBarrier barrier) {
     return isTaken(() -> node.readIndex(NO_CONTEXT, barrier))
         ? barrier.future()
         : CompletableFuture.failedFuture(new NotLeaderException(null));

@@ -97,7 +97,8 @@ public final class OtherServers {
                 .formatted(server.address()),
             e);
       }
-      return errno == Errno.EACCES; // it runs, and has removed this server's key
+      // It runs, and has removed this server's key or cannot check it.
+      return errno == Errno.EACCES || errno == Errno.EAGAIN;
     }
   }
 

@@ -86,6 +86,20 @@ class ThreeMembersTest {
   }
 
   @Test
+  void followerCatchesUpOnlyWithALeader() throws Exception {
+    Member leader = group.leader();
+    Member follower = group.others(leader).getFirst();
+    await().atMost(Group.ELECTION_MAX).until(() -> follower.engine().leader() != null);
+    leader.propose("a").get(20, SECONDS);
+
+    follower.engine().catchUp().get(20, SECONDS);
+    assertThat(follower.state().words()).contains("a");
+
+    group.others(follower).forEach(group::stop);
+    assertThat(failure(follower.engine().catchUp())).isInstanceOf(FsException.class);
+  }
+
+  @Test
   void groupGoesOnWithoutItsLeaderAndTakesItBack() throws Exception {
     Member old = group.leader();
     ServerId oldId = old.id();

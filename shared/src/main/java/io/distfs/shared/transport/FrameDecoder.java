@@ -59,6 +59,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   @FunctionalInterface
   interface Gate {
     void admit(ChannelHandlerContext context, FrameHeader head) throws FrameRejectedException;
+
+    /** Whether it has yet to answer a frame that it rejected, and closes the connection then. */
+    default boolean closesLater() {
+      return false;
+    }
   }
 
   /** For a connection within this machine. */
@@ -246,7 +251,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     if (stop(e)) {
       LOG.debug("closed {}: {}", context.channel().remoteAddress(), e.reasonAndValues());
     }
-    var _ = context.close();
+    if (gate == null || !gate.closesLater()) {
+      var _ = context.close();
+    }
   }
 
   /** Counts and says so, as a peer of ours is told the same; whatever else arrives is ignored. */

@@ -24,6 +24,9 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   /** A key that is taken away is to count no longer than 2 s, farewell included. */
   private static final long LOOK_MILLIS = 500;
 
+  private static final String KEY_UNCHECKED =
+      "this server cannot check the machine's key until it has caught up with a leader; try again";
+
   private final KeyDirectory known;
   private final Strangers.Place place;
   private final KeyQuota readOnlyConnections;
@@ -37,6 +40,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   /** The key is read-only, and has no connection left. The peer stays a stranger. */
   private boolean isOverQuota;
 
+  private boolean isReplyPending;
   private boolean isClosed;
 
   /**
@@ -134,16 +138,49 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
       return;
     }
     if (head.type() == FrameType.REQUEST) { // its operator can do something
-      var _ =
-          FrameEncoder.write(
-              context.channel(),
-              FrameType.REPLY_ERROR,
-              head.kind(),
-              head.requestId(),
-              FailureCodec.encodeError(Errno.EACCES, refusal),
-              Payload.empty());
+      if (holder == null && key != null && known.holder(key) == null) {
+        refuseWhenSure(context, head, key, refusal);
+      } else {
+        reply(context, head, Errno.EACCES, refusal);
+      }
     }
     throw new FrameRejectedException(RejectReason.KEY, "kind " + head.kind() + ": " + refusal);
+  }
+
+  /** EACCES is final for a program, so it must not come from a server that is merely behind. */
+  private void refuseWhenSure(
+      ChannelHandlerContext context, FrameHeader head, KeyId unknown, String refusal) {
+    isReplyPending = true;
+    var _ =
+        known
+            .awaitCurrent()
+            .whenCompleteAsync(
+                (_, error) -> {
+                  if (error == null && known.holder(unknown) == null) {
+                    reply(context, head, Errno.EACCES, refusal);
+                  } else {
+                    reply(context, head, Errno.EAGAIN, KEY_UNCHECKED);
+                  }
+                  var _ = context.close();
+                },
+                context.executor());
+  }
+
+  private static void reply(
+      ChannelHandlerContext context, FrameHeader head, Errno errno, String message) {
+    var _ =
+        FrameEncoder.write(
+            context.channel(),
+            FrameType.REPLY_ERROR,
+            head.kind(),
+            head.requestId(),
+            FailureCodec.encodeError(errno, message),
+            Payload.empty());
+  }
+
+  @Override
+  public boolean closesLater() {
+    return isReplyPending;
   }
 
   /** Believes a HELLO as far as the key goes; what a stranger says counts once his key is known. */

@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
@@ -11,9 +12,11 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,8 @@ final class KeyedServer implements AutoCloseable {
   private final AtomicReference<@Nullable KeyId> lastKey = new AtomicReference<>();
   private final NodeKey own;
   private @Nullable TransportServer server;
+  private volatile Supplier<CompletableFuture<Void>> catchUp =
+      () -> CompletableFuture.completedFuture(null);
 
   KeyedServer(NodeKey own) {
     this.own = own;
@@ -49,7 +54,19 @@ final class KeyedServer implements AutoCloseable {
   }
 
   void start(TlsPolicy policy) {
-    ServerTls tls = new ServerTls(own, known::get);
+    KeyDirectory keys =
+        new KeyDirectory() {
+          @Override
+          public @Nullable KeyHolder holder(KeyId key) {
+            return known.get(key);
+          }
+
+          @Override
+          public CompletableFuture<Void> awaitCurrent() {
+            return catchUp.get();
+          }
+        };
+    ServerTls tls = new ServerTls(own, keys);
     server =
         TransportServer.bind(
             TransportServer.Settings.of(address, OtherUsers.REFUSED, tls),
@@ -83,6 +100,10 @@ final class KeyedServer implements AutoCloseable {
           responder.reply(request.header(), request.payload());
         });
     return handlers;
+  }
+
+  void catchUpBy(Supplier<CompletableFuture<Void>> attempt) {
+    catchUp = attempt;
   }
 
   HostPort address() {

@@ -18,6 +18,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +157,28 @@ class RemoteMachineTest {
       assertThat(refusal(client, MessageKind.SERVER_REPORT))
           .hasMessageContaining("EACCES")
           .hasMessageContaining("SERVER_REPORT of server 2");
+    }
+  }
+
+  @Test
+  void aServerThatCannotCatchUpRefusesNoKeyForGood() {
+    server.catchUpBy(() -> CompletableFuture.failedFuture(new NotLeaderException(null)));
+    server.start(SslProvider.JDK);
+    try (NettyRpcClient client = mount()) {
+      assertThat(refusal(client, MessageKind.QUERY)).hasMessageContaining("EAGAIN");
+      await().atMost(5, SECONDS).until(() -> server.connections() == 0);
+    }
+  }
+
+  @Test
+  void aKeyThatALaggingServerHadNotAppliedWorksAtTheNextAttempt() {
+    server.catchUpBy(
+        () -> CompletableFuture.runAsync(() -> server.know(MOUNT, new KeyHolder.Mount())));
+    server.start(SslProvider.JDK);
+    try (NettyRpcClient client = mount()) {
+      assertThat(refusal(client, MessageKind.QUERY)).hasMessageContaining("EAGAIN");
+      await().atMost(5, SECONDS).until(() -> server.connections() == 0);
+      call(client, MessageKind.QUERY, 0).payload().close();
     }
   }
 
