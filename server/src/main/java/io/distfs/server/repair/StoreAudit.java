@@ -61,7 +61,7 @@ public final class StoreAudit {
   private record Inputs(long appliedIndex, long blocks, long epoch, long disks, boolean caughtUp) {}
 
   private record Pass(
-      Inputs inputs, long newestReclaim, boolean foundUnlisted, long endedNanos, long tookNanos) {}
+      Inputs inputs, long newestReclaim, boolean isUnsettled, long endedNanos, long tookNanos) {}
 
   /** An audit over these parts. */
   public StoreAudit(Parts parts) {
@@ -103,7 +103,7 @@ public final class StoreAudit {
     return now.epoch() != before.inputs().epoch()
         || now.disks() != before.inputs().disks()
         || now.caughtUp() != before.inputs().caughtUp()
-        || (before.foundUnlisted() && rested >= periodNanos)
+        || (before.isUnsettled() && rested >= periodNanos)
         || (!now.equals(before.inputs()) && (draining || rested >= PERIOD_NANOS_MAX));
   }
 
@@ -117,13 +117,14 @@ public final class StoreAudit {
       }
       // An adopted disk has more strays than one pass takes: that is no reason to back off.
       boolean isCutShort = unlisted.size() == ReplicaReports.BLOCKS_MAX;
+      // An uncommitted block turns into garbage when its grant ends, which nothing announces.
+      boolean isUnsettled = !unlisted.isEmpty() || uncommittedBlock != 0;
       periodNanos =
-          unlisted.isEmpty() || isCutShort
+          !isUnsettled || isCutShort
               ? PERIOD_NANOS_MIN
               : Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
       long ended = parts.nanoClock().getAsLong();
-      return new Pass(
-          inputs, facts.newestReclaim(parts.self()), !unlisted.isEmpty(), ended, ended - began);
+      return new Pass(inputs, facts.newestReclaim(parts.self()), isUnsettled, ended, ended - began);
     }
   }
 
