@@ -89,7 +89,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A server's metadata is damaged"
-          description: "Run 'distfs health'; it rebuilds from another server; if this lasts, see its log and docs/operations/recovery.md."
+          description: "Run 'distfs health'; it rebuilds from another server, if there is one; otherwise see docs/operations/recovery.md."
       - alert: DistfsMetadataDiskLow
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_LOW"}) == 1
         for: 5m

@@ -23,7 +23,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The replicated state in RocksDB. One thread writes, checkpoints and loads; any thread reads.
+ * The replicated state in RocksDB. One thread writes and loads; any thread reads, or makes a
+ * checkpoint, which the atomic flush keeps whole.
  *
  * <p>Nothing written here is durable until {@link #flush} or a checkpoint: the Raft log is the
  * write-ahead log. After a crash the state is that of some earlier applied entry, whole, and the

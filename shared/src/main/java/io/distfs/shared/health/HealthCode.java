@@ -19,7 +19,7 @@ public enum HealthCode {
   SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),
   METADATA_DAMAGED(
       Severity.CRITICAL,
-      "it rebuilds from another server; if this lasts, see its log and docs/operations/recovery.md"),
+      "it rebuilds from another server, if there is one; otherwise see docs/operations/recovery.md"),
   METADATA_DISK_LOW(
       Severity.WARNING, "free space on that disk, or grow it; small files are stored there"),
   METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),
