@@ -108,10 +108,10 @@ final class EventDetector {
             .filter(event -> event.is(Kind.ELECTED))
             .map(ClusterEvent::subject)
             .reduce("", (_, later) -> later);
-    if (term.isEmpty()) {
-      return List.of(); // a cluster that is being formed has lost nothing
-    }
     ServerId self = round.state().answering();
+    if (term.isEmpty() || round.state().map().server(self) == null) {
+      return List.of(); // a cluster that is being formed, or a joining server, has lost nothing
+    }
     return List.of(
         event(
             round,

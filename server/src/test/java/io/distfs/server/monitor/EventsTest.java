@@ -171,6 +171,18 @@ class EventsTest {
   }
 
   @Test
+  void serverThatWaitsToBeAdmittedRecordsNoOutage() {
+    rounds(1);
+    detector = new EventDetector();
+    servers = List.of(TWO);
+    leader = null;
+
+    rounds(5, finding(HealthCode.NO_LEADER, null, ""));
+
+    assertThat(kinds()).containsExactly("elected");
+  }
+
+  @Test
   void removedServerDoesNotComeUp() {
     second = ServerStatus.State.SILENT;
     rounds(2, DOWN);
