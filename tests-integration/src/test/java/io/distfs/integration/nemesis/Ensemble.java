@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -371,14 +372,34 @@ final class Ensemble implements AutoCloseable {
   private void beginClone(int server) {
     awaitListening(server);
     copy(process(server).data(), aside(server).resolve("data"));
-    // On another host the original's disks are not there.
-    String hideDisks = "[ ! -d \"$0\" ] || mount -t tmpfs none \"$0\"; exec \"$@\"";
-    List<String> prefix =
-        List.of("unshare", "-m", "sh", "-ec", hideDisks, process(server).diskFolder().toString());
+    // On another host the original's disks are not there. Nor are those of the other servers: a
+    // copy of their mounts would keep an aborted filesystem alive through its remount.
+    String isolate =
+        """
+        [ ! -d '%s' ] || mount -t tmpfs none '%1$s'
+        for disk in %s; do umount --lazy "$disk"; done
+        touch '%s'
+        exec "$@"
+        """
+            .formatted(process(server).diskFolder(), disksOfOthers(server), isolated(server));
+    List<String> prefix = List.of("unshare", "-m", "sh", "-ec", isolate, "clone");
     ServerProcess clone =
         cluster.install(members.size() + server - 1, aside(server), CAPACITY, prefix).process();
     clone.start();
     clones.put(server, clone);
+    Awaitility.await().atMost(LIMIT).until(() -> Files.exists(isolated(server)));
+  }
+
+  private Path isolated(int server) {
+    return aside(server).resolve("isolated");
+  }
+
+  private String disksOfOthers(int server) {
+    return devices.stream()
+        .map(LoopDevice::mountPoint)
+        .filter(point -> !point.equals(device(server).mountPoint()))
+        .map(point -> "'" + point + "'")
+        .collect(Collectors.joining(" "));
   }
 
   /** It finds its original running. */
