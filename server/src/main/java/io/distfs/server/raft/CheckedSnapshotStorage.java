@@ -3,11 +3,13 @@ package io.distfs.server.raft;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.net.URI;
@@ -36,11 +38,40 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
   /** The leader would otherwise offer a snapshot that keeps failing ten times a second. */
   private static final long RETRY_MILLIS = 1000;
 
+  private final Path folder;
   private final SnapshotDownload download;
 
   CheckedSnapshotStorage(Path folder, RaftOptions options, ReplicatedState state) {
     super(folder.toString(), DRAFT_BESIDE, options);
     download = new SnapshotDownload(folder.resolve(DRAFT), state::verifySnapshot);
+    this.folder = folder;
+  }
+
+  /**
+   * {@inheritDoc} Null if its listing is damaged: JRaft's reader throws on that, or allocates
+   * whatever a length says.
+   */
+  @Override
+  public @Nullable SnapshotReader open() {
+    while (true) {
+      long index = getLastSnapshotIndex();
+      if (index == 0 || hasReadableListing(index)) {
+        return super.open();
+      }
+      if (index == getLastSnapshotIndex()) { // else a newer snapshot has just deleted it
+        return null;
+      }
+    }
+  }
+
+  private boolean hasReadableListing(long index) {
+    try {
+      return SnapshotListing.read(folder.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + index))
+          .isPlausible(index);
+    } catch (FsException e) {
+      LOG.warn("cannot open the snapshot of entry {}: {}", index, e.detail());
+      return false;
+    }
   }
 
   /**

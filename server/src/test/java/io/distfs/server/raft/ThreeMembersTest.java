@@ -10,6 +10,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.NotLeaderException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +99,34 @@ class ThreeMembersTest {
 
     group.others(follower).forEach(group::stop);
     assertThat(failure(follower.engine().catchUp())).isInstanceOf(FsException.class);
+  }
+
+  @Test
+  void unreadableListingOfTheSnapshotIsDamageWhereverItIsHit() throws Exception {
+    Member leader = group.leader();
+    group.add(group.members(), "a");
+    group.awaitSame(leader, group.members());
+    JRaftEngine engine = group.others(leader).getFirst().engine();
+    engine.snapshot().get(20, SECONDS);
+    Path listing;
+    try (Stream<Path> all = Files.walk(folder)) {
+      listing = all.filter(path -> path.endsWith(SnapshotListing.FILE)).findAny().orElseThrow();
+    }
+    byte[] intact = Files.readAllBytes(listing);
+    int found = 0;
+
+    for (int at = 0; at < intact.length; at++) {
+      byte[] hit = intact.clone();
+      hit[at] ^= (byte) 0xFF;
+      Files.write(listing, hit);
+      engine.snapshots().verify(() -> false);
+      found += engine.snapshots().damaged() == null ? 0 : 1;
+    }
+
+    assertThat(found).as("the listing has no checksum").isGreaterThan(intact.length * 9 / 10);
+    Files.write(listing, intact);
+    engine.snapshots().verify(() -> false);
+    assertThat(engine.snapshots().damaged()).isNull();
   }
 
   @Test
