@@ -351,9 +351,17 @@ final class Ensemble implements AutoCloseable {
 
   /** Every byte of it allocated, as in the original. */
   private static void copy(Path from, Path to) {
+    // A running server may rename a file between cp's listing and its stat.
     Shell.bash(
-        "mkdir -p '%1$s' && cp -a --sparse=never --reflink=never '%2$s' '%1$s/' && sync -f '%1$s'"
-            .formatted(to.getParent(), from));
+        """
+        mkdir -p '%1$s'
+        for attempt in {1..10}; do
+          cp -a --sparse=never --reflink=never '%2$s' '%1$s/' && exec sync -f '%1$s'
+          rm -rf '%3$s'
+        done
+        exit 1
+        """
+            .formatted(to.getParent(), from, to));
   }
 
   /** A clone takes over from an original that does not respond yet. */
