@@ -40,6 +40,9 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   /** The key is read-only, and has no connection left. The peer stays a stranger. */
   private boolean isOverQuota;
 
+  /** As of the last look. */
+  private boolean isKeyUnknown;
+
   private boolean isReplyPending;
   private boolean isClosed;
 
@@ -95,6 +98,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
       return;
     }
     KeyHolder found = known.holder(key);
+    isKeyUnknown = found == null;
     if (found == null || (said != null && !KeyRules.agrees(found, said))) {
       return;
     }
@@ -138,7 +142,7 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
       return;
     }
     if (head.type() == FrameType.REQUEST) { // its operator can do something
-      if (holder == null && key != null && known.holder(key) == null) {
+      if (isKeyUnknown && key != null) {
         refuseWhenSure(context, head, key, refusal);
       } else {
         reply(context, head, Errno.EACCES, refusal);
