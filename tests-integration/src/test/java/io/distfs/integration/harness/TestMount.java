@@ -167,6 +167,11 @@ public final class TestMount implements AutoCloseable {
     return Files.readAllLines(logFile);
   }
 
+  /** The errors in its log, without the rest, which would push them out of a failure's message. */
+  public List<String> errors() throws IOException {
+    return log().stream().filter(line -> line.contains(" ERROR ")).toList();
+  }
+
   /** The end of its log, for messages. */
   public String logTail() {
     try {

@@ -41,7 +41,7 @@ final class LongToolsIT {
   @AfterAll
   static void unmount() throws IOException {
     mount.close();
-    assertThat(mount.log()).noneMatch(line -> line.contains(" ERROR "));
+    assertThat(mount.errors()).isEmpty();
   }
 
   @BeforeEach

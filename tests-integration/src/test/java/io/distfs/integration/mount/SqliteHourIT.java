@@ -40,7 +40,7 @@ final class SqliteHourIT {
           e.getMessage() + "\n" + first.logTail() + "\n" + second.logTail(), e);
     }
     for (TestMount ended : List.of(first, second)) {
-      assertThat(ended.log()).noneMatch(line -> line.contains(" ERROR "));
+      assertThat(ended.errors()).isEmpty();
     }
   }
 }

@@ -356,7 +356,7 @@ final class Ensemble implements AutoCloseable {
         """
         mkdir -p '%1$s'
         for attempt in {1..10}; do
-          cp -a --sparse=never --reflink=never '%2$s' '%1$s/' && exec sync -f '%1$s'
+          if cp -a --sparse=never --reflink=never '%2$s' '%1$s/'; then exec sync -f '%1$s'; fi
           rm -rf '%3$s'
         done
         exit 1
