@@ -29,12 +29,14 @@ _distfs() {
     _distfs_words "drain forget --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == disks && ${COMP_WORDS[2]} == drain ]]; then
     _distfs_words "--wait --timeout --cancel --servers --json --help"
-  elif [[ ${COMP_WORDS[1]} == trash ]]; then
-    _distfs_words "empty --older-than --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == trash ]]; then
+    _distfs_words "list restore empty --help"
+  elif [[ ${COMP_WORDS[1]} == trash && ${COMP_WORDS[COMP_CWORD]} == -* ]]; then
+    _distfs_words "--to --id --partial --older-than --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance || ${COMP_WORDS[1]} == compact ]]; then
     _distfs_words "--wait --timeout --servers --json --help"
   elif ((COMP_CWORD > 2)) && [[ ${COMP_WORDS[1]} == [gs]et ]]; then
-    _distfs_words "compression dedup snapshots quota quota-files trash --servers --json --help"
+    _distfs_words "compression dedup snapshots quota quota-files quota-soft quota-files-soft quota-grace trash --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == quota ]]; then
     _distfs_words "set list --help"
   elif [[ ${COMP_WORDS[1]} == quota && ${COMP_WORDS[2]} == set ]]; then
@@ -52,7 +54,7 @@ _distfs() {
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
     _distfs_words "create list delete diff restore --help"
   elif [[ ${COMP_WORDS[1]} == snapshot && ${COMP_WORDS[COMP_CWORD]} == -* ]]; then
-    _distfs_words "--recursive --print0 --servers --json --help"
+    _distfs_words "--recursive --print0 --dry-run --servers --json --help"
   elif ((COMP_CWORD == 3)) && [[ ${COMP_WORDS[1]} == snapshot ]]; then
     mapfile -t COMPREPLY < <(compgen -d -- "${COMP_WORDS[COMP_CWORD]}")
   elif [[ ${COMP_WORDS[1]} == mounts ]]; then

@@ -97,6 +97,20 @@ groups:
         annotations:
           summary: "The disk of a server's data directory is filling up"
           description: "Run 'distfs health'; free space on that disk, or grow it; small files are stored there."
+      - alert: DistfsTrashPurgedEarly
+        expr: max by (job) (distfs_health_check{code="TRASH_PURGED_EARLY"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The trash was purged before its time, for lack of space"
+          description: "Run 'distfs health'; add capacity, or keep the trash for fewer days."
+      - alert: DistfsQuotaNearLimit
+        expr: max by (job) (distfs_health_check{code="QUOTA_NEAR_LIMIT"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A quota is near its limit"
+          description: "Run 'distfs health'; remove files, or raise the limit; see 'distfs quota list'."
       - alert: DistfsInlineDataFull
         expr: max by (job) (distfs_health_check{code="INLINE_DATA_FULL"}) == 1
         for: 15m

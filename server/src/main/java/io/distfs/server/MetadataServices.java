@@ -7,6 +7,7 @@ import io.distfs.server.metadata.LeaseService;
 import io.distfs.server.metadata.LockService;
 import io.distfs.server.metadata.MetadataService;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
@@ -59,6 +60,7 @@ final class MetadataServices {
     duties = new LeaderDuties(parts, metadata, core.id());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
     core.maintenance().addActivities(() -> inlineActivities(core.state()));
+    core.maintenance().addActivities(new QuotaWarnings(core.state(), System::nanoTime));
   }
 
   private static List<Activity> inlineActivities(MetadataState state) {

@@ -38,6 +38,9 @@ record OwnReport(
     long reclaimed = reclaimer.doneUpTo();
     boolean opening = !blocks.isOpen();
     BlockUsage usage = opening ? new BlockUsage(0, 0, 0, 0) : blocks.usage();
+    // Again: a disk that has just left is missing from the usage, and the report must say so.
+    StoreReport after = repair.get();
+    forRepair = after.lacksDisk() ? forRepair.lackingDisk() : forRepair;
     long metadata = opening ? 0 : metadataBytes(store) / METADATA_STEP_BYTES * METADATA_STEP_BYTES;
     return new ServerReport(
             self,

@@ -20,6 +20,7 @@ import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
 import io.distfs.server.replication.ReplicaKeeper;
 import io.distfs.server.security.LeaderRelay;
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.StoreReport;
@@ -131,8 +132,18 @@ final class RepairServices {
     long epoch = core.state().clusterMap().epoch();
     String configured = core.live().domain();
     String domain = configured.isEmpty() ? core.folder().self().failureDomain() : configured;
+    boolean lacksDisk =
+        store.disks().status().stream()
+            .map(DiskStatus::state)
+            .anyMatch(
+                state -> state == DiskStatus.State.MISSING || state == DiskStatus.State.FAILING);
     return new StoreReport(
-        epoch, domain, inventory.isTaken(), transfers.incomingCount(), audit.uncommittedBlock());
+        epoch,
+        domain,
+        inventory.isTaken(),
+        transfers.incomingCount(),
+        audit.uncommittedBlock(),
+        lacksDisk);
   }
 
   Map<MessageKind, RequestHandler> handlers(LeaderRelay relay) {

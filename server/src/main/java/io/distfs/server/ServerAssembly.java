@@ -368,7 +368,7 @@ public final class ServerAssembly implements AutoCloseable {
     rebuilds.schedule(closing, chores);
     repairs.schedule(closing);
     disks.schedule(closing);
-    new TrashServices(core, commands).schedule(closing);
+    new TrashServices(core, metadata).schedule(closing);
 
     MonitoringServices monitoring =
         new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);

@@ -1,18 +1,14 @@
 package io.distfs.server;
 
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.ServerStates;
-import io.distfs.server.namespace.Space;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.trash.TrashKeeper;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -27,18 +23,20 @@ final class TrashServices {
   private volatile boolean stopped;
   private volatile CompletableFuture<?> inFlight = CompletableFuture.allOf();
 
-  TrashServices(ServerCore core, SystemCommands commands) {
+  TrashServices(ServerCore core, MetadataServices metadata) {
     this.core = core;
-    this.commands = commands;
+    this.commands = metadata.commands();
     keeper =
         new TrashKeeper(
             new TrashKeeper.Parts(
                 core.state()::snapshot,
                 this::commit,
-                this::space,
-                core.state()::hasFreeOrphan,
+                commands::isBlocked,
+                () -> core.board().provenSpace(core.state().clusterMap()),
+                this::isCollecting,
                 () -> ServerAssembly.wallClock().seconds()));
     core.maintenance().addActivities(keeper::activities);
+    metadata.service().makeRoomBy(keeper::makeRoom);
   }
 
   void schedule(Closing closing) {
@@ -69,19 +67,9 @@ final class TrashServices {
     inFlight.completeExceptionally(new FsException(Errno.EAGAIN, "the server is stopping"));
   }
 
-  /** Unknown while a server is silent: its reboot must not cost the trash. */
-  private Space space() {
-    ClusterMap map = core.state().clusterMap();
-    ServerStates states = core.state().serverStates();
-    List<ServerId> counted =
-        core.board().members().stream()
-            .filter(member -> member.alive() && !member.report().opening())
-            .map(member -> member.report().server())
-            .toList();
-    boolean known =
-        map.servers().stream()
-            .map(ServerInfo::id)
-            .allMatch(id -> counted.contains(id) || states.of(id).out());
-    return known ? core.board().space(map.replicas()) : new Space(0, 0);
+  private boolean isCollecting() {
+    try (MetaStore.Snapshot snapshot = core.state().snapshot()) {
+      return core.state().hasFreeOrphan() || new StateFacts(snapshot).hasReclaims();
+    }
   }
 }

@@ -58,8 +58,7 @@ final class CloneCommand implements Callable<Integer> {
     }
     String name = String.valueOf(targetPath.getFileName());
     String created = parent.path().resolve(name).toString();
-    try (AdminSession session =
-        AdminSession.forChanges(options.servers(source.path()), "distfs clone")) {
+    try (AdminSession session = options.sessionForChanges(source, "distfs clone")) {
       TreeClone clone =
           new TreeClone(TreeAccess.of(session.metadata()), parent.inode(), FileName.of(name));
       clone.requireFree();

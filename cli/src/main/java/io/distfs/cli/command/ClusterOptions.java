@@ -1,19 +1,30 @@
 package io.distfs.cli.command;
 
+import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.place.Mounts;
+import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
+import io.distfs.client.machine.ServersHere;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.json.JsonText;
+import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -76,6 +87,67 @@ final class ClusterOptions {
       return true;
     } catch (IOException _) {
       return false;
+    }
+  }
+
+  /** A client of the cluster of {@link #servers()}. */
+  AdminClient client() throws IOException {
+    return client(servers());
+  }
+
+  /** With the usual key if that has been used; otherwise with that of a mount of these servers. */
+  AdminClient client(List<HostPort> cluster) throws IOException {
+    if (!hasOwnKey()) {
+      for (Mounts.Mount mount : Mounts.read().all()) {
+        Path key = isOf(mount, cluster) ? Mounts.keyOf(mount.point()).orElse(null) : null;
+        if (key != null) {
+          return new AdminClient(cluster, key);
+        }
+      }
+    }
+    return new AdminClient(cluster);
+  }
+
+  private static boolean isOf(Mounts.Mount mount, List<HostPort> cluster) {
+    Set<String> addresses = cluster.stream().map(HostPort::toString).collect(Collectors.toSet());
+    return Stream.of(mount.source().split(",")).anyMatch(addresses::contains);
+  }
+
+  private static boolean hasOwnKey() {
+    return Files.exists(Machine.serversBeside(Machine.usualKey()));
+  }
+
+  /** A session with the servers and the key of a directory's mount. */
+  AdminSession session(MountedDirectory directory, String name) throws IOException {
+    return new AdminSession(servers(directory.path()), name, key(directory));
+  }
+
+  /** As {@link #session}; EROFS with a read-only key. */
+  AdminSession sessionForChanges(MountedDirectory directory, String name) throws IOException {
+    return AdminSession.forChanges(servers(directory.path()), name, key(directory));
+  }
+
+  private static Path key(MountedDirectory directory) throws IOException {
+    return Mounts.keyOf(directory.path()).orElseGet(Machine::usualKey);
+  }
+
+  /** Whether the servers would refuse this user, so that only the mount can serve a command. */
+  boolean isOrdinaryUser(MountedDirectory directory) throws IOException {
+    if (Accounts.own() == Accounts.ROOT
+        || namesServers()
+        || hasOwnKey()
+        || LocalMount.of(directory.path()).owner() == Accounts.own()) {
+      return false;
+    }
+    List<HostPort> cluster = servers(directory.path());
+    if (!cluster.stream().allMatch(ServersHere::isHere)) {
+      return true;
+    }
+    try (AdminClient client = new AdminClient(cluster)) { // 'other-users: allowed' admits anyone
+      ClusterState _ = client.clusterState();
+      return false;
+    } catch (FsException _) {
+      return true; // the mount reports any fault but the refusal
     }
   }
 

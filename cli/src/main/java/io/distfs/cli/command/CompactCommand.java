@@ -1,5 +1,6 @@
 package io.distfs.cli.command;
 
+import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.Mounts;
 import io.distfs.shared.maintenance.Operation;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class CompactCommand implements Callable<Integer> {
           command.commandLine(),
           path + " is not a regular file; leave PATH out to compact all files");
     }
-    long inode = regular ? ((Number) Files.getAttribute(file, "unix:ino")).longValue() : 0;
+    long inode = regular ? MountServices.inode(file).value() : 0;
     return maintenance.run(options, options.servers(file), Operation.COMPACT, inode);
   }
 }

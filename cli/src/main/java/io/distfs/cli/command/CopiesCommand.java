@@ -58,7 +58,7 @@ final class CopiesCommand implements Callable<Integer> {
         client.change(change);
       }
     }
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       int copies = client.clusterState().map().replicas();
       options.print(
           () -> Map.of("copies", copies),
@@ -73,7 +73,7 @@ final class CopiesCommand implements Callable<Integer> {
   /** Warns if replicas would be deleted, and asks if there is a terminal. Scripts go ahead. */
   private boolean confirm(int copies) throws IOException {
     ClusterMap map;
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       map = client.clusterState().map();
     }
     int next = copies == 0 ? Math.min(MemberChange.COPIES_USUAL, map.servers().size()) : copies;

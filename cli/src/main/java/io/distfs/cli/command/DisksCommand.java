@@ -28,7 +28,7 @@ final class DisksCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       DiskSurvey survey = new MaintenanceClient(client).disks();
       options.print(survey::json, new DiskTable(survey)::text);
       survey
@@ -59,7 +59,7 @@ final class DisksCommand implements Callable<Integer> {
     int send(DiskRequest.Action action, ClusterOptions options)
         throws IOException, InterruptedException {
       DiskRequest request = request(action);
-      try (AdminClient client = new AdminClient(options.servers())) {
+      try (AdminClient client = options.client()) {
         JobProgress result =
             LeaderRetry.get(() -> new MaintenanceClient(client).changeDisk(request));
         options.print(new JobView(Operation.DRAIN, result)::json, () -> result.detail() + "\n");

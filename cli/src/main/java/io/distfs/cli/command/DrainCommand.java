@@ -56,7 +56,7 @@ final class DrainCommand implements Callable<Integer> {
     if (!dryRun && !cancel) {
       return maintenance.run(options, Operation.DRAIN, server);
     }
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       return dryRun ? estimate(client, id) : cancel(client, id);
     }
   }

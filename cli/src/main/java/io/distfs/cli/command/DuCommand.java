@@ -58,7 +58,7 @@ final class DuCommand implements Callable<Integer> {
 
   private AdminSession connect(MountedDirectory directory) throws IOException {
     try {
-      return new AdminSession(options.servers(directory.path()), "distfs du");
+      return options.session(directory, "distfs du");
     } catch (FsException e) {
       if (Accounts.own() != Accounts.ROOT) {
         options.tell(

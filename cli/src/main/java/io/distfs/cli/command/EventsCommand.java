@@ -37,7 +37,7 @@ final class EventsCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(), "--last is " + last + ", want at least 1");
     }
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       List<ClusterEvent> all = HealthClient.events(client);
       EventTable table =
           new EventTable(

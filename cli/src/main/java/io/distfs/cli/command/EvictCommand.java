@@ -39,7 +39,7 @@ final class EvictCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient admin =
-        new AdminClient((options.namesServers() ? options : parent.options()).servers())) {
+        options.client((options.namesServers() ? options : parent.options()).servers())) {
       InspectClient client = new InspectClient(admin);
       Holder holder =
           client.inspector().mounts().stream()

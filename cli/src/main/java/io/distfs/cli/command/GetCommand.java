@@ -47,8 +47,13 @@ final class GetCommand implements Callable<Integer> {
       options.tell("distfs: " + e.detail());
       return ExitCodes.USAGE;
     }
+    List<DirectoryAttribute.Line> found =
+        lines().stream().filter(line -> keys.contains(line.key())).toList();
     SettingsView view =
-        new SettingsView(lines().stream().filter(line -> keys.contains(line.key())).toList());
+        new SettingsView(
+            found.isEmpty()
+                ? List.of(new DirectoryAttribute.Line(keys.getFirst(), "off", null))
+                : found);
     options.print(view::json, key == null ? view::table : view::values);
     return ExitCodes.OK;
   }
@@ -63,7 +68,7 @@ final class GetCommand implements Callable<Integer> {
     if (!lines.isEmpty()) {
       return lines;
     }
-    try (AdminClient client = new AdminClient(options.servers(directory.path()))) {
+    try (AdminClient client = options.client(options.servers(directory.path()))) {
       return client.settings(directory.inode());
     }
   }

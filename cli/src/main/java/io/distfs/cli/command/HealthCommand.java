@@ -20,7 +20,7 @@ final class HealthCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       HealthReport report = HealthClient.ask(client);
       options.print(report::json, report::text);
       return report.status() == Severity.OK ? ExitCodes.OK : ExitCodes.PROBLEMS;

@@ -1,5 +1,6 @@
 package io.distfs.cli.command;
 
+import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.MountedFile;
 import io.distfs.cli.place.Mounts;
 import io.distfs.cli.view.FileView;
@@ -44,15 +45,15 @@ final class InfoCommand implements Callable<Integer> {
 
   /** From the mount, as servers do not talk to everybody; from them where they are named. */
   private AdminClient.FileLayout layout() throws IOException {
-    Object inode = Files.getAttribute(path, "unix:ino", LinkOption.NOFOLLOW_LINKS);
+    InodeId inode = MountServices.inode(path);
     List<HostPort> servers = options.servers(path);
     Optional<AdminClient.FileLayout> told =
         options.namesServers() ? Optional.empty() : MountedFile.layout(path);
     if (told.isPresent()) {
       return told.get();
     }
-    try (AdminClient client = new AdminClient(servers)) {
-      return client.layout(new InodeId(((Number) inode).longValue()));
+    try (AdminClient client = options.client(servers)) {
+      return client.layout(inode);
     }
   }
 

@@ -41,7 +41,7 @@ final class LocksCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     LocalMount mount = path == null ? null : LocalMount.of(path);
     try (AdminClient admin =
-        new AdminClient(mount == null ? options.servers() : options.servers(mount))) {
+        options.client(mount == null ? options.servers() : options.servers(mount))) {
       Inspector inspector = new InspectClient(admin).inspector();
       List<LockInfo> locks = recalled(mount, inspector);
       options.print(

@@ -56,7 +56,8 @@ final class MaintenanceOptions {
   }
 
   /** Runs a job on the cluster of these servers, and returns the exit status. */
-  int run(ClusterOptions options, List<HostPort> servers, Operation operation, long target) {
+  int run(ClusterOptions options, List<HostPort> servers, Operation operation, long target)
+      throws IOException {
     JobRequest request = new JobRequest(operation, ThreadLocalRandom.current().nextLong(), target);
     return run(options, servers, operation, client -> client.poll(request));
   }
@@ -66,8 +67,9 @@ final class MaintenanceOptions {
       ClusterOptions options,
       List<HostPort> servers,
       Operation operation,
-      Function<MaintenanceClient, JobProgress> poll) {
-    try (AdminClient admin = new AdminClient(servers)) {
+      Function<MaintenanceClient, JobProgress> poll)
+      throws IOException {
+    try (AdminClient admin = options.client(servers)) {
       MaintenanceClient client = new MaintenanceClient(admin);
       JobWatch watch =
           new JobWatch(

@@ -26,7 +26,7 @@ final class MountsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (AdminClient admin = new AdminClient(options.servers())) {
+    try (AdminClient admin = options.client()) {
       List<SessionInfo> sessions = new InspectClient(admin).inspector().mounts();
       options.print(
           () -> sessions.stream().map(SessionInfo::json).toList(),

@@ -51,7 +51,7 @@ final class QuietCommand implements Callable<Integer> {
               .formatted(time, TimeSpan.text(TIME_MAX)));
     }
     long seconds = span.plusSeconds(1).minusNanos(1).toSeconds(); // rounded up: 0 means the end
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       LeaderRetry.send(client, new ServerRequest.Quiet(ServerId.typed(server), seconds));
     }
     options.print(

@@ -1,20 +1,23 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.AccountNames;
+import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.QuotaView;
+import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
-import io.distfs.shared.wire.DirectoryAttribute;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +49,8 @@ final class QuotaCommand {
         index = "1..*",
         arity = "1..*",
         paramLabel = "KEY=VALUE",
-        description = "quota=SIZE or quota-files=COUNT; off removes a limit.")
+        description =
+            "quota=SIZE, quota-files=COUNT, quota-soft=SIZE, quota-files-soft=COUNT or quota-grace=TIME; off removes one.")
     private List<String> assignments = new ArrayList<>();
 
     @Option(names = "--user", paramLabel = "USER", description = "Name or ID of a user.")
@@ -63,23 +67,23 @@ final class QuotaCommand {
       try {
         change = new Mutation.ChangeSettings(account(), SettingText.parseAssignments(assignments));
         if (!change.values().keySet().stream().allMatch(change.owner()::supports)) {
-          throw new FsException(Errno.EINVAL, "users and groups have only quota and quota-files");
+          throw new FsException(
+              Errno.EINVAL,
+              "users and groups have only quota and quota-files, their -soft forms, and quota-grace");
         }
       } catch (FsException e) {
         options.tell("distfs: " + e.detail());
         return ExitCodes.USAGE;
       }
       try (AdminSession session =
-          AdminSession.forChanges(
-              options.servers(MountedDirectory.of(path).path()), "distfs quota set")) {
+          options.sessionForChanges(MountedDirectory.of(path), "distfs quota set")) {
         UsageRequests requests = new UsageRequests(session, options);
         requests.change(change);
         requests.awaitEnforced(change.values());
         QuotaView view =
             view(
-                session,
                 requests.quotas().stream()
-                    .filter(quota -> quota.owner().equals(change.owner()))
+                    .filter(status -> status.quota().owner().equals(change.owner()))
                     .toList());
         options.print(view::json, () -> "");
       }
@@ -102,7 +106,10 @@ final class QuotaCommand {
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
-      description = "Show all quotas of directories, users and groups, with their usage.")
+      description = {
+        "Show all quotas of directories, users and groups, with their usage.",
+        "An ordinary user sees their own and their groups', those above the given directory, and those of their own directories below it."
+      })
   static final class Listing implements Callable<Integer> {
     @Parameters(paramLabel = "MOUNTPOINT", description = "A DistFS mount.")
     private Path path = Path.of(".");
@@ -111,47 +118,37 @@ final class QuotaCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      try (AdminSession session =
-          new AdminSession(
-              options.servers(MountedDirectory.of(path).path()), "distfs quota list")) {
+      MountedDirectory directory = MountedDirectory.of(path);
+      if (options.isOrdinaryUser(directory)) {
+        QuotaView view = view(MountServices.quotas(directory.path()));
+        options.print(view::json, view::table);
+        return ExitCodes.OK;
+      }
+      try (AdminSession session = options.session(directory, "distfs quota list")) {
         UsageRequests requests = new UsageRequests(session, options);
         int status = ExitCodes.OK;
         if (!requests.quotas().isEmpty()) { // listing alone must not start the count
           status = requests.flushMounts();
           Answer.Usage _ = requests.counted(InodeId.ROOT);
         }
-        QuotaView view = view(session, requests.quotas());
+        QuotaView view = view(requests.quotas());
         options.print(view::json, view::table);
         return status;
       }
     }
   }
 
-  private static QuotaView view(AdminSession session, List<Quota> quotas) throws IOException {
-    Map<Quota, String> names = new LinkedHashMap<>();
-    for (Quota quota : quotas) {
-      SettingsOwner owner = quota.owner();
-      String name =
+  private static QuotaView view(List<QuotaStatus> quotas) throws IOException {
+    Map<QuotaStatus, String> names = new LinkedHashMap<>();
+    for (QuotaStatus status : quotas) {
+      SettingsOwner owner = status.quota().owner();
+      names.put(
+          status,
           owner.kind() == SettingsOwner.Kind.DIRECTORY
-              ? path(session, new InodeId(owner.id()))
-              : AccountNames.name(owner);
-      if (name != null) {
-        names.put(quota, name);
-      }
+              ? SnapshotView.oneLine(
+                  new String(status.path().toByteArray(), StandardCharsets.UTF_8))
+              : AccountNames.name(owner));
     }
-    return new QuotaView(names);
-  }
-
-  /** Null for a removed directory, which keeps its settings until it is freed. */
-  private static @Nullable String path(AdminSession session, InodeId directory) {
-    try {
-      return DirectoryAttribute.path(directory, session.metadata()::query);
-    } catch (FsException e) {
-      return switch (e.errno()) {
-        case ENOENT, ESTALE -> null;
-        case ENAMETOOLONG -> "(inode " + directory + ")";
-        default -> throw e;
-      };
-    }
+    return new QuotaView(names, Instant.now().getEpochSecond());
   }
 }

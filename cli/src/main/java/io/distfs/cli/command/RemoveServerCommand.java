@@ -43,7 +43,7 @@ final class RemoveServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ServerId id = ServerId.typed(server);
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       String result =
           client.clusterState().map().server(id) == null ? cancelJoin(id) : retire(client, id);
       options.print(() -> Map.of("removed", server), () -> result);

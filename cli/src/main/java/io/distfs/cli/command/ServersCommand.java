@@ -26,7 +26,7 @@ final class ServersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       ClusterView view = new ClusterView(client.clusterState());
       options.print(view::serversJson, view::serversText);
       return ExitCodes.OK;

@@ -32,6 +32,9 @@ import picocli.CommandLine.Parameters;
       "  snapshots=PERIOD:N,...     Keep N minutely, hourly, daily, weekly, monthly.",
       "  quota=SIZE                 Limit the bytes in this tree.",
       "  quota-files=COUNT          Limit the inodes in this tree.",
+      "  quota-soft=SIZE            A limit that may be passed for the grace period.",
+      "  quota-files-soft=COUNT     The same for inodes.",
+      "  quota-grace=TIME           That period (default: 7d).",
       "  trash=DAYSd                Keep removed files in /.trash. Inherited."
     })
 final class SetCommand implements Callable<Integer> {
@@ -56,8 +59,7 @@ final class SetCommand implements Callable<Integer> {
     MountedDirectory directory = MountedDirectory.of(path);
     SettingsView view;
     long changedNanos;
-    try (AdminSession session =
-        AdminSession.forChanges(options.servers(directory.path()), "distfs set")) {
+    try (AdminSession session = options.sessionForChanges(directory, "distfs set")) {
       change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
       changedNanos = System.nanoTime();
       new UsageRequests(session, options).awaitEnforced(values);

@@ -1,20 +1,25 @@
 package io.distfs.cli.command;
 
+import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -79,8 +84,7 @@ final class SnapshotCommand {
         return ExitCodes.USAGE;
       }
       MountedDirectory directory = MountedDirectory.of(path);
-      try (AdminSession session =
-          AdminSession.forChanges(options.servers(directory.path()), SESSION_NAME)) {
+      try (AdminSession session = options.sessionForChanges(directory, SESSION_NAME)) {
         List<AwaitedMount> unflushed =
             new SnapshotClient(session).take(directory.inode(), name, this::indexing).unflushed();
         String created = pathOf(directory, name);
@@ -123,8 +127,10 @@ final class SnapshotCommand {
     @Override
     public Integer call() throws IOException {
       MountedDirectory directory = MountedDirectory.of(path);
-      try (AdminSession session =
-          new AdminSession(options.servers(directory.path()), SESSION_NAME)) {
+      if (options.isOrdinaryUser(directory)) {
+        return listFromMount(directory);
+      }
+      try (AdminSession session = options.session(directory, SESSION_NAME)) {
         SnapshotClient client = new SnapshotClient(session);
         List<SnapshotInfo> snapshots = client.list(directory.inode(), recursive);
         Map<InodeId, String> paths = new HashMap<>();
@@ -134,39 +140,71 @@ final class SnapshotCommand {
         return ExitCodes.OK;
       }
     }
+
+    private int listFromMount(MountedDirectory directory) throws IOException {
+      if (recursive) {
+        throw new IOException(
+            "--recursive needs the right to mount; use sudo, or name each directory");
+      }
+      SnapshotView view =
+          new SnapshotView(
+              MountServices.snapshots(directory.path()),
+              Map.of(directory.inode(), LocalMount.of(directory.path()).inside().toString()),
+              ZoneId.systemDefault());
+      options.print(view::json, view::text);
+      return ExitCodes.OK;
+    }
   }
 
   /** {@code distfs snapshot delete}. */
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete a snapshot. Its space is freed in the background.")
+      description = {
+        "Delete snapshots. Their space is freed in the background.",
+        "If one cannot be deleted, the others still are."
+      })
   static final class Delete implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
     private Path path = Path.of(".");
 
     @Parameters(
-        index = "1",
+        index = "1..*",
+        arity = "1..*",
         paramLabel = "NAME",
         converter = NameConverter.class,
-        description = "The snapshot.")
-    private FileName name = SnapshotInfo.DIRECTORY_NAME;
+        description = "The snapshots.")
+    private List<FileName> names = new ArrayList<>();
 
     @Mixin private ClusterOptions options = new ClusterOptions();
 
     @Override
     public Integer call() throws IOException {
       MountedDirectory directory = MountedDirectory.of(path);
-      try (AdminSession session =
-          AdminSession.forChanges(options.servers(directory.path()), SESSION_NAME)) {
-        new SnapshotClient(session).delete(directory.inode(), name);
-        options.print(() -> Map.of("deleted", pathOf(directory, name)), () -> "");
-        return ExitCodes.OK;
-      } catch (FsException e) {
-        throw new IOException(
-            "cannot delete " + SnapshotView.oneLine(pathOf(directory, name)) + ": " + e.detail(),
-            e);
+      List<FileName> distinct = names.stream().distinct().toList();
+      List<String> deleted = new ArrayList<>();
+      try (AdminSession session = options.sessionForChanges(directory, SESSION_NAME)) {
+        for (FileName name : distinct) {
+          try {
+            new SnapshotClient(session).delete(directory.inode(), name);
+            deleted.add(pathOf(directory, name));
+          } catch (FsException e) {
+            options.tell(
+                "distfs: cannot delete "
+                    + SnapshotView.oneLine(pathOf(directory, name))
+                    + ": "
+                    + e.detail());
+            if (!MetadataClient.isRefusal(e)) {
+              break; // each further one would wait as long
+            }
+          }
+        }
       }
+      if (!deleted.isEmpty()) {
+        options.print(
+            () -> new TreeMap<>(Map.of("deleted", deleted.getFirst(), "paths", deleted)), () -> "");
+      }
+      return deleted.size() == distinct.size() ? ExitCodes.OK : ExitCodes.FAILED;
     }
   }
 

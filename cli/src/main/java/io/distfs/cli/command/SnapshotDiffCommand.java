@@ -9,25 +9,28 @@ import io.distfs.client.tree.TreeDiff;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
-import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code distfs snapshot diff}: the paths that differ between two snapshots. */
+/**
+ * {@code distfs snapshot diff}: the paths that differ between a snapshot and another, or the live
+ * tree.
+ */
 @Command(
     name = "diff",
     mixinStandardHelpOptions = true,
     description =
-        "List the paths that were added (+), removed (-) or modified (M) between two snapshots.")
+        "List the paths that were added (+), removed (-) or modified (M) since a snapshot.")
 final class SnapshotDiffCommand implements Callable<Integer> {
+  private static final String SESSION_NAME = "distfs snapshot diff";
+
   @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
   private Path path = Path.of(".");
 
@@ -40,10 +43,11 @@ final class SnapshotDiffCommand implements Callable<Integer> {
 
   @Parameters(
       index = "2",
+      arity = "0..1",
       paramLabel = "NEW",
       converter = SnapshotCommand.NameConverter.class,
-      description = "The snapshot to compare to.")
-  private FileName after = SnapshotInfo.DIRECTORY_NAME;
+      description = "The snapshot to compare to (default: the live tree).")
+  private @Nullable FileName after;
 
   @Option(
       names = "--print0",
@@ -60,20 +64,22 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     }
     MountedDirectory directory = MountedDirectory.of(path);
     try (AdminSession session =
-        new AdminSession(options.servers(directory.path()), "distfs snapshot diff")) {
+        after == null
+            ? options.sessionForChanges(directory, SESSION_NAME)
+            : options.session(directory, SESSION_NAME)) {
       SnapshotClient snapshots = new SnapshotClient(session);
+      TreeProgress progress = new TreeProgress(options);
       TreeDiff diff =
           new TreeDiff(
               TreeAccess.of(session.metadata()),
               snapshots.root(directory.inode(), before),
-              snapshots.root(directory.inode(), after));
-      // Not System.out, which hides write errors: a backup must not take a cut list for complete.
-      DiffWriter out =
-          new DiffWriter(
-              new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), format());
+              after == null
+                  ? progress.snapshot(snapshots, directory.inode(), null)
+                  : snapshots.root(directory.inode(), after));
+      DiffWriter out = DiffWriter.toStandardOutput(format());
       diff.forEach(out::write);
       out.finish();
-      return ExitCodes.OK;
+      return progress.exitCode();
     } catch (UncheckedIOException e) {
       throw new IOException("cannot write the list: " + Reasons.of(e), e);
     }

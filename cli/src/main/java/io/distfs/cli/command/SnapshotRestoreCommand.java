@@ -1,17 +1,22 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
+import io.distfs.cli.view.DiffWriter;
 import io.distfs.cli.view.SnapshotView;
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.tree.RestorePlan;
 import io.distfs.client.tree.TreeAccess;
 import io.distfs.client.tree.TreeRestore;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code distfs snapshot restore}: returns a tree to a snapshot. */
@@ -51,6 +57,11 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       description = "Restore only this file or directory below DIR.")
   private String part = ".";
 
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only list what would come back (+), go (-) or change (M), and check quotas.")
+  private boolean isDryRun;
+
   @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Override
@@ -64,9 +75,10 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       return ExitCodes.USAGE;
     }
     MountedDirectory directory = MountedDirectory.of(path);
-    try (AdminSession session =
-        AdminSession.forChanges(options.servers(directory.path()), "distfs snapshot restore")) {
+    try (AdminSession session = options.sessionForChanges(directory, "distfs snapshot restore")) {
       return restore(session, directory.inode(), names.stream().map(FileName::of).toList());
+    } catch (UncheckedIOException e) {
+      throw new IOException("cannot write the list: " + Reasons.of(e), e);
     } catch (FsException e) {
       throw new IOException(
           "cannot restore "
@@ -77,23 +89,57 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
   }
 
-  private int restore(AdminSession session, InodeId directory, List<FileName> names) {
+  private int restore(AdminSession session, InodeId directory, List<FileName> names)
+      throws IOException {
     SnapshotClient snapshots = new SnapshotClient(session);
     TreeAccess access = TreeAccess.of(session.metadata());
     InodeId wanted = snapshots.root(directory, name);
     TreeRestore.requirePath(access, wanted, names);
-    FileName undo = undoName(snapshots.list(directory, false));
     TreeProgress progress = new TreeProgress(options);
+    if (isDryRun) {
+      list(new RestorePlan(access, wanted, progress.snapshot(snapshots, directory, null)), names);
+      return progress.exitCode();
+    }
+    FileName undo = undoName(snapshots.list(directory, false));
     InodeId current = progress.snapshot(snapshots, directory, undo);
+    try {
+      RestorePlan plan = new RestorePlan(access, wanted, current);
+      if (plan.hasQuotas()) {
+        plan.check(names, _ -> {});
+      }
+      TreeRestore.passQuotas(access, session.level());
+    } catch (FsException e) {
+      if (MetadataClient.isRefusal(e)) {
+        snapshots.delete(directory, undo);
+      }
+      throw new FsException(e.errno(), e.detail() + "; nothing was changed", e);
+    }
     TreeRestore.Counts counts;
     try {
-      counts = new TreeRestore(access, wanted, current, progress).run(names);
+      counts =
+          progress.stoppable(() -> new TreeRestore(access, wanted, current, progress).run(names));
     } catch (FsException e) {
       throw new FsException(
           e.errno(),
           e.detail() + "; run it again, or restore the snapshot " + undo + " to go back",
           e);
     }
+    print(counts, undo);
+    return counts.failed() > 0 ? ExitCodes.FAILED : progress.exitCode();
+  }
+
+  private void list(RestorePlan plan, List<FileName> names) throws IOException {
+    DiffWriter out =
+        DiffWriter.toStandardOutput(
+            options.isJson() ? DiffWriter.Format.JSON : DiffWriter.Format.TEXT);
+    try {
+      plan.check(names, out::write);
+    } finally {
+      out.finish();
+    }
+  }
+
+  private void print(TreeRestore.Counts counts, FileName undo) {
     options.print(
         () ->
             new TreeMap<>(
@@ -113,7 +159,6 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                     Units.count(counts.removed()),
                     counts.failed() > 0 ? ", " + counts.failed() + " failed" : "",
                     undo));
-    return counts.failed() > 0 ? ExitCodes.FAILED : progress.exitCode();
   }
 
   private static FileName undoName(List<SnapshotInfo> existing) {

@@ -18,7 +18,7 @@ final class StatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       SpaceView view =
           new SpaceView(
               client.statistics(),

@@ -39,7 +39,7 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       if (wait) {
         await(client);
       }

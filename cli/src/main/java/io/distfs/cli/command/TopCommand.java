@@ -82,7 +82,7 @@ final class TopCommand implements Callable<Integer> {
     MountControl control = point == null ? null : MountControl.of(point);
     String clear = !once && Terminal.isOutput() ? CLEAR_SCREEN : "";
     try (AdminClient admin =
-        new AdminClient(control == null ? options.servers() : options.servers(control.mount()))) {
+        options.client(control == null ? options.servers() : options.servers(control.mount()))) {
       do {
         TopView view = control == null ? watchCluster(admin) : watchMount(control, admin);
         options.print(view::json, () -> clear + view.text() + (once ? "" : "\n"));

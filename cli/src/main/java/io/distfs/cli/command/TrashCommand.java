@@ -1,11 +1,12 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
+import io.distfs.cli.place.MountedTrash;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.MaintenanceClient;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.TimeSpan;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
@@ -15,10 +16,10 @@ import io.distfs.shared.message.TrashChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,23 +33,47 @@ import picocli.CommandLine.Spec;
     name = "trash",
     mixinStandardHelpOptions = true,
     description = "Manage /.trash, which 'distfs set DIR trash=7d' enables.",
-    subcommands = TrashCommand.Empty.class)
+    subcommands = {TrashListCommand.class, TrashRestoreCommand.class, TrashCommand.Empty.class})
 final class TrashCommand {
+  private static final Duration POLL_PAUSE = Duration.ofMillis(300);
+
+  /** Longer than a removal usually takes to arrive. */
+  private static final Duration QUIET = Duration.ofSeconds(4);
+
+  /**
+   * Waits while removals are arriving, so that a command right after {@code rm} finds them. Returns
+   * how many are left, which are open somewhere or new.
+   */
+  static long awaitArrivals(MountedTrash trash) throws InterruptedException {
+    long pending = trash.state().pending();
+    long fewest = pending;
+    for (long since = System.nanoTime();
+        pending > 0 && System.nanoTime() - since < QUIET.toNanos(); ) {
+      Thread.sleep(POLL_PAUSE);
+      pending = trash.state().pending();
+      since = pending < fewest ? System.nanoTime() : since;
+      fewest = Math.min(fewest, pending);
+    }
+    return pending;
+  }
+
   /** {@code distfs trash empty}. */
   @Command(
       name = "empty",
       mixinStandardHelpOptions = true,
       description = {
-        "Delete the files in the trash permanently, those of all users.",
+        "Delete the files in the trash permanently: those of all users, or an ordinary user's own.",
         "Waits until that is done; if interrupted, the work goes on."
       })
   static final class Empty implements Callable<Integer> {
-    private static final Duration POLL_PAUSE = Duration.ofMillis(300);
 
     @Spec private CommandSpec command = CommandSpec.create();
     @Mixin private ClusterOptions options = new ClusterOptions();
 
-    @Parameters(paramLabel = "MOUNTPOINT", description = "Where the filesystem is mounted.")
+    @Parameters(
+        paramLabel = "MOUNTPOINT",
+        description =
+            "Where the filesystem is mounted. An ordinary user may name a directory below, for what came from there.")
     private Path path = Path.of(".");
 
     @Option(
@@ -66,30 +91,60 @@ final class TrashCommand {
             "Invalid --older-than '" + olderThan + "': want a time such as 12h or 2d");
       }
       MountedDirectory root = MountedDirectory.of(path);
-      if (!root.inode()
-          .equals(InodeId.ROOT)) { // it would look as if only that directory's files went
+      if (options.isOrdinaryUser(root)) {
+        emptyPart(root, age);
+      } else if (root.inode().equals(InodeId.ROOT)) {
+        emptyAll(root, age);
+      } else { // it would look as if only that directory's files went
         throw new IOException(
             path
                 + " is not the mount point of the whole filesystem, which has one trash, for all directories");
-      }
-      List<HostPort> servers = options.servers(root.path());
-      request(servers, age);
-      try (AdminClient client = new AdminClient(servers)) {
-        JobProgress _ =
-            new JobWatch(
-                    () -> progress(client),
-                    () -> true,
-                    System::nanoTime,
-                    () -> LockSupport.parkNanos(POLL_PAUSE.toNanos()),
-                    options::tell)
-                .await(null);
       }
       options.print(() -> Map.of("emptied", true), () -> "");
       return ExitCodes.OK;
     }
 
-    private static void request(List<HostPort> servers, Duration age) throws IOException {
-      try (AdminSession session = AdminSession.forChanges(servers, "distfs trash empty")) {
+    private void emptyAll(MountedDirectory root, Duration age) throws IOException {
+      request(root, age);
+      try (AdminClient client = options.client(options.servers(root.path()))) {
+        await(() -> progress(client));
+      }
+    }
+
+    private void emptyPart(MountedDirectory directory, Duration age) throws IOException {
+      MountedTrash trash = MountedTrash.of(directory.path());
+      Supplier<JobProgress> progress =
+          () ->
+              trash.state().isEmptying()
+                  ? JobProgress.running("purging the trash", 0)
+                  : JobProgress.done("");
+      while (true) {
+        try {
+          MountedTrash.empty(directory.path(), age);
+          break;
+        } catch (FsException e) {
+          if (e.errno() != Errno.EBUSY) {
+            throw e;
+          }
+          await(progress); // another user's request
+        }
+      }
+      await(progress);
+    }
+
+    private void await(Supplier<JobProgress> progress) {
+      JobProgress _ =
+          new JobWatch(
+                  progress,
+                  () -> true,
+                  System::nanoTime,
+                  () -> LockSupport.parkNanos(POLL_PAUSE.toNanos()),
+                  options::tell)
+              .await(null);
+    }
+
+    private void request(MountedDirectory root, Duration age) throws IOException {
+      try (AdminSession session = options.sessionForChanges(root, "distfs trash empty")) {
         Result _ =
             session.metadata().mutate(new Mutation.Trash(new TrashChange.Empty(age.toSeconds())));
       } catch (FsException e) {

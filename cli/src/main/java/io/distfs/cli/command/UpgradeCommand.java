@@ -34,7 +34,7 @@ final class UpgradeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       LevelPlan plan = client.upgrade(now);
       ClusterState state = now ? begun(client, plan.level()) : client.clusterState();
       UpgradeView view = new UpgradeView(state, plan, ZoneId.systemDefault());

@@ -2,6 +2,7 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminSession;
+import io.distfs.client.tree.QuotaListing;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
@@ -12,10 +13,9 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;
-import io.distfs.shared.setting.SettingsOwner;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,6 +23,10 @@ import java.util.function.Supplier;
 /** What the commands for usage and quotas request of the servers. */
 final class UsageRequests {
   private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Mounts learn that there are quotas with their next keep-alive, each second. */
+  private static final Duration HINT_TIME = Duration.ofMillis(1_200);
+
   private static final int POLLS_PER_MESSAGE = 25;
 
   private final AdminSession session;
@@ -70,21 +74,14 @@ final class UsageRequests {
   void awaitEnforced(Map<Setting, Long> changes) throws InterruptedException {
     if (Quota.isSetBy(changes)) {
       Answer.Usage _ = counted(InodeId.ROOT);
+      long countedNanos = System.nanoTime();
       int _ = flushMounts(); // the limit is set all the same
+      Thread.sleep(HINT_TIME.minusNanos(System.nanoTime() - countedNanos));
     }
   }
 
-  List<Quota> quotas() {
-    List<Quota> all = new ArrayList<>();
-    List<Quota> page;
-    do {
-      page =
-          ask(new Query.ListQuotas(
-                  all.isEmpty() ? SettingsOwner.of(new InodeId(0)) : all.getLast().owner()))
-              .quotas();
-      all.addAll(page);
-    } while (page.size() == Answer.Usage.QUOTAS_MAX);
-    return all;
+  List<QuotaStatus> quotas() {
+    return explained(() -> QuotaListing.all(session.metadata()::query));
   }
 
   void change(Mutation mutation) {

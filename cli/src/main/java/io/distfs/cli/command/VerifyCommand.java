@@ -33,7 +33,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (AdminClient client = new AdminClient(options.servers())) {
+    try (AdminClient client = options.client()) {
       ClusterState state = client.clusterState();
       Map<HostPort, HostPort> routes = routes(state);
       Function<HostPort, VerifyReport> check =

@@ -31,7 +31,7 @@ final class WhyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     MountControl control = MountControl.of(path);
-    try (AdminClient admin = new AdminClient(options.servers(control.mount()))) {
+    try (AdminClient admin = options.client(options.servers(control.mount()))) {
       Evidence evidence = new Investigation(control, admin).gather();
       Diagnosis diagnosis = new Diagnosis(evidence);
       options.print(diagnosis::json, diagnosis::text);

@@ -32,7 +32,7 @@ public record MountedDirectory(Path path, InodeId inode) {
     try (FileChannel directory = FileChannel.open(path)) {
       directory.force(true);
     }
-    return new MountedDirectory(path, new InodeId(number(path, "ino")));
+    return new MountedDirectory(path, MountServices.inode(path));
   }
 
   /** Its {@link DirectoryAttribute}; empty if the mount does not provide it. */

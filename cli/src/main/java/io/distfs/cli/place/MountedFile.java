@@ -9,7 +9,6 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.wire.LayoutAttribute;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -74,7 +73,7 @@ public final class MountedFile {
   private static Attributes withoutContent(Path path) throws IOException {
     Map<String, Object> stat = Files.readAttributes(path, "unix:*", LinkOption.NOFOLLOW_LINKS);
     return new Attributes(
-        new InodeId(number(stat, "ino")),
+        MountServices.inode(path),
         (int) number(stat, "mode"),
         (int) number(stat, "nlink"),
         (int) number(stat, "uid"),

@@ -1,9 +1,11 @@
 package io.distfs.cli.place;
 
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +77,15 @@ public final class Mounts {
       }
     }
     return Optional.ofNullable(best);
+  }
+
+  /** The key file of the mount that a path lies in; empty if it is the usual one, or not ours. */
+  public static Optional<Path> keyOf(Path path) throws IOException {
+    LocalMount mount = LocalMount.of(path);
+    Path link = LocalMount.keyLink(mount.device(), mount.owner());
+    return mount.owner() == Accounts.own() && Files.isSymbolicLink(link)
+        ? Optional.of(Files.readSymbolicLink(link))
+        : Optional.empty();
   }
 
   /** All of them. */

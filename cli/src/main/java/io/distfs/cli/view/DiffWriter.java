@@ -2,6 +2,9 @@ package io.distfs.cli.view;
 
 import io.distfs.client.tree.Difference;
 import io.distfs.shared.json.JsonText;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -26,6 +29,14 @@ public final class DiffWriter {
   public DiffWriter(OutputStream out, Format format) {
     this.out = out;
     this.format = format;
+  }
+
+  /**
+   * Not by System.out, which hides write errors: a backup must not take a cut list for complete.
+   */
+  public static DiffWriter toStandardOutput(Format format) {
+    return new DiffWriter(
+        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), format);
   }
 
   /** The path for people and JSON: a directory ends in a slash. */

@@ -1,34 +1,72 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Quotas with their usage.
  *
  * @param names the path or account name of each, in order
+ * @param nowSeconds Unix time, for grace periods
  */
-public record QuotaView(Map<Quota, String> names) {
+public record QuotaView(Map<QuotaStatus, String> names, long nowSeconds) {
   /** {@code distfs quota list}. */
   public String table() {
     if (names.isEmpty()) {
       return "No quotas are set.\n";
     }
-    TextTable table = new TextTable("KIND", "NAME", "SIZE", "LIMIT", "FILES", "LIMIT");
+    boolean hasSoft = names.keySet().stream().anyMatch(QuotaView::hasSoft);
+    TextTable table =
+        hasSoft
+            ? new TextTable("KIND", "NAME", "SIZE", "LIMIT", "SOFT", "FILES", "LIMIT", "SOFT")
+            : new TextTable("KIND", "NAME", "SIZE", "LIMIT", "FILES", "LIMIT");
     names.forEach(
-        (quota, name) ->
-            table.row(
-                kind(quota),
-                name,
-                Units.bytes(quota.bytes()),
-                quota.bytesLimit() == Setting.OFF ? "-" : Units.bytes(quota.bytesLimit()),
-                Units.count(quota.files()),
-                quota.filesLimit() == Setting.OFF ? "-" : Units.count(quota.filesLimit())));
+        (status, name) -> {
+          Quota quota = status.quota();
+          List<String> cells = new ArrayList<>(List.of(kind(quota), name));
+          cells.addAll(
+              cells(
+                  quota.bytes(),
+                  quota.bytesLimit(),
+                  hasSoft ? status.bytes() : null,
+                  Units::bytes));
+          cells.addAll(
+              cells(
+                  quota.files(),
+                  quota.filesLimit(),
+                  hasSoft ? status.files() : null,
+                  Units::count));
+          table.row(cells.toArray(String[]::new));
+        });
     return table.render();
+  }
+
+  private List<String> cells(
+      long used, long hard, QuotaStatus.@Nullable Soft soft, LongFunction<String> text) {
+    LongFunction<String> limit = value -> value == Setting.OFF ? "-" : text.apply(value);
+    return soft == null
+        ? List.of(text.apply(used), limit.apply(hard))
+        : List.of(text.apply(used), limit.apply(hard), limit.apply(soft.limit()) + grace(soft));
+  }
+
+  private String grace(QuotaStatus.Soft soft) {
+    long left = soft.graceEndSeconds() - nowSeconds;
+    if (soft.graceEndSeconds() == 0) {
+      return "";
+    }
+    return left > 0 ? " (" + Units.duration(left) + " left)" : " (enforced)";
+  }
+
+  private static boolean hasSoft(QuotaStatus status) {
+    return status.bytes().limit() != Setting.OFF || status.files().limit() != Setting.OFF;
   }
 
   /** With {@code --json}. */
@@ -36,15 +74,26 @@ public record QuotaView(Map<Quota, String> names) {
     return Map.of("quotas", names.keySet().stream().map(this::json).toList());
   }
 
-  private Map<String, @Nullable Object> json(Quota quota) {
+  private Map<String, @Nullable Object> json(QuotaStatus status) {
+    Quota quota = status.quota();
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("kind", kind(quota));
-    json.put("name", names.get(quota));
+    json.put("name", names.get(status));
     json.put("bytes", quota.bytes());
     json.put("files", quota.files());
-    json.put("bytesLimit", quota.bytesLimit() == Setting.OFF ? null : quota.bytesLimit());
-    json.put("filesLimit", quota.filesLimit() == Setting.OFF ? null : quota.filesLimit());
+    json.put("bytesLimit", orNull(quota.bytesLimit()));
+    json.put("filesLimit", orNull(quota.filesLimit()));
+    if (hasSoft(status)) {
+      json.put("bytesSoftLimit", orNull(status.bytes().limit()));
+      json.put("filesSoftLimit", orNull(status.files().limit()));
+      json.put("bytesGraceEnd", orNull(status.bytes().graceEndSeconds()));
+      json.put("filesGraceEnd", orNull(status.files().graceEndSeconds()));
+    }
     return json;
+  }
+
+  private static @Nullable Long orNull(long value) {
+    return value == 0 ? null : value;
   }
 
   private static String kind(Quota quota) {

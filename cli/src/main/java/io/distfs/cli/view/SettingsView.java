@@ -1,5 +1,7 @@
 package io.distfs.cli.view;
 
+import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.setting.Setting;
 import io.distfs.shared.wire.DirectoryAttribute;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,8 +16,15 @@ public record SettingsView(List<DirectoryAttribute.Line> lines) {
   public String table() {
     TextTable table = new TextTable("KEY", "VALUE", "FROM");
     lines.forEach(
-        line -> table.row(line.key(), line.value(), Objects.toString(line.from(), "default")));
+        line -> table.row(line.key(), readable(line), Objects.toString(line.from(), "default")));
     return table.render();
+  }
+
+  private static String readable(DirectoryAttribute.Line line) {
+    boolean isSize =
+        line.key().equals(Setting.QUOTA.key()) || line.key().equals(Setting.QUOTA_SOFT.key());
+    Long bytes = isSize ? ByteSize.parse(line.value()) : null;
+    return bytes == null ? line.value() : ByteSize.text(bytes);
   }
 
   /** {@code distfs get DIR KEY}. */

@@ -37,6 +37,7 @@ import io.distfs.shared.wire.QueryCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,7 +88,12 @@ public final class AdminClient implements AutoCloseable {
   /** A client of the cluster these servers belong to. */
   public AdminClient(List<HostPort> servers) {
 
-    this.machine = new Machine(Machine.usualKey(), servers, ClientSettings.SERVER_USER_DEFAULT);
+    this(servers, Machine.usualKey());
+  }
+
+  /** As {@link #AdminClient(List)}, with the key in this file. */
+  public AdminClient(List<HostPort> servers, Path key) {
+    this.machine = new Machine(key, servers, ClientSettings.SERVER_USER_DEFAULT);
     this.servers = machine.withLearned(servers);
     this.rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), machine::tls);
   }
@@ -335,11 +341,28 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private Answer queryAsGiven(Query query) {
-    Answer answer = AnswerCodec.decode(askLeader(MessageKind.QUERY, QueryCodec.encode(query)));
+    Answer answer = AnswerCodec.decode(askPatiently(query));
     if (answer instanceof Answer.Refused refused) {
       throw new FsException(refused.errno(), "refused: " + query);
     }
     return answer;
+  }
+
+  /** A query changes nothing, so it is repeated while the leader is only busy. */
+  private ByteBuffer askPatiently(Query query) {
+    long until = System.nanoTime() + ClientSettings.OPERATION_DEADLINE_DEFAULT.toNanos();
+    while (true) {
+      HostPort leader = leader(clusterState()).address();
+      try {
+        return ask(leader, MessageKind.QUERY, QueryCodec.encode(query));
+      } catch (FsException e) {
+        if (e.errno() != Errno.ETIMEDOUT
+            || !rpc.link().accepts(leader)
+            || System.nanoTime() - until > 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   static ServerInfo leader(ClusterState state) {

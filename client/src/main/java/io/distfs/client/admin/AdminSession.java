@@ -18,8 +18,10 @@ import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
+import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.LeaseCodec;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -45,8 +47,13 @@ public final class AdminSession implements AutoCloseable {
    * @param name shown to administrators, such as the command
    */
   public AdminSession(List<HostPort> servers, String name) {
+    this(servers, name, Machine.usualKey());
+  }
+
+  /** As {@link #AdminSession(List, String)}, with the key in this file. */
+  public AdminSession(List<HostPort> servers, String name, Path key) {
     String user = ClientSettings.SERVER_USER_DEFAULT;
-    Machine machine = new Machine(Machine.usualKey(), servers, user);
+    Machine machine = new Machine(key, servers, user);
     rpc = new NettyRpcClient(Identity.client(), ServerTrust.user(user), machine::tls);
     var settings =
         new MetadataClient.Settings(servers, ClientSettings.OPERATION_DEADLINE_DEFAULT, name);
@@ -62,7 +69,12 @@ public final class AdminSession implements AutoCloseable {
 
   /** A session for a command that changes the filesystem; EROFS with a read-only key. */
   public static AdminSession forChanges(List<HostPort> servers, String name) {
-    AdminSession session = new AdminSession(servers, name);
+    return forChanges(servers, name, Machine.usualKey());
+  }
+
+  /** As {@link #forChanges(List, String)}, with the key in this file. */
+  public static AdminSession forChanges(List<HostPort> servers, String name, Path key) {
+    AdminSession session = new AdminSession(servers, name, key);
     try {
       session.metadata.requireWritable();
     } catch (FsException e) {
@@ -75,6 +87,19 @@ public final class AdminSession implements AutoCloseable {
   /** Sends queries and mutations, with retries across failovers. */
   public MetadataClient metadata() {
     return metadata;
+  }
+
+  /** The cluster's feature level. */
+  public int level() {
+    var _ = metadata.query(new Query.StatFilesystem()); // waits for a leader
+    HostPort leader = metadata.leader();
+    if (leader == null) {
+      throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
+    }
+    return ClusterCodec.decodeState(
+            rpc.ask(leader, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), FLUSH_LIMIT))
+        .local()
+        .level();
   }
 
   /**

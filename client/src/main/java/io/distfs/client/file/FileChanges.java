@@ -15,6 +15,7 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.List;
@@ -126,7 +127,8 @@ final class FileChanges {
 
   /**
    * fallocate(2); the check as for {@link #inOrder}. With its space promised a reservation goes to
-   * the servers later, if it is not written over first, and has nothing flushed.
+   * the servers later, if it is not written over first, and has nothing flushed. Not where quotas
+   * are set: the promise does not cover them.
    */
   void allocate(OpenInode file, int mode, long offset, long length, Runnable check) {
     parts.metadata().requireServers();
@@ -137,6 +139,7 @@ final class FileChanges {
     try {
       if ((mode & ~Mutation.Allocate.KEEP_SIZE) == 0
           && file.content().takesReservations()
+          && !parts.behind().leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)
           && room.promises(file.inode(), new ByteRange(offset, length))) {
         check.run();
         long errorsBefore = file.errors().now();

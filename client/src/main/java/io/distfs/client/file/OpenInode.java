@@ -186,6 +186,10 @@ final class OpenInode implements WriteBehind.Gathering {
     if (offset < 0) {
       content.reservations().finish(); // which may move the end
     }
+    if (closedAhead) {
+      // With the closed bytes gone, a failure is this writer's to hear, not the whole mount's.
+      parts.behind().runAtomically(() -> closedAhead = closedAhead && isBuffered());
+    }
     int chunks = source.remaining() / ChunkPool.CHUNK_BYTES + 2;
     Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(chunks));
     try {
@@ -337,7 +341,7 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
   void closeAhead() {
-    closedAhead = true;
+    parts.behind().runAtomically(() -> closedAhead = true);
     flushSoon();
   }
 

@@ -15,6 +15,9 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.SessionMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -22,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,9 @@ public final class LeaseKeeper {
 
   private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
   private volatile boolean wanted;
+
+  /** The session that has told the servers of its bounded creations. */
+  private final AtomicReference<@Nullable MetaSession> bounded = new AtomicReference<>();
 
   /** The leader whose last response offered content leases. Another may be too old for them. */
   private volatile @Nullable HostPort offeringLeader;
@@ -252,11 +259,29 @@ public final class LeaseKeeper {
     session.noteLeases();
     setClock(reply.time(), sentNanos);
     writes.room(reply.hasRoom() || reply.isInlineFull(), reply.isInlineFull());
+    writes.hints(reply.hints());
+    if (reply.hints().contains(LeasedKeepAlive.Hint.FILE_LIMITS)
+        && !session.equals(bounded.getAndSet(session))) {
+      background.execute(() -> declareBounded(session));
+    }
     long until = sentBootNanos + reply.believedMillis() * NANOS_PER_MILLI;
     if (held.heard(session.id(), reply.generation(), sentNanos, until)
         && cleaning.compareAndSet(false, true)) {
       background.execute(() -> clean(session.id(), reply.generation()));
     }
+  }
+
+  /** Without it the session only stops writing behind further from a limit. */
+  private void declareBounded(MetaSession session) {
+    var _ =
+        session
+            .submit(new Mutation.SetSessionMode(SessionMode.BOUNDED_CREATES))
+            .exceptionally(
+                failure -> {
+                  LOG.debug("the session's mode is not set, will try again", failure);
+                  bounded.compareAndSet(session, null);
+                  return Outcome.refused(Errno.EIO);
+                });
   }
 
   private void setClock(@Nullable Timestamp leaders, long sentNanos) {

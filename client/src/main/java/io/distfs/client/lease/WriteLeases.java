@@ -5,6 +5,7 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Lease;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -77,6 +79,8 @@ public final class WriteLeases {
 
   private volatile boolean room;
   private volatile boolean inlineFull;
+
+  private volatile Set<LeasedKeepAlive.Hint> hints = Set.of();
 
   private enum State {
     HELD,
@@ -454,5 +458,14 @@ public final class WriteLeases {
 
   private static int place(InodeId inode) {
     return (int) ((inode.value() * 0x9E3779B97F4A7C15L) >>> 52) & (PLACES - 1);
+  }
+
+  /** Whether the leader's last keep-alive reply had this hint. */
+  public boolean hasHint(LeasedKeepAlive.Hint hint) {
+    return hints.contains(hint);
+  }
+
+  void hints(Set<LeasedKeepAlive.Hint> given) {
+    hints = given;
   }
 }

@@ -242,6 +242,11 @@ public final class MetadataClient implements AutoCloseable {
     return keeper.ifAlive();
   }
 
+  /** As {@link #sessionIfAlive}, for observers, which outlive the client: null after its close. */
+  public @Nullable MetaSession observedSession() {
+    return keeper.ifOpenAndAlive();
+  }
+
   /** Returns when the owner has handled every session that has been lost. ETIMEDOUT. */
   public void awaitLossHandled() {
     keeper.awaitLossHandled();
@@ -470,6 +475,11 @@ public final class MetadataClient implements AutoCloseable {
   /** Whether the servers keep an inode without a name for this client, which has it open now. */
   public boolean keeps(InodeId inode) {
     return orphans.keeps(inode);
+  }
+
+  /** If an inode without a name is open here, tells the servers before any later change. */
+  public void reportIfOpen(InodeId inode) {
+    orphans.reportIfOpen(inode);
   }
 
   /** The last open of an inode is gone, or the last reference to one without a name. */

@@ -174,6 +174,15 @@ final class OrphanReporter {
     }
   }
 
+  /** See {@link MetadataClient#reportIfOpen}. */
+  void reportIfOpen(InodeId inode) {
+    try {
+      boolean _ = table.holds(inode) && keeps(inode);
+    } catch (FsException e) { // the removal itself is done
+      LOG.debug("inode {} is reported later: {}", inode, e.getMessage());
+    }
+  }
+
   /** The last open of an inode is gone, or the last reference to it. */
   void released(InodeId inode) {
     lock.lock();

@@ -145,6 +145,16 @@ final class SessionKeeper {
     }
   }
 
+  /** As {@link #ifAlive}, but null once the client is closed. */
+  @Nullable MetaSession ifOpenAndAlive() {
+    lock.lock();
+    try {
+      return closed ? null : ifAlive();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The live session, or null. */
   @Nullable MetaSession ifAlive() {
     lock.lock();

@@ -10,6 +10,7 @@ import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Result;
@@ -42,6 +43,7 @@ final class Mutator {
   private final WriteBehind behind;
   private final ClientClock clock;
   private final Prediction prediction;
+  private final QuotaAllowance allowance;
 
   Mutator(
       MetadataClient metadata,
@@ -55,6 +57,7 @@ final class Mutator {
     this.behind = behind;
     this.clock = clock;
     this.prediction = new Prediction(cache, new LeaseView(behind.leases()));
+    this.allowance = new QuotaAllowance(cache, behind.leases(), files::merged);
   }
 
   /** Makes a change that creates no inode. */
@@ -90,14 +93,25 @@ final class Mutator {
 
   /** Makes a change synchronously. */
   Effect send(Mutation mutation) {
-    return commit(mutation, () -> metadata.mutate(mutation, () -> admit(mutation)));
+    Effect effect = commit(mutation, () -> metadata.mutate(mutation, () -> admit(mutation)));
+    if (behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)) {
+      effect.updates().forEach(this::reportIfOpen);
+    }
+    return effect;
+  }
+
+  /** An open file counts against its quotas again only once the servers know that it is open. */
+  private void reportIfOpen(Effect.Update update) {
+    if (update instanceof Effect.Unlinked(Attributes inode) && inode.nlink() == 0) {
+      metadata.reportIfOpen(inode.inode());
+    }
   }
 
   private @Nullable Effect queueChange(Mutation requested) {
     admit(requested);
     long now = clock.nanos();
     Prediction.Predicted predicted = prediction.ofChange(requested, clock.now());
-    if (predicted == null) {
+    if (predicted == null || !allowance.admits(requested)) {
       return null;
     }
     Effect effect = predicted.effect();
@@ -121,7 +135,7 @@ final class Mutator {
     admit(template);
     long now = clock.nanos();
     Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
-    if (predicted == null) {
+    if (predicted == null || !allowance.admitsCreation()) {
       return null;
     }
     AtomicReference<@Nullable Effect> made = new AtomicReference<>();
@@ -132,9 +146,11 @@ final class Mutator {
               made.set(effect);
               return new Foreseen(assign.apply(inode), effect.attributes(), now);
             });
-    return queued == null
-        ? null
-        : apply(Objects.requireNonNull(made.get()), MetadataCache.Source.PREDICTION, now);
+    if (queued == null) {
+      return null;
+    }
+    allowance.created(queued.mutation());
+    return apply(Objects.requireNonNull(made.get()), MetadataCache.Source.PREDICTION, now);
   }
 
   private Effect commit(Mutation mutation, Supplier<Result> request) {

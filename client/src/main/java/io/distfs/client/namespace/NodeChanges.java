@@ -15,6 +15,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.rules.Effect;
 import io.distfs.shared.wire.WireLimits;
@@ -172,6 +173,11 @@ public final class NodeChanges {
     Effect _ = mutator.change(removal);
   }
 
+  /** Whether the servers take removals with {@link RemovalRuns}. */
+  public boolean takesRuns() {
+    return behind.leases().hasHint(LeasedKeepAlive.Hint.REMOVAL_RUNS);
+  }
+
   /**
    * What takes another file's place has to be there first: who writes, renames and crashes is left
    * with the old content or the new, as on ext4. Where close(2) does not wait, so it is for any new
@@ -220,8 +226,28 @@ public final class NodeChanges {
     refreshDirectories(rename);
     Effect _ =
         (rename.flags() & Mutation.Rename.WHITEOUT) == 0
-            ? mutator.change(rename)
+            ? mutator.change(markingOpenTarget(rename))
             : mutator.create(inode -> withWhiteout(rename, inode), _ -> {});
+  }
+
+  /** Otherwise a quota would admit the moved file in place of one that is not freed. */
+  private Mutation.Rename markingOpenTarget(Mutation.Rename rename) {
+    boolean matters =
+        rename.flags() == 0
+            && !rename.parent().equals(rename.newParent())
+            && behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)
+            && takesRuns();
+    Attributes target =
+        matters ? resolver.cache().lastKnown(rename.newParent(), rename.newName()) : null;
+    return target == null || !files.held().holds(target.inode())
+        ? rename
+        : new Mutation.Rename(
+            rename.parent(),
+            rename.name(),
+            rename.newParent(),
+            rename.newName(),
+            Mutation.Rename.REPLACES_OPEN,
+            rename.credentials());
   }
 
   /**

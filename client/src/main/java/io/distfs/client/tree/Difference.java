@@ -54,6 +54,11 @@ public final class Difference {
     return path.toByteArray();
   }
 
+  /** The change that undoes this one. */
+  Difference reversed() {
+    return new Difference(parent, name, after, before);
+  }
+
   FileName name() {
     return Objects.requireNonNull(name);
   }

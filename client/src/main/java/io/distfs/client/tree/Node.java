@@ -14,16 +14,30 @@ import org.jspecify.annotations.Nullable;
 
 /** What the tree operations need of an inode's attributes; they may hold a great many. */
 record Node(
-    InodeId inode, long version, boolean isDirectory, boolean isLinked, long size, int flags) {
+    InodeId inode,
+    long version,
+    boolean isDirectory,
+    int links,
+    long size,
+    int flags,
+    int uid,
+    int gid,
+    long allocatedBytes) {
   static Node of(Attributes attributes) {
-    boolean directory = attributes.type() == FileType.DIRECTORY;
     return new Node(
         attributes.inode(),
         attributes.version(),
-        directory,
-        !directory && attributes.nlink() > 1,
+        attributes.type() == FileType.DIRECTORY,
+        attributes.nlink(),
         attributes.size(),
-        attributes.flags());
+        attributes.flags(),
+        attributes.uid(),
+        attributes.gid(),
+        attributes.content().allocatedBytes());
+  }
+
+  boolean isLinked() {
+    return !isDirectory && links > 1;
   }
 
   static Node of(DirectoryEntry entry) {

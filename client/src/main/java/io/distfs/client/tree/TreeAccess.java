@@ -28,6 +28,14 @@ public interface TreeAccess {
     return outcome.result();
   }
 
+  /** As {@link #mutate}, for an inode that may have been removed and freed since. */
+  default void mutateIfThere(Mutation mutation) {
+    Errno errno = send(List.of(mutation)).getFirst().errno();
+    if (errno != Errno.OK && errno != Errno.ESTALE) {
+      throw new FsException(errno, reason(errno));
+    }
+  }
+
   /** What a refusal means during a clone or restore. */
   static String reason(Errno errno) {
     return switch (errno) {
@@ -37,6 +45,7 @@ public interface TreeAccess {
           "an entry is not as expected (" + errno + "); is the tree being changed?";
       case ESTALE -> "the snapshot or a directory was deleted meanwhile";
       case EDQUOT -> "a quota would be exceeded; see 'distfs quota list'";
+      case EXDEV -> "hard links of one file would lie under two different quotas";
       case EROFS -> "the target is in a snapshot";
       case ENOSPC -> "the servers have no space left for metadata";
       case E2BIG -> "the metadata holds as much data of small files as it can; use cp -a";

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -39,6 +40,7 @@ final class TreeCopy {
   private final Set<InodeId> linkedInBatch = new HashSet<>();
   private final Map<InodeId, InodeId> copyOfLinked = new HashMap<>();
   private final Map<InodeId, Integer> protectedFlags = new HashMap<>();
+  private BiConsumer<Node, InodeId> onDirectory = (_, _) -> {};
   private long copied;
 
   private record Wanted(Node source, InodeId directory, FileName name) {}
@@ -54,6 +56,11 @@ final class TreeCopy {
     this.access = access;
     this.isUnchanged = isUnchanged;
     this.progress = progress;
+  }
+
+  /** Sets a listener for each directory that is copied, and its copy. */
+  void onDirectory(BiConsumer<Node, InodeId> listener) {
+    onDirectory = listener;
   }
 
   long copied() {
@@ -111,7 +118,8 @@ final class TreeCopy {
   /** Sets the immutable and append-only flags: last, since they forbid links and renames. */
   void protect() {
     protectedFlags.forEach(
-        (inode, flags) -> access.mutate(new Mutation.SetFlags(inode, flags, Credentials.ROOT)));
+        (inode, flags) ->
+            access.mutateIfThere(new Mutation.SetFlags(inode, flags, Credentials.ROOT)));
   }
 
   private void flush() {
@@ -160,6 +168,7 @@ final class TreeCopy {
       InodeId copy = new InodeId(++id);
       noteFlags(source, copy);
       if (source.isDirectory()) {
+        onDirectory.accept(source, copy);
         open.push(
             new Directory(new Entries(access, source), copy, () -> addAttributes(source, copy)));
       } else if (source.isLinked()) {

@@ -3,19 +3,24 @@ package io.distfs.client.tree;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
-import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.rules.Protection;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a live tree equal to a snapshot by reversing its differences from a second one, taken just
@@ -23,15 +28,15 @@ import java.util.Objects;
  */
 public final class TreeRestore {
   private static final int BATCH = 256;
-  private static final FileName TRASH = FileName.of(".trash");
 
   private final TreeAccess access;
   private final InodeId current;
   private final Listener listener;
-  private final TreeDiff diff;
+  private final RestoreScope scope;
   private final TreeCopy copy;
   private final ArrayDeque<Difference> directories = new ArrayDeque<>();
   private final List<Step> steps = new ArrayList<>();
+  private final List<Mutation> settings = new ArrayList<>();
   private long drafts;
   private long removed;
   private long failed;
@@ -50,17 +55,15 @@ public final class TreeRestore {
 
   private record Step(Difference entry, Mutation mutation) {}
 
-  /** A directory that is being emptied. */
-  private record Removal(InodeId parent, Difference entry, Entries entries) {}
-
   /** Between the roots of two snapshots of one directory. */
   public TreeRestore(TreeAccess access, InodeId wanted, InodeId current, Listener listener) {
     this.access = access;
     this.current = current;
     this.listener = listener;
-    this.diff = new TreeDiff(access, wanted, current);
+    this.scope = new RestoreScope(access, wanted, current);
     this.copy =
         new TreeCopy(access, this::isUnchanged, copied -> listener.progress(copied + removed));
+    copy.onDirectory((source, made) -> queueSettings(source, null, made));
   }
 
   /** Throws ENOENT unless a snapshot has the path. Symbolic links are not followed. */
@@ -75,10 +78,20 @@ public final class TreeRestore {
     }
   }
 
+  /**
+   * Lets the session's drafts pass quotas, so that only the result has to fit, which a {@link
+   * RestorePlan} must have checked. Below feature level 15 the drafts have to fit too.
+   */
+  public static void passQuotas(TreeAccess access, int level) {
+    if (level >= FeatureLevel.RESILIENCE) {
+      access.mutate(new Mutation.SetSessionMode(SessionMode.RESTORING));
+    }
+  }
+
   /** Restores what is at a path that the wanted snapshot has; everything if it is empty. */
   public Counts run(List<FileName> path) {
     if (path.isEmpty()) {
-      directories.push(diff.top());
+      directories.push(scope.top());
     } else {
       restorePath(path);
     }
@@ -86,16 +99,17 @@ public final class TreeRestore {
       restoreDirectory(directories.pop());
     }
     copy.run();
+    sendSettings();
     copy.protect();
     return new Counts(copy.copied(), removed, failed);
   }
 
   /** Directories on the way are left as they are, or made empty if they are missing. */
   private void restorePath(List<FileName> path) {
-    Difference at = diff.top();
+    Difference at = scope.top();
     InodeId live = SnapshotIds.live(current);
     for (FileName name : path.subList(0, path.size() - 1)) {
-      at = child(at, name);
+      at = scope.child(at, name);
       if (at.after == null) {
         var node =
             new Mutation.CopyNodes.Node(Objects.requireNonNull(at.before).inode(), live, name);
@@ -103,6 +117,7 @@ public final class TreeRestore {
             ((Result.Advanced) access.mutate(new Mutation.CopyNodes(List.of(node))))
                 .attributes()
                 .inode();
+        queueSettings(at.before, null, live);
       } else if (at.after.isDirectory()) {
         live = at.after.live();
       } else {
@@ -111,26 +126,27 @@ public final class TreeRestore {
             FileName.printable(at.path()) + " is no longer a directory; restore that path");
       }
     }
-    restoreEntries(live, List.of(child(at, path.getLast())));
+    restoreEntries(live, List.of(scope.child(at, path.getLast())));
   }
 
-  private Difference child(Difference parent, FileName name) {
-    Node before =
-        Objects.requireNonNull(
-            Node.lookUp(access, Objects.requireNonNull(parent.before).inode(), name));
-    return new Difference(
-        parent,
-        name,
-        before,
-        parent.after == null ? null : Node.lookUp(access, parent.after.inode(), name));
+  private void queueSettings(Node wanted, @Nullable Node now, InodeId directory) {
+    Map<Setting, Long> missing = scope.missingSettings(wanted, now);
+    if (!missing.isEmpty()) {
+      settings.add(new Mutation.ChangeSettings(SettingsOwner.of(directory), missing));
+    }
+  }
+
+  /** Once the copies have their names: a schedule would take snapshots of a draft. */
+  private void sendSettings() {
+    settings.forEach(access::mutateIfThere);
+    settings.clear();
   }
 
   private void restoreDirectory(Difference directory) {
     Node now = Objects.requireNonNull(directory.after);
-    List<Difference> entries =
-        diff.children(directory).stream()
-            .filter(entry -> !(now.live().equals(InodeId.ROOT) && entry.name().equals(TRASH)))
-            .toList();
+    queueSettings(Objects.requireNonNull(directory.before), now, now.live());
+    sendSettings();
+    List<Difference> entries = scope.children(directory);
     boolean changes =
         directory.isChanged() || !entries.stream().allMatch(Difference::isDirectoryInBoth);
     if (changes && !Protection.isChangeable(now.flags())) {
@@ -148,13 +164,53 @@ public final class TreeRestore {
     for (Difference entry : entries) {
       if (entry.isDirectoryInBoth()) {
         directories.push(entry);
+      } else if (entry.isChanged()
+          && entry.after != null
+          && !Protection.isChangeable(entry.after.flags())) {
+        fail(entry, Errno.EPERM);
       } else if (entry.isChanged()) {
         changed.add(entry);
       }
     }
     for (int from = 0; from < changed.size(); from += BATCH) {
-      replace(directory, changed.subList(from, Math.min(changed.size(), from + BATCH)));
+      long first = drafts;
+      long failedBefore = failed;
+      try {
+        replace(directory, changed.subList(from, Math.min(changed.size(), from + BATCH)));
+      } catch (FsException e) {
+        try {
+          removeDrafts(directory, first);
+        } catch (FsException also) {
+          e.addSuppressed(also); // the next restore removes them
+        }
+        throw e;
+      }
+      if (failed > failedBefore) {
+        removeDrafts(directory, first);
+      }
+      sendSettings();
     }
+  }
+
+  private void removeDrafts(InodeId directory, long first) {
+    List<Mutation> removals = new ArrayList<>();
+    for (long number = first; number < drafts; number++) {
+      Node draft = Node.lookUp(access, directory, draftName(number));
+      if (draft != null) {
+        TreeRemoval.forEach(
+            access,
+            directory,
+            new Difference(null, draftName(number), null, draft),
+            (_, removal) -> {
+              removals.add(removal);
+              if (removals.size() == BATCH) {
+                var _ = access.send(removals);
+                removals.clear();
+              }
+            });
+      }
+    }
+    var _ = access.send(removals);
   }
 
   /** Each copy is completed under a temporary name before anything is taken away. */
@@ -172,7 +228,7 @@ public final class TreeRestore {
       boolean overwrites =
           before != null && after != null && before.isDirectory() == after.isDirectory();
       if (after != null && !overwrites) {
-        remove(directory, entry);
+        TreeRemoval.forEach(access, directory, entry, this::queue);
       }
       if (before != null) {
         queue(
@@ -193,31 +249,6 @@ public final class TreeRestore {
     return FileName.of(".distfs-restore-" + SnapshotIds.slot(current) + "-" + number);
   }
 
-  private void remove(InodeId directory, Difference top) {
-    ArrayDeque<Removal> open =
-        new ArrayDeque<>(List.of(new Removal(directory, top, new Entries(access, top.after))));
-    while (!open.isEmpty()) {
-      Removal at = open.getFirst();
-      Node node = Objects.requireNonNull(at.entry().after);
-      if (at.entries().hasNext()) {
-        DirectoryEntry entry = at.entries().next();
-        Node child = Node.of(entry);
-        open.push(
-            new Removal(
-                node.live(),
-                new Difference(at.entry(), entry.name(), null, child),
-                new Entries(access, child)));
-      } else {
-        FileName name = open.pop().entry().name();
-        queue(
-            at.entry(),
-            node.isDirectory()
-                ? new Mutation.RemoveDirectory(at.parent(), name, Credentials.ROOT)
-                : new Mutation.Unlink(at.parent(), name, Credentials.ROOT));
-      }
-    }
-  }
-
   private void queue(Difference entry, Mutation mutation) {
     steps.add(new Step(entry, mutation));
     if (steps.size() >= BATCH) {
@@ -232,11 +263,6 @@ public final class TreeRestore {
       Errno errno = outcomes.next().errno();
       if (errno == Errno.OK) {
         removed += step.mutation() instanceof Mutation.Rename ? 0 : 1;
-      } else if (step.mutation() instanceof Mutation.Rename rename) {
-        failed++;
-        listener.failed(
-            step.entry(),
-            TreeAccess.reason(errno) + "; the restored version is beside it, as " + rename.name());
       } else {
         fail(step.entry(), errno);
       }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -520,5 +521,42 @@ public final class AccessLoggedVfs implements Vfs {
 
   private Attributes node(Supplier<Attributes> call, String name, Object... arguments) {
     return log.logged(call, found -> found.inode().toString(), name, arguments);
+  }
+
+  @Override
+  public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
+    log.done(() -> inner.unlink(parent, name, credentials, process), "unlink", parent, name);
+  }
+
+  @Override
+  public void removeDirectory(InodeId parent, FileName name, Credentials credentials, int process) {
+    log.done(
+        () -> inner.removeDirectory(parent, name, credentials, process), "rmdir", parent, name);
+  }
+
+  @Override
+  public void beginListing(InodeId directory, IntSupplier process) {
+    inner.beginListing(directory, process);
+  }
+
+  @Override
+  public long inodeNumber(Attributes attributes) {
+    return inner.inodeNumber(attributes);
+  }
+
+  @Override
+  public ByteString getServiceAttribute(InodeId inode, ByteString name, Credentials user) {
+    return log.logged(
+        () -> inner.getServiceAttribute(inode, name, user),
+        value -> value.length() + " bytes",
+        "getxattr",
+        inode,
+        name);
+  }
+
+  @Override
+  public void setServiceAttribute(
+      InodeId inode, ByteString name, ByteString value, Credentials user) {
+    log.done(() -> inner.setServiceAttribute(inode, name, value, user), "setxattr", inode, name);
   }
 }

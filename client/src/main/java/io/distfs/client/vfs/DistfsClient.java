@@ -273,7 +273,13 @@ public final class DistfsClient {
         metadata,
         files,
         locks,
-        new DistfsVfs.Caches(namespace, access, late.folders, leases, settings.asksAtOpen()),
+        new DistfsVfs.Caches(
+            namespace,
+            access,
+            late.folders,
+            leases,
+            settings.asksAtOpen(),
+            change -> background.execute(() -> invalidations.add(change))),
         new DistfsVfs.ClosingParts(clock, deadline, onClosed),
         late.frontEnd);
   }

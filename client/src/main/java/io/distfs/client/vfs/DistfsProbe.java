@@ -45,7 +45,7 @@ record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, Lon
 
   @Override
   public boolean hasSession() {
-    return metadata.sessionIfAlive() != null;
+    return metadata.observedSession() != null;
   }
 
   @Override
@@ -71,7 +71,7 @@ record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, Lon
   @Override
   public CompletableFuture<Optional<Holder>> report(Traffic totals) {
     HostPort leader = metadata.leader();
-    MetaSession session = metadata.sessionIfAlive();
+    MetaSession session = metadata.observedSession();
     if (leader == null || session == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }

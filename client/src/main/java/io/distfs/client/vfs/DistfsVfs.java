@@ -12,6 +12,7 @@ import io.distfs.client.namespace.AttributeChanges;
 import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
 import io.distfs.client.namespace.NodeChanges;
+import io.distfs.client.namespace.RemovalRuns;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.client.namespace.XattrNames;
 import io.distfs.client.namespace.XattrValues;
@@ -30,10 +31,14 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.wire.ServiceAttribute;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +71,9 @@ final class DistfsVfs implements Vfs {
   private final Duration deadline;
   private final Runnable onClosed;
   private final FrontEnd frontEnd;
+  private final RemovalRuns runs;
+  private final SnapshotNumbers numbers = new SnapshotNumbers();
+  private final UserServices services;
 
   DistfsVfs(
       MetadataClient metadata,
@@ -99,6 +107,8 @@ final class DistfsVfs implements Vfs {
             inode -> caches.asksAtOpen() && !leases.isByLease() ? null : cache.known(inode));
     this.opened = new FileCalls(files, locks, access);
     this.listings = new Listings(metadata, resolver, caches.folders(), clock, this::merged);
+    this.runs = new RemovalRuns(new SplittableRandom(), clock::nanos);
+    this.services = new UserServices(metadata, caches.namespace(), caches.invalidate());
     this.statistics = new StatisticsCache(metadata, clock);
   }
 
@@ -108,7 +118,8 @@ final class DistfsVfs implements Vfs {
       AccessTimes access,
       OpenFolders folders,
       HeldLeases leases,
-      boolean asksAtOpen) {}
+      boolean asksAtOpen,
+      Consumer<Mutation> invalidate) {}
 
   /** What is needed to end. */
   record ClosingParts(ClientClock clock, Duration deadline, Runnable onClosed) {}
@@ -119,7 +130,11 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public Attributes lookup(InodeId parent, FileName name) {
-    return merged(refusedOpens.lookup(parent, name));
+    Attributes found = refusedOpens.lookup(parent, name);
+    if (SnapshotNumbers.isList(parent)) {
+      numbers.named(parent, name.bytes(), found);
+    }
+    return merged(found);
   }
 
   @Override
@@ -232,6 +247,57 @@ final class DistfsVfs implements Vfs {
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
     files.awaitClosed();
     changes.remove(parent, name, new Mutation.RemoveDirectory(parent, name, credentials));
+  }
+
+  @Override
+  public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
+    long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
+    files.awaitClosed();
+    changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials, run));
+  }
+
+  @Override
+  public void removeDirectory(InodeId parent, FileName name, Credentials credentials, int process) {
+    if (!changes.takesRuns()) {
+      removeDirectory(parent, name, credentials);
+      return;
+    }
+    Attributes known = cache.lastKnown(parent, name);
+    InodeId directory = (known != null ? known : resolver.lookup(parent, name)).inode();
+    files.awaitClosed();
+    changes.remove(
+        parent,
+        name,
+        new Mutation.RemoveDirectory(
+            parent,
+            name,
+            credentials,
+            runs.removing(parent, process),
+            runs.emptying(directory, process)));
+    runs.removed(directory);
+  }
+
+  @Override
+  public void beginListing(InodeId directory, IntSupplier process) {
+    runs.listed(directory, process);
+  }
+
+  @Override
+  public long inodeNumber(Attributes attributes) {
+    return numbers.of(attributes);
+  }
+
+  @Override
+  public ByteString getServiceAttribute(InodeId inode, ByteString name, Credentials user) {
+    files.syncNames(); // the servers judge, and must know of earlier changes
+    return services.get(inode, ServiceAttribute.parse(name), user);
+  }
+
+  @Override
+  public void setServiceAttribute(
+      InodeId inode, ByteString name, ByteString value, Credentials user) {
+    files.syncNames();
+    services.set(inode, ServiceAttribute.parse(name), value, user);
   }
 
   @Override
@@ -449,7 +515,7 @@ final class DistfsVfs implements Vfs {
     if (!(directory instanceof DirectoryStream stream)) {
       throw new IllegalArgumentException("not a directory opened here: " + directory);
     }
-    stream.read(cookie, sink);
+    stream.read(cookie, numbers.watching(stream.inode(), sink));
     Attributes listed = cookie == 0 ? stream.listed() : null;
     if (listed != null) {
       Timestamp _ = access.read(listed, null);

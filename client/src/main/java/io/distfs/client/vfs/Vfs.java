@@ -11,9 +11,11 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.wire.ServiceAttribute;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +115,38 @@ public interface Vfs extends AutoCloseable {
 
   /** rmdir(2). */
   void removeDirectory(InodeId parent, FileName name, Credentials credentials);
+
+  /**
+   * Internal: unlink(2) by a process, so that the trash keeps together what one command removes.
+   */
+  default void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
+    unlink(parent, name, credentials);
+  }
+
+  /** Internal: rmdir(2) by a process; see {@link #unlink(InodeId, FileName, Credentials, int)}. */
+  default void removeDirectory(
+      InodeId parent, FileName name, Credentials credentials, int process) {
+    removeDirectory(parent, name, credentials);
+  }
+
+  /** Internal: a process begins to read a directory; its ID is asked for only if it matters. */
+  default void beginListing(InodeId directory, IntSupplier process) {}
+
+  /** Internal: the st_ino to show, which in a snapshot is not the inode's ID. */
+  default long inodeNumber(Attributes attributes) {
+    return attributes.inode().value();
+  }
+
+  /** Internal: reads a {@link ServiceAttribute} for a user whom the kernel has not judged. */
+  default ByteString getServiceAttribute(InodeId inode, ByteString name, Credentials user) {
+    throw unsupported("service attributes");
+  }
+
+  /** Internal: sets a {@link ServiceAttribute} for a user whom the kernel has not judged. */
+  default void setServiceAttribute(
+      InodeId inode, ByteString name, ByteString value, Credentials user) {
+    throw unsupported("service attributes");
+  }
 
   /** renameat2(2) with its flags: NOREPLACE, EXCHANGE, WHITEOUT. */
   void rename(

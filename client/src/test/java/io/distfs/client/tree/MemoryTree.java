@@ -4,11 +4,14 @@ import io.distfs.server.namespace.Clusters;
 import io.distfs.server.namespace.Genesis;
 import io.distfs.server.namespace.InMemoryMetaStore;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.Namespace;
 import io.distfs.server.namespace.NamespaceReader;
 import io.distfs.server.namespace.Space;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoredSettings;
 import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.server.namespace.TrashIntake;
 import io.distfs.server.namespace.Verifier;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -34,6 +37,9 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,12 +48,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The real state machine in memory, with one session, and a naive view of its trees. */
 final class MemoryTree implements TreeAccess {
   private final InMemoryMetaStore store = new InMemoryMetaStore();
   private final Namespace namespace;
-  private final SessionId session;
+  private SessionId session;
   private long index;
   private long sequence;
   private long nextInode;
@@ -80,7 +87,7 @@ final class MemoryTree implements TreeAccess {
         .getFirst();
   }
 
-  private Result system(Mutation mutation) {
+  Result system(Mutation mutation) {
     return apply(Command.system(mutation)).result();
   }
 
@@ -93,6 +100,74 @@ final class MemoryTree implements TreeAccess {
         next = new StoredSnapshots(store).upkeep()) {
       system(next);
     }
+  }
+
+  /** Runs work in a session of its own, as a command does. */
+  void inOwnSession(Runnable work) {
+    SessionId usual = session;
+    long usualSequence = sequence;
+    session =
+        ((Result.SessionOpened)
+                system(new Mutation.OpenSession(new UUID(1, index), ByteString.EMPTY)))
+            .session();
+    sequence = 0;
+    try {
+      work.run();
+    } finally {
+      system(new Mutation.ExpireSession(session));
+      session = usual;
+      sequence = usualSequence;
+    }
+  }
+
+  /** As {@code distfs snapshot restore} does it. Returns the paths that it could not restore. */
+  List<String> restore(InodeId wanted, InodeId current, String... path) {
+    List<FileName> names = Stream.of(path).map(FileName::of).toList();
+    List<String> failures = new ArrayList<>();
+    var listener =
+        new TreeRestore.Listener() {
+          @Override
+          public void progress(long entries) {}
+
+          @Override
+          public void failed(Difference entry, String reason) {
+            failures.add(FileName.printable(entry.path()));
+          }
+        };
+    RestorePlan plan = new RestorePlan(this, wanted, current);
+    if (plan.hasQuotas()) {
+      plan.check(names, _ -> {});
+    }
+    inOwnSession(
+        () -> {
+          TreeRestore.passQuotas(this, Level.HIGHEST);
+          new TreeRestore(this, wanted, current, listener).run(names);
+        });
+    return failures;
+  }
+
+  MetaReader state() {
+    return store;
+  }
+
+  /** Commits the leader's next command for the trash; false if there is none. */
+  boolean arrive(TrashIntake intake) {
+    TrashChange next = intake.next(store);
+    if (next != null) {
+      system(new Mutation.Trash(next));
+    }
+    return next != null;
+  }
+
+  void set(SettingsOwner owner, Setting setting, long value) {
+    mutate(new Mutation.ChangeSettings(owner, Map.of(setting, value)));
+    if (setting.isLimit()) {
+      mutate(new Mutation.CountUsage());
+    }
+  }
+
+  Map<Setting, Long> settings(InodeId directory) {
+    return new StoredSettings(store).own(SettingsOwner.of(directory));
   }
 
   long commits() {

@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,20 +65,7 @@ class TreeOperationsTest {
   }
 
   private void restore(InodeId wanted, String... path) {
-    new TreeRestore(
-            tree,
-            wanted,
-            snapshot(),
-            new TreeRestore.Listener() {
-              @Override
-              public void progress(long entries) {}
-
-              @Override
-              public void failed(Difference entry, String reason) {
-                failures.add(FileName.printable(entry.path()));
-              }
-            })
-        .run(Stream.of(path).map(FileName::of).toList());
+    failures.addAll(tree.restore(wanted, snapshot(), path));
   }
 
   private InodeId cloneOf(InodeId source) {

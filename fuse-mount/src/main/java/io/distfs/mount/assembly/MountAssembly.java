@@ -185,6 +185,8 @@ public final class MountAssembly {
               point,
               new RunningMount.Parts(
                   fuse, vfs, deadline, server == null ? () -> {} : server::close, monitoring));
+      KeyLink.publish(
+          Unmounter.of(point).device(), settings.config().get(MountKeys.KEY).orElse(null));
       awaitAnswer(point);
       KernelReadahead.raise(
           point,

@@ -23,6 +23,8 @@ final class CallerGroups {
   private static final String OWN = "Gid:";
 
   /** No id of a user or group. */
+  private static final String USER = "Uid:";
+
   private static final int NOBODY = -1;
 
   private CallerGroups() {}
@@ -38,6 +40,14 @@ final class CallerGroups {
   static Credentials unnamed(int pid) {
     List<Integer> own = of(pid, OWN);
     return new Credentials(NOBODY, own.isEmpty() ? NOBODY : own.getLast(), of(pid, SUPPLEMENTARY));
+  }
+
+  /** The filesystem IDs of a thread, with its groups; those of nobody if it cannot be seen. */
+  static Credentials whole(int pid) {
+    List<Integer> users = of(pid, USER);
+    Credentials groups = unnamed(pid);
+    return new Credentials(
+        users.isEmpty() ? NOBODY : users.getLast(), groups.gid(), groups.groups());
   }
 
   private static List<Integer> of(int pid, String field) {

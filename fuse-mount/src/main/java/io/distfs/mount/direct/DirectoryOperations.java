@@ -7,6 +7,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenDirectory;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.ProcessIds;
 import io.distfs.shared.id.InodeId;
 
 /**
@@ -19,6 +20,7 @@ final class DirectoryOperations {
   private static final long READ_OFFSET = at(READ_IN, "offset");
   private static final long RELEASE_HANDLE = at(RELEASE_IN, "fh");
 
+  private final ProcessIds processes = new ProcessIds();
   private final Vfs vfs;
   private final Replies replies;
   private final HeldLookups lookups;
@@ -42,15 +44,16 @@ final class DirectoryOperations {
   }
 
   void read(Exchange exchange) {
-    OpenDirectory directory = directories.get(exchange.longAt(READ_HANDLE));
-    DirectoryPage page = new DirectoryPage(exchange.body(), exchange.intAt(READ_SIZE));
+    OpenDirectory directory = reading(exchange);
+    DirectoryPage page =
+        new DirectoryPage(exchange.body(), exchange.intAt(READ_SIZE), vfs::inodeNumber);
     vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add);
     boolean _ = exchange.reply(page.used());
   }
 
   /** Each entry but "." and ".." is one the kernel holds from then on, as after a lookup. */
   void readWithAttributes(Exchange exchange) {
-    OpenDirectory directory = directories.get(exchange.longAt(READ_HANDLE));
+    OpenDirectory directory = reading(exchange);
     DirectoryPlusPage page =
         new DirectoryPlusPage(exchange, exchange.intAt(READ_SIZE), replies, lookups);
     boolean taken = false;
@@ -62,6 +65,14 @@ final class DirectoryOperations {
         page.forgetAll();
       }
     }
+  }
+
+  private OpenDirectory reading(Exchange exchange) {
+    OpenDirectory directory = directories.get(exchange.longAt(READ_HANDLE));
+    if (exchange.longAt(READ_OFFSET) == 0) {
+      vfs.beginListing(directory.inode(), () -> processes.of(exchange.pid()));
+    }
+    return directory;
   }
 
   void release(Exchange exchange) {

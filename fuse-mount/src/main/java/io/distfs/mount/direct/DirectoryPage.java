@@ -4,6 +4,7 @@ import static io.distfs.mount.direct.KernelStructs.DIRENT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.shared.fs.Attributes;
+import java.util.function.ToLongFunction;
 
 /**
  * The answer to one READDIR while it is filled: {@code struct fuse_dirent}s, each padded to eight
@@ -18,9 +19,11 @@ final class DirectoryPage {
 
   private final Fields place;
   private final long capacity;
+  private final ToLongFunction<Attributes> numbers;
   private long used;
 
-  DirectoryPage(Fields place, int capacity) {
+  DirectoryPage(Fields place, int capacity, ToLongFunction<Attributes> numbers) {
+    this.numbers = numbers;
     this.place = place;
     this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
   }
@@ -37,6 +40,7 @@ final class DirectoryPage {
       return false;
     }
     write(place, used, name, cookie, attributes);
+    putNumber(place, used, numbers.applyAsLong(attributes));
     used += bytes;
     return true;
   }
@@ -50,10 +54,14 @@ final class DirectoryPage {
   static void write(Fields place, long offset, byte[] name, long cookie, Attributes attributes) {
     long padding = offset + bytes(name) - ALIGNMENT;
     place.putLong(padding, 0);
-    place.putLong(offset + INO, attributes.inode().value());
     place.putLong(offset + OFF, cookie);
     place.putInt(offset + NAME_LENGTH, name.length);
     place.putInt(offset + TYPE, attributes.type().directoryType());
     place.put(offset + DIRENT.byteSize(), name);
+  }
+
+  /** Completes {@link #write} with the entry's d_ino. */
+  static void putNumber(Fields place, long offset, long number) {
+    place.putLong(offset + INO, number);
   }
 }

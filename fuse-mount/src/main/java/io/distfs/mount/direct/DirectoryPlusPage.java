@@ -44,6 +44,7 @@ final class DirectoryPlusPage {
       given++;
     }
     DirectoryPage.write(place, used + ENTRY_OUT.byteSize(), name, cookie, attributes);
+    DirectoryPage.putNumber(place, used + ENTRY_OUT.byteSize(), replies.inodeNumber(attributes));
     used += bytes;
     return true;
   }

@@ -67,7 +67,7 @@ final class Dispatcher implements Workers.Dispatch {
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     BelievedNames names = new BelievedNames(settings.entryTimeout());
     Beliefs beliefs = parts.leased().beliefs(names, parts.directories());
-    Replies replies = new Replies(beliefs, parts.lookups(), parts.directories());
+    Replies replies = new Replies(beliefs, parts.lookups(), parts.directories(), vfs::inodeNumber);
     NamelessInodes nameless =
         new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);

@@ -9,6 +9,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.DirectoryNodes;
+import io.distfs.mount.adapter.ProcessIds;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -38,6 +39,7 @@ final class NameOperations {
   private static final long RENAME2_FLAGS = at(RENAME2_IN, "flags");
   private static final long LINK_INODE = at(LINK_IN, "oldnodeid");
 
+  private final ProcessIds processes = new ProcessIds();
   private final Vfs vfs;
   private final Replies replies;
   private final SetIdCallers callers;
@@ -82,14 +84,20 @@ final class NameOperations {
   void unlink(Exchange exchange) {
     InodeId parent = exchange.node();
     FileName name = exchange.nameAt(0);
-    removing(exchange, () -> existing(parent, name), who -> vfs.unlink(parent, name, who));
+    removing(
+        exchange,
+        () -> existing(parent, name),
+        who -> vfs.unlink(parent, name, who, processes.of(exchange.pid())));
     boolean _ = exchange.ok();
   }
 
   void removeDirectory(Exchange exchange) {
     InodeId parent = exchange.node();
     FileName name = exchange.nameAt(0);
-    removing(exchange, () -> existing(parent, name), who -> vfs.removeDirectory(parent, name, who));
+    removing(
+        exchange,
+        () -> existing(parent, name),
+        who -> vfs.removeDirectory(parent, name, who, processes.of(exchange.pid())));
     boolean _ = exchange.ok();
   }
 

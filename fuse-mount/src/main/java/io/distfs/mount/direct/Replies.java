@@ -15,6 +15,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import java.util.function.ToLongFunction;
 
 /**
  * Lays out answers that several operations give. Thread-safe.
@@ -79,13 +80,19 @@ final class Replies {
   private final Beliefs beliefs;
   private final DirectoryNodes nodes;
   private final HeldLookups lookups;
+  private final ToLongFunction<Attributes> numbers;
 
   /**
    * Answers to one kernel.
    *
    * @param beliefs how long it may answer by itself
    */
-  Replies(Beliefs beliefs, HeldLookups lookups, DirectoryNodes nodes) {
+  Replies(
+      Beliefs beliefs,
+      HeldLookups lookups,
+      DirectoryNodes nodes,
+      ToLongFunction<Attributes> numbers) {
+    this.numbers = numbers;
     this.nodes = nodes;
     this.beliefs = beliefs;
     this.lookups = lookups;
@@ -171,8 +178,7 @@ final class Replies {
     writeEntry(place, base, attributes, beliefs.listed(parent, attributes));
   }
 
-  private static void writeEntry(
-      Fields place, long base, Attributes attributes, Beliefs.Entry entry) {
+  private void writeEntry(Fields place, long base, Attributes attributes, Beliefs.Entry entry) {
     place.putLong(base + ENTRY_NODE, entry.node());
     place.putLong(base + ENTRY_GENERATION, 0);
     putNanos(place, base + ENTRY_VALID, base + ENTRY_VALID_NANOS, entry.entryNanos());
@@ -206,11 +212,11 @@ final class Replies {
   }
 
   /** Lays out {@code struct fuse_attr}. */
-  private static void write(Fields place, long base, Attributes attributes) {
+  private void write(Fields place, long base, Attributes attributes) {
     Timestamp atime = attributes.times().atime();
     Timestamp mtime = attributes.times().mtime();
     Timestamp ctime = attributes.times().ctime();
-    place.putLong(base + INO, attributes.inode().value());
+    place.putLong(base + INO, inodeNumber(attributes));
     place.putLong(base + SIZE, attributes.size());
     place.putLong(base + BLOCKS, attributes.blocks512());
     place.putLong(base + ATIME, atime.seconds());
@@ -226,5 +232,10 @@ final class Replies {
     place.putInt(base + RDEV, (int) attributes.rdev());
     place.putInt(base + BLKSIZE, IO_BYTES);
     place.putInt(base + FLAGS, 0);
+  }
+
+  /** The st_ino to show. */
+  long inodeNumber(Attributes attributes) {
+    return numbers.applyAsLong(attributes);
   }
 }

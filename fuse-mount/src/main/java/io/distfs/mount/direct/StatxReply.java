@@ -46,7 +46,7 @@ final class StatxReply {
     body.putInt(UID, attributes.uid());
     body.putInt(GID, attributes.gid());
     body.putShort(MODE, (short) attributes.mode());
-    body.putLong(INO, attributes.inode().value());
+    body.putLong(INO, replies.inodeNumber(attributes));
     body.putLong(SIZE, attributes.size());
     body.putLong(BLOCKS, attributes.blocks512());
     Attributes.Times times = attributes.times();

@@ -14,6 +14,7 @@ import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.wire.ServiceAttribute;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -59,6 +60,11 @@ final class XattrOperations {
     byte[] name = supported(exchange.stringAt(setBytes));
     ByteString value = exchange.bytesAt(setBytes + name.length + 1, exchange.intAt(SETXATTR_SIZE));
     InodeId inode = exchange.node();
+    if (ServiceAttribute.isReserved(ByteString.wrap(name))) {
+      vfs.setServiceAttribute(inode, ByteString.wrap(name), value, user(exchange));
+      boolean _ = exchange.ok();
+      return;
+    }
     int flags = exchange.intAt(SETXATTR_FLAGS);
     changing(
         exchange,
@@ -90,6 +96,13 @@ final class XattrOperations {
         : new Credentials(caller.uid(), caller.gid(), List.of(group));
   }
 
+  /** The kernel judges no service attribute, so an unnamed caller must not pass for root. */
+  private static Credentials user(Exchange exchange) {
+    return exchange.namesCaller()
+        ? exchange.callerWithGroups()
+        : CallerGroups.whole(exchange.pid());
+  }
+
   private boolean killsSetgid(Exchange exchange) {
     return judgesSetgid && (exchange.intAt(SETXATTR_MORE_FLAGS) & ACL_KILLS_SETGID) != 0;
   }
@@ -100,6 +113,11 @@ final class XattrOperations {
    */
   void get(Exchange exchange) {
     ByteString name = ByteString.wrap(supported(exchange.stringAt(GETXATTR_IN.byteSize())));
+    if (ServiceAttribute.isReserved(name)) {
+      answer(
+          exchange, vfs.getServiceAttribute(exchange.node(), name, user(exchange)).toByteArray());
+      return;
+    }
     try {
       answer(exchange, vfs.getXattr(exchange.node(), name).toByteArray());
     } catch (FsException e) {

@@ -3,15 +3,19 @@ package io.distfs.mount.jnr;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenDirectory;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.ProcessIds;
 import io.distfs.shared.id.InodeId;
 
 /** opendir, readdir, releasedir and fsyncdir. Offsets are the Vfs's cookies. Thread-safe. */
 final class DirectoryOperations {
+  private final ProcessIds processes = new ProcessIds();
+  private final Callers callers;
   private final Vfs vfs;
   private final Replies replies;
   private final HandleTable<OpenDirectory> directories = new HandleTable<>();
 
-  DirectoryOperations(Vfs vfs, Replies replies) {
+  DirectoryOperations(Vfs vfs, Replies replies, Callers callers) {
+    this.callers = callers;
     this.vfs = vfs;
     this.replies = replies;
   }
@@ -42,8 +46,12 @@ final class DirectoryOperations {
         "readdir",
         () -> {
           OpenDirectory directory = directories.get(FileInfoLayout.handle(fileInfo));
+          if (cookie == 0) {
+            vfs.beginListing(directory.inode(), () -> processes.of(callers.thread(request)));
+          }
           long address = Scratch.address();
-          DirectoryPage page = new DirectoryPage(address, Math.min(size, Scratch.BYTES));
+          DirectoryPage page =
+              new DirectoryPage(address, Math.min(size, Scratch.BYTES), vfs::inodeNumber);
           vfs.readDirectory(directory, cookie, page::add);
           replies.data(request, address, page.used());
         });

@@ -1,6 +1,7 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.shared.fs.Attributes;
+import java.util.function.ToLongFunction;
 
 /**
  * The answer to one readdir request while it is filled: {@code struct fuse_dirent}s as the kernel
@@ -16,9 +17,11 @@ final class DirectoryPage {
 
   private final long address;
   private final long capacity;
+  private final ToLongFunction<Attributes> numbers;
   private long used;
 
-  DirectoryPage(long address, long capacity) {
+  DirectoryPage(long address, long capacity, ToLongFunction<Attributes> numbers) {
+    this.numbers = numbers;
     this.address = address;
     this.capacity = capacity;
   }
@@ -36,7 +39,7 @@ final class DirectoryPage {
     }
     long entry = address + used;
     Memory.clear(entry, bytes);
-    Memory.putLong(entry, attributes.inode().value());
+    Memory.putLong(entry, numbers.applyAsLong(attributes));
     Memory.putLong(entry + 8, cookie);
     Memory.putInt(entry + 16, name.length);
     Memory.putInt(entry + 20, attributes.type().directoryType());

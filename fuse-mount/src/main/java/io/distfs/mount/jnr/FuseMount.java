@@ -173,7 +173,7 @@ public final class FuseMount implements FuseAdapter {
     DirectoryNodes directories = pages.kernel().nodes();
     Beliefs beliefs =
         pages.leased().beliefs(new BelievedNames(settings.entryTimeout()), directories);
-    Replies replies = new Replies(fuse, runtime, beliefs);
+    Replies replies = new Replies(fuse, runtime, beliefs, vfs::inodeNumber);
     Callers callers = new Callers(fuse);
     HandleTable<OpenFile> files = new HandleTable<>();
     OperationTable table = new OperationTable(runtime);
@@ -182,7 +182,7 @@ public final class FuseMount implements FuseAdapter {
     new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings))
         .register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
-    new DirectoryOperations(vfs, replies).register(table);
+    new DirectoryOperations(vfs, replies, callers).register(table);
     new XattrOperations(vfs, replies, callers).register(table);
     new IoctlOperations(vfs, replies, callers, pages.kernel()).register(table);
     return table;

@@ -2,6 +2,7 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.DirectoryNodes;
+import io.distfs.mount.adapter.ProcessIds;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -14,6 +15,7 @@ import io.distfs.shared.id.InodeId;
 final class NamespaceOperations {
   private static final int SETGID = 02000;
 
+  private final ProcessIds processes = new ProcessIds();
   private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
@@ -73,7 +75,11 @@ final class NamespaceOperations {
         request,
         "unlink",
         () -> {
-          vfs.unlink(new InodeId(parent), name(name), callers.of(request));
+          vfs.unlink(
+              new InodeId(parent),
+              name(name),
+              callers.of(request),
+              processes.of(callers.thread(request)));
           replies.ok(request);
         });
   }
@@ -83,7 +89,11 @@ final class NamespaceOperations {
         request,
         "rmdir",
         () -> {
-          vfs.removeDirectory(new InodeId(parent), name(name), callers.of(request));
+          vfs.removeDirectory(
+              new InodeId(parent),
+              name(name),
+              callers.of(request),
+              processes.of(callers.thread(request)));
           replies.ok(request);
         });
   }

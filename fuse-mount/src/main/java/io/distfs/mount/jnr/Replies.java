@@ -7,6 +7,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FilesystemStatistics;
+import java.util.function.ToLongFunction;
 import jnr.ffi.Runtime;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,9 +25,9 @@ final class Replies {
   private final StatLayout stat;
   private final EntryLayout entry;
 
-  Replies(LibFuse fuse, Runtime runtime, Beliefs beliefs) {
+  Replies(LibFuse fuse, Runtime runtime, Beliefs beliefs, ToLongFunction<Attributes> numbers) {
     this.fuse = fuse;
-    this.stat = new StatLayout(runtime);
+    this.stat = new StatLayout(runtime, numbers);
     this.entry = new EntryLayout(stat, beliefs);
   }
 

@@ -3,6 +3,7 @@ package io.distfs.mount.jnr;
 import io.distfs.shared.fs.AttributeChange.TimeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
+import java.util.function.ToLongFunction;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.Struct;
@@ -31,7 +32,10 @@ final class StatLayout {
   private final TimeAt mtime;
   private final TimeAt ctime;
 
-  StatLayout(Runtime runtime) {
+  private final ToLongFunction<Attributes> numbers;
+
+  StatLayout(Runtime runtime, ToLongFunction<Attributes> numbers) {
+    this.numbers = numbers;
     bytes = Struct.size(new FileStat(runtime));
     Pointer memory = runtime.getMemoryManager().allocateDirect((int) bytes, true);
     FileStat stat = FileStat.of(memory);
@@ -58,7 +62,7 @@ final class StatLayout {
   /** Fills the struct at an address. */
   void write(long address, Attributes attributes) {
     Memory.clear(address, bytes);
-    inode.put(address, attributes.inode().value());
+    inode.put(address, numbers.applyAsLong(attributes));
     mode.put(address, attributes.mode());
     nlink.put(address, attributes.nlink());
     uid.put(address, attributes.uid());

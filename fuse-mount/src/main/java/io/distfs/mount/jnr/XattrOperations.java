@@ -6,6 +6,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.wire.ServiceAttribute;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,10 +14,10 @@ import java.util.List;
 /**
  * setxattr, getxattr, listxattr and removexattr. Thread-safe.
  *
- * <p>Two kinds of names never reach the Vfs. {@code system.*} (POSIX ACLs) is EOPNOTSUPP: an ACL
- * that is stored and not enforced would be a lie. {@code security.capability} never exists: at this
- * protocol version the kernel asks for it before every write(2), which would double the cost of
- * each.
+ * <p>Two kinds of names never reach the Vfs. {@code system.*} (POSIX ACLs), but for the {@link
+ * ServiceAttribute}s, is EOPNOTSUPP: an ACL that is stored and not enforced would be a lie. {@code
+ * security.capability} never exists: at this protocol version the kernel asks for it before every
+ * write(2), which would double the cost of each.
  */
 final class XattrOperations {
   private static final String SYSTEM = "system.";
@@ -49,7 +50,11 @@ final class XattrOperations {
             throw new FsException(Errno.EOPNOTSUPP, "file capabilities are not supported");
           }
           ByteString bytes = ByteString.wrap(Memory.bytes(value, Math.toIntExact(size)));
-          vfs.setXattr(new InodeId(inode), key, bytes, (int) flags, callers.of(request));
+          if (ServiceAttribute.isReserved(key)) {
+            vfs.setServiceAttribute(new InodeId(inode), key, bytes, callers.withGroups(request));
+          } else {
+            vfs.setXattr(new InodeId(inode), key, bytes, (int) flags, callers.of(request));
+          }
           replies.ok(request);
         });
   }
@@ -63,8 +68,11 @@ final class XattrOperations {
           if (key.equals(CAPABILITY)) {
             replies.error(request, Errno.ENODATA);
           } else {
-            byte[] value = vfs.getXattr(new InodeId(inode), key).toByteArray();
-            replies.xattr(request, value, room);
+            ByteString value =
+                ServiceAttribute.isReserved(key)
+                    ? vfs.getServiceAttribute(new InodeId(inode), key, callers.withGroups(request))
+                    : vfs.getXattr(new InodeId(inode), key);
+            replies.xattr(request, value.toByteArray(), room);
           }
         });
   }
@@ -101,7 +109,7 @@ final class XattrOperations {
 
   private static ByteString supported(long name) {
     byte[] bytes = Memory.stringBytes(name);
-    if (isSystem(bytes)) {
+    if (isSystem(bytes) && !ServiceAttribute.isReserved(ByteString.wrap(bytes))) {
       throw new FsException(Errno.EOPNOTSUPP, "xattrs of the system namespace are not supported");
     }
     return ByteString.wrap(bytes);

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the process of a calling thread. Stateless. */
-final class Processes {
+public final class Processes {
   private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
   private static final Pattern PROCESS_ID = Pattern.compile("\nTgid:\t(\\d+)");
 
@@ -23,13 +23,27 @@ final class Processes {
       return Caller.UNKNOWN;
     }
     try {
-      Matcher status = PROCESS_ID.matcher(read(thread, "status"));
-      int pid = status.find() ? Integer.parseInt(status.group(1)) : thread;
+      int pid = readId(thread);
       return new Caller(pid, read(pid, "comm").stripTrailing());
     } catch (IOException e) {
       LOG.trace("thread {} has ended", thread, e);
       return new Caller(thread, "");
     }
+  }
+
+  /** The process of a thread; the thread's own ID if that cannot be read. */
+  public static int idOf(int thread) {
+    try {
+      return thread == 0 ? 0 : readId(thread);
+    } catch (IOException e) {
+      LOG.trace("thread {} has ended", thread, e);
+      return thread;
+    }
+  }
+
+  private static int readId(int thread) throws IOException {
+    Matcher status = PROCESS_ID.matcher(read(thread, "status"));
+    return status.find() ? Integer.parseInt(status.group(1)) : thread;
   }
 
   private static String read(int id, String file) throws IOException {

@@ -62,6 +62,9 @@ final class ChangeReader {
         if (pins.next()) {
           InodeId changed = HistoryKey.inode(Keys.tail(pins.key()));
           markAbove(changed);
+          if (HistoryKey.table(Keys.tail(pins.key())) == Table.SETTINGS) {
+            marked.add(changed); // it sorts last, so nothing else shows this change
+          }
           inode = changed.value() + 1;
         } else {
           number--;

@@ -34,14 +34,14 @@ final class Directories {
 
   /** The name stays, with its cookie (so a listing sees it exactly once), and names another. */
   static void replace(Transition transition, Inode directory, Dentry old, Inode child) {
-    Links.detach(transition, directory.id, old);
+    transition.primaries().detach(directory.id, old);
     redirect(transition, directory, old, child);
   }
 
   /** Two names swap their inodes. */
   static void exchange(Transition transition, Inode from, Dentry source, Inode to, Dentry target) {
-    Links.detach(transition, from.id, source);
-    Links.detach(transition, to.id, target);
+    transition.primaries().detach(from.id, source);
+    transition.primaries().detach(to.id, target);
     redirect(transition, from, source, transition.linked(target.inode()));
     redirect(transition, to, target, transition.linked(source.inode()));
   }
@@ -54,7 +54,7 @@ final class Directories {
     MetaTransaction transaction = transition.transaction();
     transaction.delete(Table.DENTRY, Keys.dentry(directory.id, entry.name()));
     transaction.delete(Table.COOKIE, Keys.cookie(directory.id, entry.cookie()));
-    Links.detach(transition, directory.id, entry);
+    transition.primaries().detach(directory.id, entry);
     directory.entries--;
     changed(transition, directory);
   }
@@ -78,9 +78,19 @@ final class Directories {
     }
     victim.parentCookie = 0;
     if (!victim.isDirectory()) {
-      victim.parent = 0;
+      victim.parent = lastDirectory(transition, directory);
     }
     return Orphans.add(transition, victim);
+  }
+
+  /** In the trash that is its root, which outlasts the purge of the directory. */
+  private static long lastDirectory(Transition transition, Inode directory) {
+    if (transition.level() < Level.RESILIENCE) {
+      return 0;
+    }
+    InodeId trash = transition.trashGuard().root();
+    return (trash != null && transition.trashGuard().holds(directory) ? trash : directory.id)
+        .value();
   }
 
   /** The hint of a file that keeps other names must not point to one that is gone. */
@@ -135,12 +145,13 @@ final class Directories {
   }
 
   private static void put(Transition transition, Inode directory, Dentry entry, Inode child) {
+    transition.trashGuard().checkAdding(directory);
     MetaTransaction transaction = transition.transaction();
     transaction.put(
         Table.DENTRY, Keys.dentry(directory.id, entry.name()), DentryCodec.encodeDentry(entry));
     transaction.put(
         Table.COOKIE, Keys.cookie(directory.id, entry.cookie()), DentryCodec.encodeCookie(entry));
-    Links.attach(transition, child, directory.id, entry.cookie());
+    transition.primaries().attach(child, directory.id, entry.cookie());
     transition.touch(child);
     changed(transition, directory);
   }

@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.SettingsOwner;
 
 /**
  * Copies a row to {@link Table#HISTORY} before it is replaced or deleted, if a snapshot contains
@@ -20,9 +21,18 @@ final class History {
   }
 
   void preserve(Table table, byte[] key) {
+    preserve(table, key, key);
+  }
+
+  /** In the history they are filed under the directory, like all else that it has. */
+  void preserveSettings(InodeId directory) {
+    preserve(Table.SETTINGS, Keys.of(directory), StoredSettings.key(SettingsOwner.of(directory)));
+  }
+
+  private void preserve(Table table, byte[] key, byte[] storedKey) {
     MetaTransaction transaction = transition.transaction();
     long last = transition.containment().newest(new InodeId(Keys.numberAt(key, 0)));
-    byte[] old = last == 0 ? null : transaction.get(table, key);
+    byte[] old = last == 0 ? null : transaction.get(table, storedKey);
     if (old == null || Birth.of(old) > last) {
       return;
     }

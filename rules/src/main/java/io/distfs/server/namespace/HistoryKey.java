@@ -5,7 +5,9 @@ import io.distfs.shared.id.InodeId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Keys of {@link Table#HISTORY}. They sort like the live keys of one inode and table, and then by
@@ -23,6 +25,11 @@ final class HistoryKey {
       Collections.unmodifiableSet(
           EnumSet.of(
               Table.INODE, Table.DENTRY, Table.COOKIE, Table.EXTENT, Table.INLINE, Table.XATTR));
+
+  /** {@link SettingsRule} keeps the history of settings itself: their keys start with no inode. */
+  private static final List<Table> KEPT =
+      Stream.concat(VERSIONED.stream(), Stream.of(Table.SETTINGS)).toList();
+
   private static final int HEAD_BYTES = Long.BYTES + 1;
   private static final int TAIL_BYTES = 1 + Long.BYTES;
 
@@ -56,7 +63,7 @@ final class HistoryKey {
   }
 
   static Table table(byte[] key) {
-    for (Table table : VERSIONED) {
+    for (Table table : KEPT) {
       if (key.length >= HEAD_BYTES + TAIL_BYTES && key[Long.BYTES] == table.number()) {
         return table;
       }

@@ -36,7 +36,7 @@ final class Inode {
   /**
    * Directory of one of its names: for a directory always the one above (".."); for others that of
    * the primary entry ({@link Links}). Until {@link LinkIndex} is complete it may be 0 although
-   * names remain.
+   * names remain. Without a name, from feature level 15: the last directory, for its quotas.
    */
   long parent;
 
@@ -66,6 +66,9 @@ final class Inode {
 
   /** Whether that change leaves no history. */
   boolean inPlace;
+
+  /** Whether the sender of this command says that it has it open. */
+  boolean isOpen;
 
   Inode(InodeId id) {
     this.id = id;

@@ -7,6 +7,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
 
@@ -66,6 +67,7 @@ final class Keys {
   static final int SESSION_LEASES_TAG = 6;
   static final int SESSION_WRITTEN_TAG = 7;
   static final int SESSION_REVOKED_TAG = 8;
+  static final int SESSION_MODE_TAG = 9;
 
   private Keys() {}
 
@@ -197,7 +199,16 @@ final class Keys {
     return Arrays.copyOfRange(key, Long.BYTES, key.length);
   }
 
-  private static byte[] tagged(int tag, long first, long second) {
+  static byte[] tagged(int tag, long first, long second, long third) {
+    return ByteBuffer.allocate(1 + 3 * Long.BYTES)
+        .put((byte) tag)
+        .putLong(first)
+        .putLong(second)
+        .putLong(third)
+        .array();
+  }
+
+  static byte[] tagged(int tag, long first, long second) {
     byte[] key = new byte[1 + 2 * Long.BYTES];
     key[0] = (byte) tag;
     BigEndian.putLong(key, 1, first);

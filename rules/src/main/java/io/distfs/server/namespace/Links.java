@@ -56,6 +56,35 @@ final class Links {
     }
   }
 
+  /** Makes a further entry of a file its primary one. */
+  static void promote(MetaTransaction transaction, Inode child, InodeId directory, long cookie) {
+    transaction.delete(Table.LINK, key(child.id, PRESENT, directory, cookie));
+    transaction.put(
+        Table.LINK,
+        key(child.id, PRESENT, new InodeId(child.parent), child.parentCookie),
+        NumberCodec.presence());
+    child.parent = directory.value();
+    child.parentCookie = cookie;
+  }
+
+  /** The rows of a file's entries but the primary one. */
+  static MetaReader.Cursor further(MetaReader reader, InodeId inode) {
+    return reader.scan(Table.LINK, Keys.of(inode.value(), PRESENT), Keys.after(inode));
+  }
+
+  /** One of the entries that an inode has in a directory, or null. */
+  static @Nullable Dentry entryIn(Records records, Inode child, InodeId directory) {
+    if (child.parent == directory.value()) {
+      return records.entryAt(directory, child.parentCookie);
+    }
+    byte[] row =
+        first(
+            records.reader(),
+            key(child.id, PRESENT, directory, 0),
+            key(child.id, PRESENT, directory, Long.MAX_VALUE));
+    return row == null ? null : records.entryAt(directory, cookie(row));
+  }
+
   static boolean isPrimary(Inode child, InodeId directory, long cookie) {
     return child.parent == directory.value() && child.parentCookie == cookie;
   }

@@ -36,6 +36,7 @@ final class MakeNodeRule {
             wish.inode(), FileType.REGULAR, wish.mode(), wish.umask(), wish.credentials());
     Inode node = NewInode.make(transition, birth, directory);
     node.nlink = 0;
+    node.parent = transition.level() < Level.RESILIENCE ? 0 : directory.id.value();
     Orphans.born(transition, node, wish.linkable());
     return made(node, directory);
   }

@@ -49,6 +49,11 @@ final class MetaTransaction implements MetaReader {
     history = kept;
   }
 
+  /** Null while there is no snapshot. */
+  @Nullable History history() {
+    return history;
+  }
+
   void put(Table table, byte[] key, byte[] value) {
     if (history != null && HistoryKey.isVersioned(table)) {
       history.preserve(table, key);

@@ -112,7 +112,7 @@ public final class Namespace {
     for (Command command : commands) {
       outcomes.add(Pipeline.run(transition, command));
       repeated.set(outcomes.size() - 1, transition.isRepetition());
-      transition.usage().settle();
+      transition.settleUsage();
     }
     transaction.mark();
     transaction.put(Table.META, Keys.META_COUNTERS, transition.counters().encode());

@@ -59,6 +59,9 @@ public final class NamespaceReader {
             new StoredUsage(records.reader()).get(get.inode(), statistics(space).statistics());
         case Query.ListQuotas list ->
             new StoredUsage(records.reader()).list(list.after(), statistics(space).statistics());
+        case Query.ListLimits list -> new LimitReader(records.reader()).list(list.after());
+        case Query.GetLimits get -> new LimitReader(records.reader()).get(get);
+        case Query.ListTrash list -> new TrashReader(records, list).page();
         case Query.ListLostFiles list -> new LostFileReader(records).read(list.position());
         case Query.GetSavings _ -> SavingsRow.read(records.reader());
         case Query.StatFilesystem _ -> statistics(space);

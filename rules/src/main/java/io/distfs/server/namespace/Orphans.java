@@ -197,7 +197,11 @@ final class Orphans {
 
   /** Changes the number of holders. */
   static void count(Transition transition, InodeId id, int change) {
-    put(transition, record(transition, transition.linked(id)).held(change));
+    Inode inode = transition.linked(id);
+    put(transition, record(transition, inode).held(change));
+    if (!inode.dirty) { // else when it is written
+      HeldCharge.update(transition, inode);
+    }
   }
 
   private static OrphanRecord record(Transition transition, Inode inode) {

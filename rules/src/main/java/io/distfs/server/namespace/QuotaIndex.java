@@ -1,7 +1,9 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
@@ -39,9 +41,34 @@ final class QuotaIndex {
     return Quota.isSetBy(settings(reader, owner));
   }
 
-  Quota quota(MetaReader reader, SettingsOwner owner) {
+  boolean hasSoftLimit(MetaReader reader, SettingsOwner owner) {
     Map<Setting, Long> limits = settings(reader, owner);
-    UsageAmount used = UsageRow.read(reader, owner).total();
+    return limits.containsKey(Setting.QUOTA_SOFT) || limits.containsKey(Setting.QUOTA_FILES_SOFT);
+  }
+
+  QuotaStatus status(MetaReader reader, SettingsOwner owner) {
+    Map<Setting, Long> limits = settings(reader, owner);
+    GraceRow since = hasSoftLimit(reader, owner) ? GraceRow.read(reader, owner) : GraceRow.NONE;
+    long grace = limits.getOrDefault(Setting.QUOTA_GRACE, QuotaStatus.GRACE_SECONDS_DEFAULT);
+    return new QuotaStatus(
+        quota(reader, owner),
+        soft(limits.getOrDefault(Setting.QUOTA_SOFT, Setting.OFF), since.bytesSince(), grace),
+        soft(limits.getOrDefault(Setting.QUOTA_FILES_SOFT, Setting.OFF), since.filesSince(), grace),
+        ByteString.EMPTY);
+  }
+
+  private static QuotaStatus.Soft soft(long limit, long sinceSeconds, long graceSeconds) {
+    return new QuotaStatus.Soft(limit, sinceSeconds == 0 ? 0 : sinceSeconds + graceSeconds);
+  }
+
+  /** With what is open and has no name. */
+  Quota quota(MetaReader reader, SettingsOwner owner) {
+    return quota(reader, owner, HeldCharge.total(reader, owner));
+  }
+
+  Quota quota(MetaReader reader, SettingsOwner owner, UsageAmount held) {
+    Map<Setting, Long> limits = settings(reader, owner);
+    UsageAmount used = UsageRow.read(reader, owner).total().plus(held);
     return new Quota(
         owner,
         used.bytes(),

@@ -6,9 +6,9 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.setting.Quota;
+import io.distfs.shared.message.SessionMode;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.SettingsOwner;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +27,12 @@ final class QuotaRule {
 
   static final long TIGHT_FILES = 20_000;
 
+  /** For a session in {@link SessionMode#BOUNDED_CREATES}; leaves time for a recall to arrive. */
+  static final long TIGHT_FILES_BOUNDED = 4L * SessionMode.CREATES_AHEAD_MAX;
+
+  /** A soft limit is tight this long before its grace period ends. */
+  private static final long TIGHT_SECONDS = 10;
+
   private final Records records;
   private final QuotaIndex index;
   private final Set<InodeId> tight = new LinkedHashSet<>();
@@ -42,110 +48,93 @@ final class QuotaRule {
     limitsChanged = true;
   }
 
+  /** A directory with settings is freed. */
+  void removed(InodeId directory) {
+    index.forget(directory);
+  }
+
+  /** A command was refused, and the limits that it may have set with it. */
+  void undone() {
+    if (limitsChanged) {
+      index.clear();
+    }
+  }
+
   QuotaRecalls recalls() {
     return new QuotaRecalls(limitsChanged, List.copyOf(tight));
+  }
+
+  boolean isLimited(SettingsOwner owner) {
+    return index.isLimited(records.reader(), owner);
+  }
+
+  QuotaStatus status(SettingsOwner owner) {
+    return index.status(records.reader(), owner);
+  }
+
+  /** See {@link QuotaIndex#covering}. */
+  List<SettingsOwner> covering(@Nullable InodeId directory) {
+    return index.covering(records, directory);
   }
 
   /**
    * Checks a command before its inodes are written: EDQUOT.
    *
    * @param isExempt asked only if a limit would be exceeded
-   * @return whether a quota on any of the inodes is tight afterwards
+   * @return the inodes that a tight quota keeps from being leased afterwards
    */
-  boolean admit(List<InodeChange> changes, BooleanSupplier isExempt) {
-    Map<InodeId, Inode> created = new HashMap<>();
-    changes.stream()
-        .filter(change -> change.before() == null)
-        .forEach(change -> created.put(change.after().id, change.after()));
-    Map<SettingsOwner, UsageAmount> growth = new HashMap<>();
-    changes.forEach(change -> addGrowth(change, created, growth));
-    boolean isExceeded = false;
-    boolean isTight = false;
-    for (Map.Entry<SettingsOwner, UsageAmount> entry : growth.entrySet()) {
-      Quota quota = index.quota(records.reader(), entry.getKey());
-      UsageAmount more = entry.getValue();
-      isExceeded |=
-          more.bytes() > Math.max(0, quota.bytesLeft())
-              || more.files() > Math.max(0, quota.filesLeft());
-      isTight |= isTight(quota, more);
-    }
-    Refusal.when(isExceeded && !isExempt.getAsBoolean(), Errno.EDQUOT);
+  Set<InodeId> admit(Transition transition, List<InodeChange> changes, BooleanSupplier isExempt) {
+    QuotaGrowth growth = new QuotaGrowth(transition, changes);
+    Verdict verdict = judge(transition, growth.byOwner());
+    Refusal.when(verdict.isExceeded && !isExempt.getAsBoolean(), Errno.EDQUOT);
+    growth.storeCharges();
+    Set<InodeId> withheld = new LinkedHashSet<>();
     for (InodeChange change : changes) {
       updateIndex(change);
-      if (isTight) {
-        tight.add(change.after().id);
+      if (verdict.withholds(change.after())) {
+        withheld.add(change.after().id);
       }
     }
-    return isTight;
+    tight.addAll(withheld);
+    return withheld;
   }
 
   /** Whether a write lease on this inode must be withheld. */
-  boolean isTight(Inode inode) {
-    Map<SettingsOwner, UsageAmount> owners = new HashMap<>();
-    addGrowth(new InodeChange(inode, inode), Map.of(), owners);
-    return owners.keySet().stream()
-        .anyMatch(owner -> isTight(index.quota(records.reader(), owner), UsageAmount.ZERO));
+  boolean isTight(Transition transition, Inode inode) {
+    var unchanged = new QuotaGrowth(transition, List.of(new InodeChange(inode, inode)));
+    Map<SettingsOwner, UsageAmount> owners = unchanged.byOwner();
+    owners.replaceAll((_, _) -> UsageAmount.ZERO);
+    return judge(transition, owners).withholds(inode);
   }
 
-  private static boolean isTight(Quota quota, UsageAmount more) {
-    return quota.bytesLeft() - TIGHT_BYTES < more.bytes()
-        || quota.filesLeft() - TIGHT_FILES < more.files();
+  /** A limit of files concerns only directories: no change of a file makes another. */
+  private record Verdict(boolean isExceeded, boolean withholdsAll, boolean withholdsDirectories) {
+    boolean withholds(Inode inode) {
+      return withholdsAll || (withholdsDirectories && inode.isDirectory());
+    }
   }
 
-  /** Enters every quota that covers the inode, with a growth of zero if that is all. */
-  private void addGrowth(
-      InodeChange change, Map<InodeId, Inode> created, Map<SettingsOwner, UsageAmount> growth) {
-    Inode before = change.before();
-    Inode after = change.after();
-    UsageAmount below = UsageAmount.ZERO;
-    if (after.isDirectory() && before != null && after.nlink > 0) {
-      SettingsOwner itself = SettingsOwner.of(after.id);
-      below = change.isMove() ? UsageRow.read(records.reader(), itself).total() : below;
-      addIfLimited(itself, UsageAmount.ZERO, growth);
+  private Verdict judge(Transition transition, Map<SettingsOwner, UsageAmount> growth) {
+    long now = transition.now().seconds();
+    boolean isExceeded = false;
+    boolean areBytesTight = false;
+    boolean areFilesTight = false;
+    for (Map.Entry<SettingsOwner, UsageAmount> entry : growth.entrySet()) {
+      QuotaStatus status = status(entry.getKey());
+      UsageAmount more = entry.getValue();
+      isExceeded |=
+          more.bytes() > Math.max(0, status.bytesLeft(now))
+              || more.files() > Math.max(0, status.filesLeft(now));
+      areBytesTight |= status.bytesLeft(now + TIGHT_SECONDS) - TIGHT_BYTES < more.bytes();
+      long filesLeft = status.filesLeft(now + TIGHT_SECONDS);
+      areFilesTight |=
+          filesLeft - TIGHT_FILES < more.files()
+              && (filesLeft - TIGHT_FILES_BOUNDED < more.files()
+                  || !Sessions.isIn(transition, SessionMode.BOUNDED_CREATES));
     }
-    if (change.isMove() && before != null && after.nlink > 0 && after.nlink < before.nlink) {
-      return; // a removal makes another hard link the primary one, and must not fail for that
-    }
-    if (before != null && before.nlink > 0) {
-      charge(
-          before,
-          UsageRow.parent(before),
-          UsageAmount.of(before).negated(),
-          below.negated(),
-          growth);
-    }
-    InodeId parent = UsageRow.parent(after);
-    while (parent != null && created.containsKey(parent)) {
-      parent = UsageRow.parent(created.get(parent));
-    }
-    // An unlinked file is in no total, but must still fit its user's and group's quotas to grow.
-    boolean counts =
-        after.nlink > 0 || (before != null && after.allocatedBytes > before.allocatedBytes);
-    charge(
-        after,
-        parent,
-        counts ? new UsageAmount(after.allocatedBytes, Math.min(1, after.nlink)) : UsageAmount.ZERO,
-        below,
-        growth);
-  }
-
-  private void charge(
-      Inode inode,
-      @Nullable InodeId parent,
-      UsageAmount own,
-      UsageAmount below,
-      Map<SettingsOwner, UsageAmount> growth) {
-    UsageRow.accounts(inode).forEach(account -> addIfLimited(account, own, growth));
-    index
-        .covering(records, parent)
-        .forEach(owner -> growth.merge(owner, own.plus(below), UsageAmount::plus));
-  }
-
-  private void addIfLimited(
-      SettingsOwner owner, UsageAmount amount, Map<SettingsOwner, UsageAmount> growth) {
-    if (index.isLimited(records.reader(), owner)) {
-      growth.merge(owner, amount, UsageAmount::plus);
-    }
+    boolean withholdsAll =
+        areBytesTight || (areFilesTight && transition.level() < Level.RESILIENCE);
+    return new Verdict(isExceeded, withholdsAll, areFilesTight);
   }
 
   private void updateIndex(InodeChange change) {
@@ -160,11 +149,14 @@ final class QuotaRule {
   }
 
   /**
-   * Whether a command passes all quotas: the leader's, a flush, and data that its session may have
-   * acknowledged under a write lease.
+   * Whether a command passes all quotas: the leader's, a flush, a restore's, a new limit, and data
+   * that its session may have acknowledged under a write lease.
    */
   static boolean isExempt(Transition transition, Command command) {
-    if (transition.isPromised() || command.session().equals(SessionId.SYSTEM)) {
+    if (transition.isPromised()
+        || command.session().equals(SessionId.SYSTEM)
+        || command.mutation() instanceof Mutation.ChangeSettings
+        || Sessions.isIn(transition, SessionMode.RESTORING)) {
       return true;
     }
     Footprint footprint = Footprint.of(command.mutation());

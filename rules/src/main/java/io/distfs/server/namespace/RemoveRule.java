@@ -14,7 +14,7 @@ final class RemoveRule {
     Inode victim = transition.linked(entry.inode());
     Directories.checkRemoval(parent, victim, wish.credentials());
     Refusal.when(victim.isDirectory(), Errno.EISDIR);
-    return removed(transition, parent, entry, victim);
+    return removed(transition, parent, entry, origin(parent, victim, wish.run(), 0));
   }
 
   static Result removeDirectory(Transition transition, Mutation.RemoveDirectory wish) {
@@ -25,15 +25,21 @@ final class RemoveRule {
     Refusal.when(!victim.isDirectory(), Errno.ENOTDIR);
     Refusal.when(victim.entries != 0, Errno.ENOTEMPTY);
     parent.nlink--;
-    return removed(transition, parent, entry, victim);
+    return removed(
+        transition, parent, entry, origin(parent, victim, wish.run(), wish.contentRun()));
   }
 
-  private static Result removed(Transition transition, Inode parent, Dentry entry, Inode victim) {
+  private static TrashRecord.Origin origin(Inode parent, Inode victim, long run, long contentRun) {
+    return new TrashRecord.Origin(
+        TrashRecord.Kind.REMOVED, victim.id, run, contentRun, parent.mtime);
+  }
+
+  private static Result removed(
+      Transition transition, Inode parent, Dentry entry, TrashRecord.Origin origin) {
+    Inode victim = transition.linked(entry.inode());
     Directories.remove(transition, parent, entry);
     long orphanSequence = Directories.unlinked(transition, parent, entry, victim);
-    if (orphanSequence > 0) {
-      TrashRule.removed(transition, parent, entry.name(), victim);
-    }
+    TrashRule.removed(transition, parent, entry, origin);
     return new Result.Removed(victim.attributes(), parent.attributes(), orphanSequence);
   }
 }

@@ -16,13 +16,17 @@ final class RenameRule {
   private final Transition transition;
   private final Mutation.Rename wish;
   private final boolean exchange;
+  private final boolean replacesOpen;
   private final @Nullable InodeId whiteout;
   private final Inode from;
   private final Inode to;
 
   private RenameRule(Transition transition, Mutation.Rename wish, @Nullable InodeId whiteout) {
     int known = Mutation.Rename.NO_REPLACE | Mutation.Rename.EXCHANGE;
-    Refusal.when((wish.flags() & ~known) != 0 || wish.flags() == known, Errno.EINVAL);
+    this.replacesOpen =
+        wish.flags() == Mutation.Rename.REPLACES_OPEN && transition.level() >= Level.RESILIENCE;
+    Refusal.when(
+        !replacesOpen && ((wish.flags() & ~known) != 0 || wish.flags() == known), Errno.EINVAL);
     this.transition = transition;
     this.wish = wish;
     this.exchange = (wish.flags() & Mutation.Rename.EXCHANGE) != 0;
@@ -61,12 +65,18 @@ final class RenameRule {
       return new Result.Renamed(moved.attributes(), null, 0);
     }
     checkRemovable(moved, other);
+    Result result;
     if (target == null || other == null) {
-      return move(source, moved);
+      result = move(source, moved);
+    } else {
+      result =
+          exchange ? exchange(source, moved, target, other) : replace(source, moved, target, other);
     }
-    return exchange
-        ? exchange(source, moved, target, other)
-        : replace(source, moved, target, other);
+    transition.primaries().moved(moved, from.id, to.id);
+    if (exchange && other != null) {
+      transition.primaries().moved(other, to.id, from.id);
+    }
+    return result;
   }
 
   private void checkAncestors(Inode moved, @Nullable Inode other) {
@@ -115,6 +125,7 @@ final class RenameRule {
     countDirectory(moved, to, 1);
     countDirectory(other, to, -1);
     moved.ctime = transition.now();
+    other.isOpen = replacesOpen;
     long orphanSequence = Directories.unlinked(transition, to, target, other);
     return new Result.Renamed(moved.attributes(), other.attributes(), orphanSequence);
   }

@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.SessionMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,6 +69,7 @@ final class SessionCheck {
       case Keys.SESSION_NAMED_TAG -> named(session, key, value);
       case Keys.SESSION_LEASES_TAG -> takesLeases(session, key, value);
       case Keys.SESSION_WRITTEN_TAG -> written(session, key, value);
+      case Keys.SESSION_MODE_TAG -> mode(session, NumberCodec.decode(value));
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
     }
@@ -78,6 +80,12 @@ final class SessionCheck {
     if (state == null || state.staleSince() == null) {
       inspection.problem(
           "session " + session + " is fenced because of inode " + row.inode() + ", but not stale");
+    }
+  }
+
+  private void mode(SessionId session, long tag) {
+    if (records.session(session) == null || SessionMode.ofTag(tag) == null) {
+      inspection.problem("session " + session + " is gone, or has the unknown mode " + tag);
     }
   }
 

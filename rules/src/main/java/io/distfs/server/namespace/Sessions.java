@@ -6,6 +6,7 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.SessionMode;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,9 @@ final class Sessions {
       transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_LEASES_TAG, session));
       Written.forgetAll(transition, session);
     }
+    if (transition.level() >= Level.RESILIENCE) {
+      transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_MODE_TAG, session));
+    }
     transition.counters().sessions--;
     transition.setSession(null);
     return new Result.None();
@@ -92,6 +96,22 @@ final class Sessions {
     }
     store(transition, state.reported(newest).withStaleSince(transition.now()));
     return new Result.None();
+  }
+
+  static Result setMode(Transition transition, SessionMode mode) {
+    byte[] key = Keys.session(Keys.SESSION_MODE_TAG, transition.session().session());
+    transition.transaction().put(Table.SESSION, key, NumberCodec.encode(mode.tag()));
+    return new Result.None();
+  }
+
+  /** Whether the command at work is of a session in this mode. */
+  static boolean isIn(Transition transition, SessionMode mode) {
+    if (transition.level() < Level.RESILIENCE || !transition.hasSession()) {
+      return false;
+    }
+    byte[] key = Keys.session(Keys.SESSION_MODE_TAG, transition.session().session());
+    byte[] value = transition.transaction().get(Table.SESSION, key);
+    return value != null && NumberCodec.decode(value) == mode.tag();
   }
 
   private static SessionState existing(Transition transition, SessionId session) {

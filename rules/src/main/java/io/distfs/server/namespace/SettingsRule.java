@@ -24,11 +24,14 @@ final class SettingsRule {
     }
     MetaTransaction transaction = transition.transaction();
     Map<Setting, Long> values = new StoredSettings(transaction).own(owner);
+    boolean wasLimited = Quota.isSetBy(values);
     change
         .values()
         .forEach(
             (setting, value) -> {
               Refusal.when(!owner.supports(setting), Errno.EINVAL);
+              Refusal.when(
+                  setting.isSoft() && transition.level() < Level.RESILIENCE, Errno.EOPNOTSUPP);
               if (value == Setting.INHERIT || (value == Setting.OFF && !setting.isInherited())) {
                 values.remove(setting);
               } else {
@@ -39,26 +42,49 @@ final class SettingsRule {
     if (values.getOrDefault(Setting.TRASH, Setting.OFF) != Setting.OFF) {
       TrashState.update(transaction, state -> state); // removals look for the setting from now on
     }
-    if (values.isEmpty()) {
-      transaction.delete(Table.SETTINGS, StoredSettings.key(owner));
-    } else {
-      transaction.put(Table.SETTINGS, StoredSettings.key(owner), StoredSettings.encode(values));
-    }
-    if (change.values().containsKey(Setting.QUOTA)
-        || change.values().containsKey(Setting.QUOTA_FILES)) {
+    store(transition, owner, values);
+    if (change.values().keySet().stream().anyMatch(Setting::isOfQuota)) {
       transition.quotas().limitsChanged();
+      if (transition.level() >= Level.RESILIENCE) {
+        GraceRow.update(transaction, transition.quotas().status(owner), transition.now().seconds());
+      }
     }
     if (Quota.isSetBy(values)) {
       UsageCount _ = UsageCount.start(transaction);
+      if (!wasLimited && owner.kind() == SettingsOwner.Kind.DIRECTORY) {
+        transition.primaries().limited(new InodeId(owner.id()));
+      }
     }
     return new Result.None();
   }
 
-  /** Deletes the settings of an inode that is being deleted. */
-  static void removeInode(MetaTransaction transaction, Inode inode) {
-    byte[] key = StoredSettings.key(SettingsOwner.of(inode.id));
-    if (inode.isDirectory() && transaction.get(Table.SETTINGS, key) != null) {
+  /** Replaces an owner's row. From feature level 15, snapshots keep that of a directory. */
+  static void store(Transition transition, SettingsOwner owner, Map<Setting, Long> values) {
+    MetaTransaction transaction = transition.transaction();
+    History history = transaction.history();
+    long birth = 0;
+    if (history != null
+        && owner.kind() == SettingsOwner.Kind.DIRECTORY
+        && transition.level() >= Level.RESILIENCE) {
+      history.preserveSettings(new InodeId(owner.id()));
+      birth = history.birth();
+    }
+    byte[] key = StoredSettings.key(owner);
+    if (values.isEmpty()) {
       transaction.delete(Table.SETTINGS, key);
+    } else {
+      transaction.putInPlace(Table.SETTINGS, key, birth, StoredSettings.encode(values));
+    }
+  }
+
+  /** Deletes the settings of an inode that is being deleted. */
+  static void removeInode(Transition transition, Inode inode) {
+    MetaTransaction transaction = transition.transaction();
+    SettingsOwner owner = SettingsOwner.of(inode.id);
+    if (inode.isDirectory() && transaction.get(Table.SETTINGS, StoredSettings.key(owner)) != null) {
+      store(transition, owner, Map.of());
+      GraceRow.NONE.store(transaction, owner, GraceRow.read(transaction, owner));
+      transition.quotas().removed(inode.id);
     }
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.setting.SettingsOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ final class SnapshotReader implements MetaReader {
 
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
+    if (table == Table.SETTINGS) {
+      return settings(key);
+    }
     InodeId id = virtualInode(table, key);
     if (id == null) {
       byte[] value = base.get(table, key);
@@ -67,6 +71,17 @@ final class SnapshotReader implements MetaReader {
         snapshot.number(),
         table,
         id);
+  }
+
+  private byte @Nullable [] settings(byte[] key) {
+    InodeId id = new InodeId(Keys.numberAt(key, 1));
+    SnapshotRecord snapshot = SnapshotIds.isVirtual(id) ? snapshotOf(id) : null;
+    if (snapshot == null) {
+      return base.get(Table.SETTINGS, key);
+    }
+    InodeId live = SnapshotIds.live(id);
+    byte[] value = base.get(Table.SETTINGS, StoredSettings.key(SettingsOwner.of(live)));
+    return VersionCursor.orOlder(value, base, snapshot.number(), Table.SETTINGS, Keys.of(live));
   }
 
   private @Nullable SnapshotRecord snapshotOf(InodeId virtual) {

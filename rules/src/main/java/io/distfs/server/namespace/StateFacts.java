@@ -93,6 +93,13 @@ public final class StateFacts {
     return Sessions.orphansReportedByAll(records.reader(), orphanSequence());
   }
 
+  /** Whether a server has yet to delete a block that is no longer referenced. */
+  public boolean hasReclaims() {
+    try (MetaReader.Cursor cursor = records.reader().scan(Table.RECLAIM, Keys.FIRST, Keys.END)) {
+      return cursor.next();
+    }
+  }
+
   /** Inodes that exist, orphans included. */
   public long inodes() {
     return records.counters().inodes;

@@ -49,7 +49,7 @@ public final class StoredSettings {
     }
   }
 
-  /** Walks up the primary entries. An inode without one inherits nothing. */
+  /** Walks up the primary entries. An inode without one inherits from its last directory. */
   public EffectiveSettings effective(InodeId id) {
     Records records = new Records(reader);
     Map<Setting, EffectiveSettings.Value> values = new EnumMap<>(Setting.class);

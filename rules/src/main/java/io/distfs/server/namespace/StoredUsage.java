@@ -10,7 +10,9 @@ import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads usage and quotas from one view of the state. Not thread-safe. */
@@ -48,6 +50,13 @@ public final class StoredUsage {
     return UsageCount.read(reader) != null && !quotasFrom(Keys.FIRST, 1).isEmpty();
   }
 
+  /** Whether any directory, user or group has a limit of files. Reads all settings. */
+  public boolean hasFileLimits() {
+    Set<Setting> keys = EnumSet.noneOf(Setting.class);
+    new StoredSettings(reader).forEach((_, values) -> keys.addAll(values.keySet()));
+    return keys.contains(Setting.QUOTA_FILES) || keys.contains(Setting.QUOTA_FILES_SOFT);
+  }
+
   private boolean hasBacklog() {
     try (MetaReader.Cursor cursor = UsageRow.backlog(reader)) {
       return cursor.next();
@@ -64,7 +73,9 @@ public final class StoredUsage {
         index.covering(records, inode.isDirectory() ? id : UsageRow.parent(inode)).stream()
             .map(owner -> index.quota(reader, owner))
             .toList();
-    return answer(limited(whole, above), List.of(index.quota(reader, SettingsOwner.of(id))));
+    return answer(
+        limited(whole, above),
+        List.of(index.quota(reader, SettingsOwner.of(id), UsageAmount.ZERO)));
   }
 
   /**

@@ -62,7 +62,8 @@ final class TogetherRule {
       Inode inode = transition.records().inode(one.inode());
       if (inode != null
           && inode.version == one.version()
-          && (transition.usageCount() == null || !transition.quotas().isTight(inode))) {
+          && !transition.trashGuard().holds(inode)
+          && (transition.usageCount() == null || !transition.quotas().isTight(transition, inode))) {
         transition.countAsWritten(inode.id);
       }
     }

@@ -45,6 +45,8 @@ final class Transition {
   private boolean promised;
   private @Nullable Timestamp madeAt;
   private @Nullable Set<InodeId> written;
+  private @Nullable TrashGuard trashGuard;
+  private @Nullable PrimaryLinks primaries;
 
   Transition(
       MetaTransaction transaction,
@@ -55,7 +57,7 @@ final class Transition {
     this.containment = containment;
     this.transaction = transaction;
     this.records = new Records(transaction);
-    this.usage = new UsageLedger(transaction);
+    this.usage = new UsageLedger(transaction, quotaIndex);
     this.quotas = new QuotaRule(records, quotaIndex);
     this.now = now;
     this.cluster = cluster;
@@ -74,6 +76,28 @@ final class Transition {
 
   QuotaRule quotas() {
     return quotas;
+  }
+
+  /** That of the command at work. */
+  TrashGuard trashGuard() {
+    if (trashGuard == null) {
+      trashGuard = new TrashGuard(this);
+    }
+    return trashGuard;
+  }
+
+  /** Those of the command at work. */
+  PrimaryLinks primaries() {
+    if (primaries == null) {
+      primaries = new PrimaryLinks(this);
+    }
+    return primaries;
+  }
+
+  /** Between commands: passes usage up, and starts or ends grace periods. */
+  void settleUsage() {
+    usage.settle();
+    usage.timeGrace(now.seconds());
   }
 
   /** Null as long as usage is not kept. */
@@ -209,6 +233,11 @@ final class Transition {
     return current;
   }
 
+  /** False for a command of the system. */
+  boolean hasSession() {
+    return session != null;
+  }
+
   void setSession(@Nullable SessionState state) {
     session = state;
   }
@@ -242,10 +271,10 @@ final class Transition {
   /** As {@link #commit()}, but EDQUOT unless the command is exempt from quotas. */
   void commit(BooleanSupplier isExempt) {
     // The leader grants write leases only on what is noted as written. A flush has them already.
-    boolean isLeasable = !account(isExempt) || promised;
+    Set<InodeId> withheld = account(isExempt);
     cutsBefore += cuts;
     for (Inode inode : dirty) {
-      if (isLeasable) {
+      if (promised || !withheld.contains(inode.id)) {
         countAsWritten(inode.id);
       }
       byte[] key = Keys.of(inode.id);
@@ -259,23 +288,35 @@ final class Transition {
     forget();
   }
 
-  /** Books the usage of the changed inodes; whether they lie under a tight quota. */
-  private boolean account(BooleanSupplier isExempt) {
-    UsageCount count = dirty.isEmpty() ? null : usageCount();
-    if (count == null) {
-      return false;
+  /** Checks and books what the command adds. Returns the inodes that must not be leased. */
+  private Set<InodeId> account(BooleanSupplier isExempt) {
+    if (dirty.isEmpty()) {
+      return Set.of();
+    }
+    UsageCount count = usageCount();
+    if (count == null && !trashGuard().isActive()) {
+      return Set.of();
     }
     List<InodeChange> changes =
         dirty.stream().map(inode -> new InodeChange(records.inode(inode.id), inode)).toList();
-    boolean isTight = quotas.admit(changes, isExempt);
-    changes.forEach(change -> usage.record(change, count));
-    return isTight;
+    Set<InodeId> withheld = trashGuard().admit(changes, isExempt);
+    if (count != null) {
+      withheld.addAll(quotas.admit(this, changes, isExempt));
+      changes.forEach(change -> usage.record(change, count));
+    }
+    return withheld;
+  }
+
+  /** The inodes whose leases the command at work affects so far. */
+  List<InodeId> changed() {
+    return dirty.stream().filter(inode -> !inode.inPlace).map(inode -> inode.id).toList();
   }
 
   /** The command was refused: nothing of it stays. */
   void undo() {
     transaction.undo();
     counters = countersBefore;
+    quotas.undone();
     forget();
   }
 
@@ -288,6 +329,12 @@ final class Transition {
       }
     }
     return inode;
+  }
+
+  /** As {@link #find}, without keeping it: a walk to the root may pass a million. */
+  @Nullable Inode peek(InodeId id) {
+    Inode inode = inodes.get(id);
+    return inode != null ? inode : records.inode(id);
   }
 
   /** An inode a command names: ESTALE if there is none, EROFS in a snapshot. */
@@ -338,7 +385,8 @@ final class Transition {
     inodes.remove(inode.id);
     dirty.remove(inode);
     counters.inodes--;
-    SettingsRule.removeInode(transaction, inode);
+    SettingsRule.removeInode(this, inode);
+    HeldCharge.release(this, inode.id);
     transaction.delete(Table.INODE, Keys.of(inode.id));
   }
 
@@ -367,5 +415,7 @@ final class Transition {
   private void forget() {
     inodes.clear();
     dirty.clear();
+    trashGuard = null;
+    primaries = null;
   }
 }

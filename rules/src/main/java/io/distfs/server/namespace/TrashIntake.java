@@ -2,11 +2,9 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.TrashChange;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,58 +12,118 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class TrashIntake {
+  private static final int LINKS_PER_STEP_MAX = 65_536;
+
+  private final Predicate<List<InodeId>> isBlocked;
+
   /** No orphan below this number is pending; it spares later passes the deleted rows. */
   private long passStart;
 
   private long position;
+
+  /** Where the last command left off within the orphan at {@link #position}. */
+  private TrashChange.@Nullable Step rest;
+
+  private boolean isInPass;
   private boolean foundPending;
+  private long reportedAtStart;
+  private long passedUpTo;
+
+  /** The next row of hard links to look at; null between two searches. */
+  private byte @Nullable [] linkPosition;
+
+  /** One command in the making. */
+  interface Batch {
+    boolean isFull();
+
+    /**
+     * Takes what it can of a pending orphan.
+     *
+     * @return where the next batch goes on with this orphan; null if it is done with
+     */
+    TrashChange.@Nullable Step offer(
+        OrphanRecord orphan, TrashRecord record, TrashChange.@Nullable Step from);
+
+    @Nullable TrashChange command();
+  }
+
+  /** Leaves out what would change these inodes, so that it holds up nothing else. */
+  public TrashIntake(Predicate<List<InodeId>> isBlocked) {
+    this.isBlocked = isBlocked;
+  }
+
+  /** A whole pass has offered all orphans up to this number. */
+  public long passedUpTo() {
+    return passedUpTo;
+  }
 
   /** The next command of this pass; null at its end, after which the next call begins another. */
-  public TrashChange.@Nullable Move next(MetaReader reader) {
-    Records records = new Records(reader);
+  public @Nullable TrashChange next(MetaReader reader) {
     long end = new StateFacts(reader).orphansReportedByAll() + 1;
-    Batch batch = new Batch(records);
+    Batch batch = begin(reader, end - 1);
     try (MetaReader.Cursor cursor =
         reader.scan(Table.ORPHAN, Keys.of(Math.min(position, end)), Keys.of(end))) {
-      while (batch.removed.size() < TrashChange.ITEMS_MAX && cursor.next()) {
+      while (!batch.isFull() && cursor.next()) {
         OrphanRecord orphan = OrphanRecord.decode(Keys.numberAt(cursor.key(), 0), cursor.value());
         TrashRecord record = TrashTable.pending(reader, orphan.inode(), orphan.sequence());
-        position = orphan.sequence() + 1;
         passStart = foundPending ? passStart : orphan.sequence();
         foundPending |= record != null;
-        if (record != null && orphan.holders() == 1) {
-          batch.offer(NamespaceReader.inode(records, orphan.inode()), record);
+        rest =
+            record == null
+                ? null
+                : batch.offer(orphan, record, orphan.sequence() == position ? rest : null);
+        position = orphan.sequence() + (rest == null ? 1 : 0);
+      }
+    }
+    TrashChange command = batch.command();
+    isInPass = command != null;
+    if (command == null) {
+      position = passStart;
+      rest = null;
+      foundPending = false;
+      passedUpTo = reportedAtStart;
+    }
+    return command;
+  }
+
+  private Batch begin(MetaReader reader, long reported) {
+    reportedAtStart = isInPass ? reportedAtStart : reported;
+    if (new Records(reader).level() < Level.RESILIENCE) {
+      return new MovePlan(new Records(reader), isBlocked);
+    }
+    ArrivalPlan plan = new ArrivalPlan(reader, isBlocked);
+    if (!isInPass) {
+      plan.offerLastLinks();
+    }
+    return plan;
+  }
+
+  /** Starts a search for the hard links of runs that never removed their directories. */
+  public void searchLinks() {
+    linkPosition = Keys.tagged(TrashTable.LINK_TAG, 0);
+  }
+
+  /** Whether {@link #nextLinks} has more to read. */
+  public boolean isSearchingLinks() {
+    return linkPosition != null;
+  }
+
+  /** Goes on with that search; null if this part has nothing to forget. */
+  public @Nullable TrashChange nextLinks(MetaReader reader) {
+    byte[] from = Objects.requireNonNull(linkPosition);
+    linkPosition = null;
+    long now = new StateFacts(reader).lastTime().seconds();
+    ArrivalPlan plan = new ArrivalPlan(reader, isBlocked);
+    try (MetaReader.Cursor rows =
+        reader.scan(Table.TRASH, from, Keys.tagged(TrashTable.LINK_TAG + 1, 0))) {
+      for (int read = 0; linkPosition == null && rows.next(); read++) {
+        if (plan.isFull() || read == LINKS_PER_STEP_MAX) {
+          linkPosition = rows.key();
+        } else if (TrashArrival.isAbandoned(TrashRecord.decode(rows.value()), now)) {
+          plan.offer(TrashTable.step(TrashChange.Step.Kind.LINK, rows.key()));
         }
       }
     }
-    if (batch.removed.isEmpty()) {
-      position = passStart;
-      foundPending = false;
-      return null;
-    }
-    return new TrashChange.Move(batch.removed, batch.targets.values().stream().distinct().toList());
-  }
-
-  private static final class Batch {
-    private final Records records;
-    private final List<InodeId> removed = new ArrayList<>();
-    private final Map<InodeId, Long> children = new HashMap<>();
-    private final Map<TrashPath.Source, InodeId> targets = new LinkedHashMap<>();
-
-    Batch(Records records) {
-      this.records = records;
-    }
-
-    /** A directory goes after everything that was removed from it. */
-    void offer(Inode inode, TrashRecord record) {
-      if (TrashTable.pendingChildren(records.reader(), inode.id)
-          == children.getOrDefault(inode.id, 0L)) {
-        removed.add(inode.id);
-        children.merge(record.directory(), 1L, Long::sum);
-        targets.computeIfAbsent(
-            TrashPath.Source.of(inode, record),
-            source -> TrashPath.resolve(records, source).existing());
-      }
-    }
+    return plan.command();
   }
 }

@@ -1,14 +1,9 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.fs.ByteString;
-import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.SnapshotIds;
-import io.distfs.shared.rules.NewNode;
 import io.distfs.shared.setting.Setting;
-import io.distfs.shared.setting.SettingsOwner;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,16 +11,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Links pending inodes into the trash, creating the directories of their former paths. Confined to
- * one command.
+ * Below feature level 15: links pending inodes into the trash, creating the directories of their
+ * former paths. Confined to one command.
  */
 final class TrashMove {
-  /** The command takes no further inode once its new directories take this much. */
-  private static final int BYTES_MAX = 1 << 20;
-
-  /** About what the rows of a directory without xattrs take in memory. */
-  private static final int DIRECTORY_BYTES = 1 << 10;
-
   private final Transition transition;
   private final MetaTransaction transaction;
   private final Records records;
@@ -63,7 +52,7 @@ final class TrashMove {
         orphan.holders() > 1
             || orphan.sequence() > reportedByAll
             || TrashTable.pendingChildren(transaction, id) > 0
-            || bytes > BYTES_MAX,
+            || bytes > TrashDirectory.BYTES_PER_COMMAND_MAX,
         Errno.EBUSY);
     TrashTable.countPending(transaction, record, -1);
     if (record.days() == 0 || emptied.covers(record)) {
@@ -120,21 +109,8 @@ final class TrashMove {
 
   private Inode create(Inode parent, TrashPath.Step step) {
     Inode original = step.original();
-    Refusal.when(transition.counters().nextInode >= SnapshotIds.INODE_MAX, Errno.ENOSPC);
-    Inode directory = new Inode(new InodeId(transition.counters().nextInode++));
-    directory.mode = original.mode;
-    directory.uid = original.uid;
-    directory.gid = original.gid;
-    directory.atime = transition.now();
-    directory.mtime = transition.now();
-    directory.ctime = transition.now();
-    directory.btime = transition.now();
-    directory.nlink = NewNode.EMPTY_DIRECTORY_LINKS;
-    directory.size = NewNode.DIRECTORY_BYTES;
-    directory.nextCookie = DirectoryEntry.FIRST_COOKIE;
-    transition.add(directory);
-    copyXattrs(original, directory);
-    copySettings(original, directory);
+    // A schedule or a quota would act within the trash.
+    Inode directory = TrashDirectory.copy(transition, original, Setting::isInherited);
     parent.nlink++;
     Directories.add(
         transition,
@@ -142,38 +118,7 @@ final class TrashMove {
         TrashPath.freeName(records, parent.id, step.name(), original.id),
         directory);
     unleased.add(directory.id);
-    bytes += DIRECTORY_BYTES + directory.xattrBytes;
+    bytes += TrashDirectory.bytes(directory);
     return directory;
-  }
-
-  private void copyXattrs(Inode from, Inode to) {
-    if (from.xattrBytes == 0) {
-      return;
-    }
-    try (MetaReader.Cursor cursor =
-        transaction.scan(Table.XATTR, Keys.of(from.id), Keys.after(from.id))) {
-      while (cursor.next()) {
-        Xattrs.put(
-            transition,
-            to,
-            ByteString.wrap(Keys.tail(cursor.key())),
-            Xattrs.decodeValue(cursor.value()));
-      }
-    }
-  }
-
-  /**
-   * So that a restored tree is protected as before. A schedule or a quota would act within the
-   * trash.
-   */
-  private void copySettings(Inode from, Inode to) {
-    Map<Setting, Long> settings = new StoredSettings(transaction).own(SettingsOwner.of(from.id));
-    settings.keySet().removeIf(setting -> !setting.isInherited());
-    if (!settings.isEmpty()) {
-      transaction.put(
-          Table.SETTINGS,
-          StoredSettings.key(SettingsOwner.of(to.id)),
-          StoredSettings.encode(settings));
-    }
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing the directories to create below it, outermost first
  */
 record TrashPath(InodeId existing, List<Step> missing) {
-  private static final Step TRASH_ROOT = ownedByRoot(".trash", 0755);
+  static final Step TRASH_ROOT = ownedByRoot(".trash", 0755);
   private static final Step LOST = ownedByRoot("lost+found", 0700);
 
   /**
@@ -39,7 +39,12 @@ record TrashPath(InodeId existing, List<Step> missing) {
   private static final int XATTR_BYTES_MAX = 4 << 20;
 
   /** One directory of the path, with the owner, mode and attributes of {@code original}. */
-  record Step(FileName name, Inode original) {}
+  record Step(FileName name, Inode original) {
+    /** Whether it stands for a whole path that is not known. */
+    boolean isLost() {
+      return equals(LOST);
+    }
+  }
 
   /** What a path is resolved from. */
   record Source(InodeId directory, long day) {
@@ -51,10 +56,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
 
   static TrashPath resolve(Records records, Source source) {
     Deque<Step> steps = formerPath(records, source.directory());
-    steps.addFirst(
-        new Step(
-            FileName.of(Timestamp.dateOf(source.day())),
-            NamespaceReader.inode(records, InodeId.ROOT)));
+    steps.addFirst(dayStep(records, source.day()));
     InodeId at = TrashState.of(records.reader()).rootIn(records);
     if (at == null) {
       steps.addFirst(TRASH_ROOT);
@@ -71,11 +73,17 @@ record TrashPath(InodeId existing, List<Step> missing) {
     return new TrashPath(at, List.copyOf(steps));
   }
 
+  /** A day's directory stands for the root of the filesystem. */
+  static Step dayStep(Records records, long day) {
+    return new Step(
+        FileName.of(Timestamp.dateOf(day)), NamespaceReader.inode(records, InodeId.ROOT));
+  }
+
   /**
    * A removed directory is pending for as long as its entries are, and so still has its name. One
    * replaced by a rename has none.
    */
-  private static Deque<Step> formerPath(Records records, InodeId directory) {
+  static Deque<Step> formerPath(Records records, InodeId directory) {
     Deque<Step> steps = new ArrayDeque<>();
     InodeId at = directory;
     long xattrBytes = 0;
@@ -120,7 +128,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
   }
 
   /** Otherwise a user could reach in the trash what was out of reach before. */
-  private static boolean grantsSameAccess(Records records, Inode one, Inode other) {
+  static boolean grantsSameAccess(Records records, Inode one, Inode other) {
     return one.mode == other.mode
         && one.uid == other.uid
         && one.gid == other.gid
@@ -138,6 +146,14 @@ record TrashPath(InodeId existing, List<Step> missing) {
         return candidate;
       }
     }
+  }
+
+  /** A name without the number that {@link #freeName} may have added. */
+  static FileName withoutSuffix(FileName name) {
+    String plain =
+        new String(name.bytes(), StandardCharsets.ISO_8859_1)
+            .replaceFirst("(?<=[^.])\\.~\\d+~$", "");
+    return FileName.of(plain.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private static FileName candidate(FileName name, InodeId inode, int attempt) {

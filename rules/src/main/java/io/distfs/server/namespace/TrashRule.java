@@ -2,11 +2,11 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
-import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps removed inodes for the trash, and purges it. Stateless.
@@ -27,21 +28,61 @@ final class TrashRule {
 
   private TrashRule() {}
 
-  /** After unlink or rmdir has made an orphan. Never refuses, and changes no inode. */
-  static void removed(Transition transition, Inode parent, FileName name, Inode victim) {
+  /** After unlink or rmdir. Never refuses, and changes no inode. */
+  static void removed(
+      Transition transition, Inode parent, Dentry entry, TrashRecord.Origin origin) {
     MetaTransaction transaction = transition.transaction();
     TrashState state = TrashState.read(transaction);
-    if (state == null || victim.id.value() == state.root()) {
+    Inode victim = transition.linked(entry.inode());
+    boolean hasRuns = transition.level() >= Level.RESILIENCE;
+    if (state == null || victim.id.value() == state.root() || (victim.nlink > 0 && !hasRuns)) {
       return;
     }
     int days = daysToKeep(transition.records(), state, victim.isDirectory() ? victim : parent);
-    if (days > 0
-        || (victim.isDirectory() && TrashTable.pendingChildren(transaction, victim.id) > 0)) {
-      TrashRecord record =
-          new TrashRecord(parent.id, name, victim.orphanSequence, transition.now().seconds(), days);
+    TrashRecord record =
+        new TrashRecord(
+            parent.id,
+            entry.name(),
+            transition.counters().orphanSequence,
+            transition.now().seconds(),
+            days > 0 && Sessions.isIn(transition, SessionMode.RESTORING) ? 0 : days,
+            hasRuns ? origin : TrashRecord.Origin.NONE);
+    if (victim.nlink > 0) {
+      linkRemoved(transition, victim, record, entry.cookie());
+    } else if (record.days() > 0
+        || (victim.isDirectory() && isNeeded(transaction, victim, record))) {
+      if (hasRuns) {
+        TrashTable.delete(transaction, victim.id); // it may have been restored before
+      }
       TrashTable.put(transaction, victim.id, record);
       TrashTable.countPending(transaction, record, 1);
       Orphans.count(transition, victim.id, 1);
+    }
+  }
+
+  /** Whether a directory that is not kept itself supplies the path of entries that are. */
+  private static boolean isNeeded(MetaReader reader, Inode directory, TrashRecord record) {
+    return TrashTable.pendingChildren(reader, directory.id) > 0
+        || (record.kind() != TrashRecord.Kind.PLAIN
+            && TrashTable.hasRun(reader, directory.id, record.origin().contentRun()));
+  }
+
+  /**
+   * A file with a name left is not lost, and programs that lock or publish by link(2) count its
+   * links. So the name returns only as part of a removed tree, or if all others are in the trash.
+   */
+  private static void linkRemoved(
+      Transition transition, Inode file, TrashRecord removal, long cookie) {
+    TrashRecord record = removal;
+    boolean isLast = record.days() > 0 && transition.trashGuard().holds(file);
+    if (isLast) {
+      record = record.numbered(++transition.counters().orphanSequence); // to order it among others
+      TrashTable.countPending(transition.transaction(), record, 1);
+    }
+    if (isLast || (record.days() > 0 && record.run() != 0)) {
+      int tag = isLast ? TrashTable.LAST_LINK_TAG : TrashTable.LINK_TAG;
+      byte[] key = Keys.tagged(tag, record.directory().value(), record.run(), cookie);
+      transition.transaction().put(Table.TRASH, key, record.encode());
     }
   }
 
@@ -65,21 +106,37 @@ final class TrashRule {
 
   static Result change(Transition transition, TrashChange change) {
     switch (change) {
-      case TrashChange.Move move ->
-          eachAlone(
-              transition, move.removed(), new TrashMove(transition, move.directories())::move);
+      case TrashChange.Move move -> {
+        Refusal.when(transition.level() >= Level.RESILIENCE, Errno.EAGAIN);
+        eachAlone(transition, move.removed(), new TrashMove(transition, move.directories())::move);
+      }
+      case TrashChange.Arrive arrive -> {
+        TrashArrival arrival = new TrashArrival(transition);
+        var recalled =
+            new TrashArrival.Changed(Set.copyOf(arrive.inodes()), Set.copyOf(arrive.names()));
+        eachAlone(
+            transition,
+            arrive.steps(),
+            step -> Refusal.when(!recalled.includes(arrival.run(step)), Errno.EAGAIN));
+      }
+      case TrashChange.EmptyPart part ->
+          requestEmptying(
+              transition,
+              part.olderThanSeconds(),
+              new TrashState.Part(transition.directory(part.directory()).id, part.owner()));
       case TrashChange.Purge purge -> {
         Set<InodeId> inside = insideTrash(transition.records(), purge.directories());
         eachAlone(transition, purge.items(), item -> purge(transition, item, inside));
       }
       case TrashChange.Empty(long olderThanSeconds) ->
-          requestEmptying(transition, olderThanSeconds);
+          requestEmptying(transition, olderThanSeconds, null);
       case TrashChange.Emptied(long number) -> {
         TrashState.EmptyRequest request = TrashState.of(transition.transaction()).request();
         Refusal.when(request.number() != number, Errno.ESTALE);
         store(
             transition,
-            new TrashState.EmptyRequest(number, request.sequence(), request.untilSeconds(), false));
+            new TrashState.EmptyRequest(
+                number, request.sequence(), request.untilSeconds(), false, null));
       }
     }
     return new Result.None();
@@ -131,7 +188,8 @@ final class TrashRule {
                 transition, new Mutation.Unlink(parent.id, item.name(), Credentials.ROOT));
   }
 
-  private static void requestEmptying(Transition transition, long olderThanSeconds) {
+  private static void requestEmptying(
+      Transition transition, long olderThanSeconds, TrashState.@Nullable Part part) {
     TrashState state = TrashState.read(transition.transaction());
     if (state != null) {
       Refusal.when(state.request().open(), Errno.EBUSY);
@@ -140,7 +198,11 @@ final class TrashRule {
       store(
           transition,
           new TrashState.EmptyRequest(
-              state.request().number() + 1, transition.counters().orphanSequence, until, true));
+              state.request().number() + 1,
+              transition.counters().orphanSequence,
+              until,
+              true,
+              part));
     }
   }
 

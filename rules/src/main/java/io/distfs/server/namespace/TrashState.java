@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.TrashChange;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public record TrashState(long root, long rootCookie, long pending, EmptyRequest 
   static final TrashState INITIAL = new TrashState(0, 0, 0, new EmptyRequest(0, 0, 0, false));
 
   private static final int VERSION = 1;
+  private static final int VERSION_WITH_PART = 2;
   private static final int BYTES = 6 * Long.BYTES + 1;
 
   /**
@@ -27,10 +29,28 @@ public record TrashState(long root, long rootCookie, long pending, EmptyRequest 
    *     are kept
    * @param untilSeconds the latest time of removal that it covers
    * @param open whether the leader has yet to finish it
+   * @param part null for the whole trash
    */
-  public record EmptyRequest(long number, long sequence, long untilSeconds, boolean open) {
+  public record EmptyRequest(
+      long number, long sequence, long untilSeconds, boolean open, @Nullable Part part) {
+    EmptyRequest(long number, long sequence, long untilSeconds, boolean open) {
+      this(number, sequence, untilSeconds, open, null);
+    }
+
+    /** Whether it covers a removal, wherever and whose that is. */
     boolean covers(TrashRecord removal) {
+      return part == null && isOldEnough(removal);
+    }
+
+    boolean isOldEnough(TrashRecord removal) {
       return removal.sequence() <= sequence && removal.removedSeconds() <= untilSeconds;
+    }
+  }
+
+  /** See {@link TrashChange.EmptyPart}. */
+  public record Part(InodeId directory, long owner) {
+    boolean includesOwner(Inode inode) {
+      return owner == Integer.toUnsignedLong(inode.uid);
     }
   }
 
@@ -72,25 +92,36 @@ public record TrashState(long root, long rootCookie, long pending, EmptyRequest 
   }
 
   byte[] encode() {
-    return new ValueWriter(VERSION, BYTES)
-        .i64(root)
-        .i64(rootCookie)
-        .i64(pending)
-        .i64(request.number())
-        .i64(request.sequence())
-        .i64(request.untilSeconds())
-        .u8(request.open() ? 1 : 0)
-        .toBytes();
+    Part part = request.part();
+    ValueWriter out =
+        new ValueWriter(part == null ? VERSION : VERSION_WITH_PART, BYTES)
+            .i64(root)
+            .i64(rootCookie)
+            .i64(pending)
+            .i64(request.number())
+            .i64(request.sequence())
+            .i64(request.untilSeconds())
+            .u8(request.open() ? 1 : 0);
+    if (part != null) {
+      out.i64(part.directory().value()).i64(part.owner());
+    }
+    return out.toBytes();
   }
 
   static TrashState decode(byte[] value) {
-    ValueReader in = new ValueReader("trash state", VERSION, value);
+    boolean hasPart = value.length > 0 && value[0] == VERSION_WITH_PART;
+    ValueReader in = new ValueReader("trash state", hasPart ? VERSION_WITH_PART : VERSION, value);
     TrashState state =
         new TrashState(
             in.i64(),
             in.i64(),
             in.i64(),
-            new EmptyRequest(in.i64(), in.i64(), in.i64(), in.u8() != 0));
+            new EmptyRequest(
+                in.i64(),
+                in.i64(),
+                in.i64(),
+                in.u8() != 0,
+                hasPart ? new Part(new InodeId(in.i64()), in.i64()) : null));
     in.end();
     return state;
   }

@@ -9,55 +9,75 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One depth-first pass over the trash that plans the purge of what is due. Each step may read a
  * newer state, and memory is bounded by the depth. Not thread-safe.
+ *
+ * <p>All in a tree counts as removed when its top was, so that no purge leaves half of one.
  */
 public final class TrashSweep {
-  /** No day is purged before its time. */
-  public static final long NO_DAY = Long.MIN_VALUE;
+  /** Nothing is purged before its time. */
+  public static final long NOTHING_EARLY = 0;
 
   private static final int VISITS_MAX = 4_096;
 
   private final long today;
-  private final long purgedDay;
+  private final long purgedSequence;
   private final TrashState.EmptyRequest request;
+  private final Predicate<List<InodeId>> isBlocked;
   private final Deque<Frame> path = new ArrayDeque<>();
   private final List<TrashChange.Item> items = new ArrayList<>();
   private final Set<InodeId> directories = new LinkedHashSet<>();
-  private long oldestDay = NO_DAY;
+  private @Nullable TrashSurvey survey;
 
   /** A directory that is being listed. */
   private static final class Frame {
     private final InodeId id;
+
+    /** The removal of its files, if it lies in a tree. */
+    private final @Nullable TrashRecord tree;
+
+    /** Whether it holds removals from the directory of a request to empty a part. */
+    private final boolean isInPart;
 
     /** Its own entry; null once it is known to stay. */
     private TrashChange.@Nullable Item item;
 
     private long cookie;
 
-    Frame(InodeId id, TrashChange.@Nullable Item item) {
+    Frame(InodeId id, @Nullable TrashRecord tree, boolean isInPart) {
       this.id = id;
-      this.item = item;
+      this.tree = tree;
+      this.isInPart = isInPart;
     }
   }
 
   /**
    * A pass for what has expired, and what an open request to empty the trash covers.
    *
-   * @param purgedDay what was removed up to this day since the epoch goes too; or {@link #NO_DAY}
+   * @param purgedSequence removals up to this orphan number go too; or {@link #NOTHING_EARLY}
+   * @param isBlocked what would change these inodes stays, so that it holds up nothing else
    */
-  public TrashSweep(MetaReader reader, long nowSeconds, long purgedDay) {
+  public TrashSweep(
+      MetaReader reader, long nowSeconds, long purgedSequence, Predicate<List<InodeId>> isBlocked) {
     TrashState state = TrashState.of(reader);
     this.today = TrashRecord.dayOf(nowSeconds);
-    this.purgedDay = purgedDay;
+    this.purgedSequence = purgedSequence;
     this.request = state.request();
+    this.isBlocked = isBlocked;
     InodeId root = state.rootIn(new Records(reader));
     if (root != null) {
-      path.add(new Frame(root, null));
+      path.add(new Frame(root, null, isPart(InodeId.ROOT)));
     }
+  }
+
+  /** Shows it the files that stay, and ends the pass after the first day that gives it enough. */
+  public void feed(TrashSurvey fed) {
+    survey = fed;
   }
 
   /** Whether the pass has seen everything. */
@@ -75,28 +95,24 @@ public final class TrashSweep {
     return request;
   }
 
-  /**
-   * The earliest day with a file that could be purged and was not due; {@link #NO_DAY} if there was
-   * none.
-   */
-  public long oldestDay() {
-    return oldestDay;
-  }
-
   /** Visits further entries. The command has no items if none of them is due. */
   public TrashChange.Purge next(MetaReader reader) {
     items.clear();
     directories.clear();
     Records records = new Records(reader);
+    Containment containment = new Containment(reader);
     for (int visits = 0; visits < VISITS_MAX && !isDone() && hasSpace(); visits++) {
       Frame frame = path.getLast();
       Dentry entry = entryAfter(reader, frame);
       if (entry == null) {
         path.removeLast();
         settle(frame.item);
+        if (path.size() == 1 && survey != null && survey.isEnough()) {
+          path.clear();
+        }
       } else {
         frame.cookie = entry.cookie();
-        visit(records, frame.id, entry);
+        visit(records, containment, frame, entry);
       }
     }
     return new TrashChange.Purge(items, List.copyOf(directories));
@@ -116,34 +132,56 @@ public final class TrashSweep {
     }
   }
 
-  private void visit(Records records, InodeId directory, Dentry entry) {
+  private void visit(Records records, Containment containment, Frame holder, Dentry entry) {
     Inode inode = NamespaceReader.inode(records, entry.inode());
     if (!Protection.isChangeable(inode.flags)
         || (inode.isDirectory() && path.size() == TrashRule.DEPTH_MAX)) {
       settle(null);
       return;
     }
-    TrashRecord record = TrashTable.record(records.reader(), inode.id);
+    TrashRecord record = removal(records, holder, inode);
+    boolean isPath = record != null && record.kind() == TrashRecord.Kind.PATH;
+    boolean isInPart =
+        holder.isInPart || (record != null && isPath && isPart(record.origin().inode()));
     TrashChange.Item due =
-        isDue(inode, record) ? new TrashChange.Item(directory, entry.name(), inode.id) : null;
+        isPath || isDue(inode, record, isInPart)
+            ? new TrashChange.Item(holder.id, entry.name(), inode.id)
+            : null;
     if (inode.isDirectory()) {
-      path.add(new Frame(inode.id, due));
+      boolean isTree = record != null && record.kind() == TrashRecord.Kind.TREE;
+      path.add(new Frame(inode.id, isTree ? record : null, isInPart));
+      path.getLast().item = due;
       return;
     }
     settle(due);
-    if (due == null && record != null && (oldestDay == NO_DAY || record.day() < oldestDay)) {
-      oldestDay = record.day();
+    if (due == null && record != null && survey != null) {
+      survey.add(records, containment, inode, record);
     }
   }
 
+  /** A file in a tree may be a hard link, whose own record is of another removal. */
+  private static @Nullable TrashRecord removal(Records records, Frame holder, Inode inode) {
+    if (holder.tree != null && !inode.isDirectory()) {
+      return holder.tree;
+    }
+    TrashRecord own = TrashTable.record(records.reader(), inode.id);
+    return own == null || holder.tree == null ? own : own.at(holder.tree);
+  }
+
+  private boolean isPart(InodeId directory) {
+    return request.part() != null && request.part().directory().equals(directory);
+  }
+
   /** What a user has put into the trash has no period, and goes only on request. */
-  private boolean isDue(Inode inode, @Nullable TrashRecord record) {
+  private boolean isDue(Inode inode, @Nullable TrashRecord record, boolean isInPart) {
+    TrashState.Part part = request.part();
+    boolean isAsked = request.open() && (part == null || (isInPart && part.includesOwner(inode)));
     if (record == null) {
-      return request.open() && inode.ctime.seconds() <= request.untilSeconds();
+      return isAsked && inode.ctime.seconds() <= request.untilSeconds();
     }
     return record.lastDay() < today
-        || record.day() <= purgedDay
-        || (request.open() && request.covers(record));
+        || record.sequence() <= purgedSequence
+        || (isAsked && request.isOldEnough(record));
   }
 
   /**
@@ -151,7 +189,9 @@ public final class TrashSweep {
    * directory.
    */
   private void settle(TrashChange.@Nullable Item due) {
-    if (due != null) {
+    if (due != null
+        && !isBlocked.test(
+            Stream.concat(path.stream().map(frame -> frame.id), Stream.of(due.inode())).toList())) {
       items.add(due);
       path.forEach(frame -> directories.add(frame.id));
     } else if (!path.isEmpty()) {

@@ -1,8 +1,9 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
-import java.util.HashMap;
-import java.util.Map;
+import io.distfs.shared.message.TrashChange;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +13,21 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   1 | inode     -> TrashRecord
  *   2 | directory -> number of pending inodes that were removed from it
+ *   3 | directory -> the tree that stands for it, while it is pending
+ *   4 | directory | run | inode  -> where it lies in the trash, until the directory's tree takes it
+ *   5 | directory | run | cookie -> TrashRecord of a hard link, for the directory's tree
+ *   6 | directory | 2^63 - 1 - path   the directories of the trash that collect its removals
+ *   7 | directory | run | cookie -> TrashRecord of a hard link that is pending by itself
  * </pre>
  */
 final class TrashTable {
-  private static final int RECORD_TAG = 1;
-  private static final int CHILDREN_TAG = 2;
+  static final int RECORD_TAG = 1;
+  static final int CHILDREN_TAG = 2;
+  static final int TREE_TAG = 3;
+  static final int ARRIVED_TAG = 4;
+  static final int LINK_TAG = 5;
+  static final int PATH_TAG = 6;
+  static final int LAST_LINK_TAG = 7;
 
   private TrashTable() {}
 
@@ -35,10 +46,84 @@ final class TrashTable {
     transaction.put(Table.TRASH, Keys.tagged(RECORD_TAG, inode.value()), record.encode());
   }
 
+  /** Deletes an inode's record, with the rows that lead to it. */
   static void delete(MetaTransaction transaction, InodeId inode) {
-    if (TrashState.read(transaction) != null && record(transaction, inode) != null) {
-      transaction.delete(Table.TRASH, Keys.tagged(RECORD_TAG, inode.value()));
+    TrashRecord record = TrashState.read(transaction) == null ? null : record(transaction, inode);
+    if (record == null) {
+      return;
     }
+    transaction.delete(Table.TRASH, Keys.tagged(RECORD_TAG, inode.value()));
+    switch (record.kind()) {
+      case PLAIN -> {}
+      case REMOVED, TREE -> transaction.delete(Table.TRASH, arrivedKey(record, inode));
+      case PATH -> transaction.delete(Table.TRASH, pathKey(record.origin().inode(), inode));
+    }
+  }
+
+  /** The tree of a pending directory, or null; a user may have restored or removed it. */
+  static @Nullable InodeId tree(MetaReader reader, InodeId directory) {
+    byte[] value = reader.get(Table.TRASH, Keys.tagged(TREE_TAG, directory.value()));
+    return value == null ? null : new InodeId(NumberCodec.decode(value));
+  }
+
+  static void setTree(MetaTransaction transaction, InodeId directory, @Nullable InodeId tree) {
+    byte[] key = Keys.tagged(TREE_TAG, directory.value());
+    if (tree == null) {
+      transaction.delete(Table.TRASH, key);
+    } else {
+      transaction.put(Table.TRASH, key, NumberCodec.encode(tree.value()));
+    }
+  }
+
+  static byte[] arrivedKey(TrashRecord record, InodeId inode) {
+    return Keys.tagged(ARRIVED_TAG, record.directory().value(), record.run(), inode.value());
+  }
+
+  /** The rows of one run under {@link #ARRIVED_TAG} or {@link #LINK_TAG}, from a number on. */
+  static MetaReader.Cursor ofRun(
+      MetaReader reader, int tag, InodeId directory, long run, long from) {
+    return reader.scan(
+        Table.TRASH,
+        Keys.tagged(tag, directory.value(), run, from),
+        Keys.tagged(tag, directory.value(), run, Long.MAX_VALUE));
+  }
+
+  /** Whether a run has left something for the tree of its directory. */
+  static boolean hasRun(MetaReader reader, InodeId directory, long run) {
+    try (MetaReader.Cursor arrived = ofRun(reader, ARRIVED_TAG, directory, run, 0);
+        MetaReader.Cursor links = ofRun(reader, LINK_TAG, directory, run, 0)) {
+      return arrived.next() || links.next();
+    }
+  }
+
+  /** The step for a row of four numbers. */
+  static TrashChange.Step step(TrashChange.Step.Kind kind, byte[] key) {
+    return new TrashChange.Step(
+        kind,
+        new InodeId(Keys.numberAt(key, 1)),
+        Keys.numberAt(key, 1 + Long.BYTES),
+        Keys.numberAt(key, 1 + 2 * Long.BYTES));
+  }
+
+  static void addPath(MetaTransaction transaction, InodeId directory, InodeId path) {
+    transaction.put(Table.TRASH, pathKey(directory, path), NumberCodec.presence());
+  }
+
+  /** The directories of the trash that collect a directory's removals, newest first. */
+  static List<InodeId> paths(MetaReader reader, InodeId directory, InodeId below, int countMax) {
+    List<InodeId> paths = new ArrayList<>();
+    byte[] from = pathKey(directory, new InodeId(below.value() - 1));
+    try (MetaReader.Cursor rows =
+        reader.scan(Table.TRASH, from, Keys.tagged(PATH_TAG, directory.value() + 1))) {
+      while (paths.size() < countMax && rows.next()) {
+        paths.add(new InodeId(Long.MAX_VALUE - Keys.numberAt(rows.key(), 1 + Long.BYTES)));
+      }
+    }
+    return paths;
+  }
+
+  private static byte[] pathKey(InodeId directory, InodeId path) {
+    return Keys.tagged(PATH_TAG, directory.value(), Long.MAX_VALUE - path.value());
   }
 
   static long pendingChildren(MetaReader reader, InodeId directory) {
@@ -56,41 +141,5 @@ final class TrashTable {
       transaction.put(Table.TRASH, key, NumberCodec.encode(children));
     }
     TrashState.update(transaction, state -> state.plusPending(change));
-  }
-
-  /** Verifies that every row has its inode, and recounts the pending ones. */
-  static void check(Inspection inspection) {
-    Map<Long, Long> counted = new HashMap<>();
-    byte[] children = Keys.tagged(CHILDREN_TAG, 0);
-    inspection.each(
-        Table.TRASH,
-        Keys.FIRST,
-        children,
-        (key, value) -> {
-          TrashRecord record = TrashRecord.decode(value);
-          Inode inode = inspection.records().inode(new InodeId(Keys.numberAt(key, 1)));
-          if (inode == null) {
-            inspection.problem("trash record " + Inspection.hex(key) + " has no inode");
-          } else if (inode.orphanSequence == record.sequence()) {
-            counted.merge(record.directory().value(), 1L, Long::sum);
-          }
-        });
-    inspection.compare(
-        "number of inodes pending for the trash",
-        TrashState.of(inspection.records().reader()).pending(),
-        counted.values().stream().mapToLong(Long::longValue).sum());
-    long rows =
-        inspection.each(
-            Table.TRASH,
-            children,
-            Keys.END,
-            (key, value) -> {
-              long directory = Keys.numberAt(key, 1);
-              inspection.compare(
-                  "directory " + directory + "'s pending removals",
-                  NumberCodec.decode(value),
-                  counted.getOrDefault(directory, 0L));
-            });
-    inspection.compare("number of directories with pending removals", rows, counted.size());
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -11,6 +12,8 @@ final class UsageCheck {
   private final Records records;
   private final MetaReader reader;
   private final Map<SettingsOwner, UsageAmount> accounts = new LinkedHashMap<>();
+
+  private final Map<SettingsOwner, UsageAmount> held = new LinkedHashMap<>();
 
   UsageCheck(Inspection inspection) {
     this.inspection = inspection;
@@ -26,8 +29,38 @@ final class UsageCheck {
           (key, value) ->
               inode(InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value), count));
     }
-    inspection.each(Table.USAGE, this::row);
+    byte[] heldTotals = {HeldCharge.TOTAL_TAG};
+    inspection.each(Table.USAGE, Keys.FIRST, heldTotals, this::row);
     accounts.forEach(this::compare);
+    inspection.each(Table.USAGE, heldTotals, Keys.END, this::quotaRow);
+    held.forEach(
+        (owner, counted) -> {
+          if (!HeldCharge.total(reader, owner).equals(counted)) {
+            inspection.problem("open removed files of " + owner + " are counted as " + counted);
+          }
+        });
+  }
+
+  private void quotaRow(byte[] key, byte[] value) {
+    byte[] rest = Arrays.copyOfRange(key, 1, key.length);
+    switch (key[0]) {
+      case HeldCharge.TOTAL_TAG -> held.putIfAbsent(StoredSettings.owner(rest), UsageAmount.ZERO);
+      case GraceRow.TAG -> {
+        GraceRow _ = GraceRow.decode(value);
+        if (!new QuotaIndex().hasSoftLimit(reader, StoredSettings.owner(rest))) {
+          throw new CorruptStateException("a grace period without a soft limit");
+        }
+      }
+      case HeldCharge.INODE_TAG -> {
+        HeldCharge charge = HeldCharge.decode(value);
+        Inode inode = records.inode(new InodeId(Keys.numberAt(rest, 0)));
+        if (inode == null || inode.nlink > 0 || !UsageAmount.of(inode).equals(charge.amount())) {
+          throw new CorruptStateException("the charge is not that of an inode without a name");
+        }
+        charge.owners().forEach(owner -> held.merge(owner, charge.amount(), UsageAmount::plus));
+      }
+      default -> throw new CorruptStateException("unknown kind of row " + key[0]);
+    }
   }
 
   private void inode(Inode inode, UsageCount count) {

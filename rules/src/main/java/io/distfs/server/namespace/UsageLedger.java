@@ -2,6 +2,8 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +23,15 @@ final class UsageLedger {
   /** Directories that may have a pending part. Newer ones tend to be deeper, and go first. */
   private final TreeSet<InodeId> unsettled = new TreeSet<>();
 
+  private final QuotaIndex index;
+
+  /** Those whose usage may have changed since their grace periods were looked at. */
+  private final Set<SettingsOwner> changed = new LinkedHashSet<>();
+
   private int budget = ANCESTORS_PER_ENTRY;
 
-  UsageLedger(MetaTransaction transaction) {
+  UsageLedger(MetaTransaction transaction, QuotaIndex index) {
+    this.index = index;
     this.transaction = transaction;
   }
 
@@ -55,6 +63,7 @@ final class UsageLedger {
       for (SettingsOwner account : UsageRow.accounts(inode)) {
         new UsageRow(UsageRow.read(transaction, account).total().plus(own), UsageAmount.ZERO)
             .write(transaction, account);
+        changed.add(account);
       }
     }
     add(UsageRow.parent(inode), own.plus(below));
@@ -66,7 +75,25 @@ final class UsageLedger {
       UsageRow row = UsageRow.read(transaction, owner);
       new UsageRow(row.total().plus(amount), row.pending().plus(amount)).write(transaction, owner);
       unsettled.add(directory);
+      changed.add(owner);
     }
+  }
+
+  /** Books a {@link HeldCharge}. */
+  void hold(SettingsOwner owner, UsageAmount amount) {
+    new UsageRow(HeldCharge.total(transaction, owner).plus(amount), UsageAmount.ZERO)
+        .write(transaction, UsageRow.key(HeldCharge.TOTAL_TAG, owner));
+    changed.add(owner);
+  }
+
+  /** After {@link #settle}: starts or ends the grace periods of soft limits. */
+  void timeGrace(long nowSeconds) {
+    for (SettingsOwner owner : changed) {
+      if (index.hasSoftLimit(transaction, owner)) {
+        GraceRow.update(transaction, index.status(transaction, owner), nowSeconds);
+      }
+    }
+    changed.clear();
   }
 
   /** Passes pending parts up. Only between commands, where no refusal can undo it. */

@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.SettingsOwner;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,19 @@ record UsageRow(UsageAmount total, UsageAmount pending) {
     return row;
   }
 
+  /** The key of an owner's row of another kind. */
+  static byte[] key(int tag, SettingsOwner owner) {
+    return ByteBuffer.allocate(2 + Long.BYTES)
+        .put((byte) tag)
+        .put(StoredSettings.key(owner))
+        .array();
+  }
+
   void write(MetaTransaction transaction, SettingsOwner owner) {
-    byte[] key = StoredSettings.key(owner);
+    write(transaction, StoredSettings.key(owner));
+  }
+
+  void write(MetaTransaction transaction, byte[] key) {
     if (total.isZero() && pending.isZero()) {
       transaction.delete(Table.USAGE, key);
     } else {
@@ -49,9 +61,7 @@ record UsageRow(UsageAmount total, UsageAmount pending) {
 
   /** The user and the group that an inode is charged to. */
   static List<SettingsOwner> accounts(Inode inode) {
-    return List.of(
-        new SettingsOwner(SettingsOwner.Kind.USER, Integer.toUnsignedLong(inode.uid)),
-        new SettingsOwner(SettingsOwner.Kind.GROUP, Integer.toUnsignedLong(inode.gid)));
+    return List.of(SettingsOwner.user(inode.uid), SettingsOwner.group(inode.gid));
   }
 
   /** The directory that an inode is charged to; null for the root and for unlinked inodes. */
@@ -66,6 +76,6 @@ record UsageRow(UsageAmount total, UsageAmount pending) {
   }
 
   static MetaReader.Cursor backlog(MetaReader reader) {
-    return reader.scan(Table.USAGE, Keys.tagged(BACKLOG_TAG, 0), Keys.END);
+    return reader.scan(Table.USAGE, Keys.tagged(BACKLOG_TAG, 0), Keys.tagged(BACKLOG_TAG + 1, 0));
   }
 }

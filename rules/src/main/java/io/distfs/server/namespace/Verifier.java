@@ -27,7 +27,7 @@ public final class Verifier {
       new SnapshotCheck(inspection).run();
       new SessionCheck(inspection).run();
       new LockCheck(inspection).run();
-      TrashTable.check(inspection);
+      new TrashCheck(inspection).run();
       SettingsRule.check(inspection);
       new UsageCheck(inspection).run();
       new AccessCheck(inspection).run();

@@ -32,7 +32,12 @@ final class VersionCursor implements MetaReader.Cursor {
 
   /** One row as a snapshot shows it; null if it has none. */
   static byte @Nullable [] get(MetaReader reader, long snapshot, Table table, byte[] key) {
-    byte[] value = reader.get(table, key);
+    return orOlder(reader.get(table, key), reader, snapshot, table, key);
+  }
+
+  /** As {@link #get}, where the live row is at hand. */
+  static byte @Nullable [] orOlder(
+      byte @Nullable [] value, MetaReader reader, long snapshot, Table table, byte[] key) {
     if (value != null && Birth.of(value) <= snapshot) {
       return value;
     }

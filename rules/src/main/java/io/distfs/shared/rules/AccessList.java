@@ -3,12 +3,14 @@ package io.distfs.shared.rules;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +147,20 @@ public record AccessList(List<Entry> entries) {
       out.putShort((short) entry.tag).putShort((short) entry.permissions).putInt(entry.id);
     }
     return ByteString.wrap(out.array());
+  }
+
+  /** What the entry of a named user, or else those of the user's groups, allow before the mask. */
+  OptionalInt grantedTo(Credentials who, int owningGroup) {
+    for (Entry entry : entries) {
+      if (entry.tag == USER && entry.id == who.uid()) {
+        return OptionalInt.of(entry.permissions);
+      }
+    }
+    return entries.stream()
+        .filter(entry -> entry.tag == GROUP || entry.tag == GROUP_OWNER)
+        .filter(entry -> who.inGroup(entry.tag == GROUP ? entry.id : owningGroup))
+        .mapToInt(Entry::permissions)
+        .reduce((one, other) -> one | other);
   }
 
   /** Where in the permission bits the class lies that an entry speaks for, -1 if for none. */

@@ -98,14 +98,14 @@ final class SnapshotWorkload {
   }
 
   private Mutation trash() {
-    TrashChange move = new TrashIntake().next(state);
+    TrashChange move = new TrashIntake(_ -> false).next(state);
     if (move != null) {
       return new Mutation.Trash(move);
     }
     return random.nextBoolean()
         ? new Mutation.ChangeSettings(
             SettingsOwner.of(directory()), Map.of(Setting.TRASH, random.nextLong(3)))
-        : new Mutation.Trash(new TrashSweep(state, 0, Long.MAX_VALUE).next(state));
+        : new Mutation.Trash(new TrashSweep(state, 0, Long.MAX_VALUE, _ -> false).next(state));
   }
 
   private Mutation rare() {

@@ -217,6 +217,7 @@ public final class ReferenceModel {
           Mutation.OpenBoundSession _,
           Mutation.ReadOnly _,
           Mutation.CountUsage _,
+          Mutation.SetSessionMode _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,
           Mutation.Claim _,

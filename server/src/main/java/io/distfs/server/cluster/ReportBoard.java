@@ -3,6 +3,7 @@ package io.distfs.server.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.namespace.Space;
 import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
@@ -183,6 +184,25 @@ public final class ReportBoard {
     long shared = Math.max(0, sum(free) - toTakeOver) / copies;
     return new Space(
         total / copies, Math.min(shared, writableBytes(free, Math.min(copies, replicas / 2 + 1))));
+  }
+
+  /**
+   * As {@link #space}, where every server and disk is accounted for; otherwise a total of 0.
+   * Whatever deletes data or ends sessions for lack of space must ask this: a reboot or an
+   * unmounted disk must not look like a shortage.
+   */
+  public Space provenSpace(ClusterMap map) {
+    Set<ServerId> whole =
+        members().stream()
+            .filter(ClusterState.Member::alive)
+            .map(ClusterState.Member::report)
+            .filter(report -> !report.opening())
+            .filter(report -> report.store() == null || !report.store().lacksDisk())
+            .map(ServerReport::server)
+            .collect(Collectors.toSet());
+    return isComplete(map) && map.servers().stream().map(ServerInfo::id).allMatch(whole::contains)
+        ? space(map.replicas())
+        : new Space(0, 0);
   }
 
   /**

@@ -53,9 +53,11 @@ public final class LeaseService {
   private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
 
+  private final MountHints hints;
+
   private record Renewal(LeasedKeepAlive sign, boolean isReadOnly) {}
 
-  private record Room(boolean forBlocks, boolean forInline) {}
+  private record Room(boolean forBlocks, boolean forInline, Set<LeasedKeepAlive.Hint> hints) {}
 
   /** A service over these parts, which stay the caller's. */
   public LeaseService(MetadataService.Parts parts, MetadataService metadata) {
@@ -64,6 +66,7 @@ public final class LeaseService {
     this.metadata = metadata;
     this.commands = new SystemCommands(metadata);
     this.desk = metadata.leases();
+    this.hints = new MountHints(state);
     this.clock = parts.clock();
     this.nanoClock = parts.nanoClock();
   }
@@ -118,7 +121,11 @@ public final class LeaseService {
     LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
-    Room room = new Room(metadata.isAmple(metadata.space(snapshot), facts), facts.hasInlineRoom());
+    Room room =
+        new Room(
+            metadata.isAmple(metadata.space(snapshot), facts),
+            facts.hasInlineRoom(),
+            hints.of(snapshot));
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
       reply(renewal, alive, room, responder);
       return;
@@ -174,7 +181,8 @@ public final class LeaseService {
                 room.forBlocks() && room.forInline(),
                 clock.get(),
                 true,
-                room.forBlocks() && !room.forInline())),
+                room.forBlocks() && !room.forInline(),
+                room.hints())),
         Payload.empty());
     desk.lookSoon(); // a change may have waited for just this
   }

@@ -14,6 +14,7 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,7 @@ public final class MetadataService {
   private final int sessionMillis;
   private final MetadataRoom room = new MetadataRoom();
   private volatile BooleanSupplier isCompacting = () -> false;
+  private volatile LongPredicate makesRoom = _ -> false;
 
   /**
    * What the service works with.
@@ -127,6 +130,14 @@ public final class MetadataService {
   /** While the condition holds, an overwrite without space is told to wait instead of ENOSPC. */
   public void holdOverwritesWhile(BooleanSupplier compacting) {
     isCompacting = compacting;
+  }
+
+  /**
+   * Sets who is asked for missing bytes before a write gets ENOSPC. While it says that it frees
+   * them, the write is told to wait. It must not block.
+   */
+  public void makeRoomBy(LongPredicate freer) {
+    makesRoom = freer;
   }
 
   Batcher batcher() {
@@ -252,9 +263,26 @@ public final class MetadataService {
     long left = spare - promises.openBytes(board.reportedNanos());
     long wanted = reserved + Math.min(allocate.length(), Long.MAX_VALUE - reserved);
     boolean beingTaken = wanted > left && wanted <= spare;
-    return space.totalBytes() == 0 || beingTaken
+    boolean beingFreed = wanted > spare && isFreeing(allocate, space);
+    return space.totalBytes() == 0 || beingTaken || beingFreed
         ? new Mutation.NotYet()
         : allocate.withSpare(spare);
+  }
+
+  private boolean isFreeing(Mutation.Allocate allocate, Space space) {
+    if (allocate.offset() < 0
+        || allocate.length() < 1
+        || allocate.length() > Long.MAX_VALUE - allocate.offset()) {
+      return false; // the state machine refuses it
+    }
+    var range = new ByteRange(allocate.offset(), allocate.length());
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      return new NamespaceReader(snapshot)
+                  .answer(new Query.RoomFor(allocate.inode(), List.of(range)), space)
+              instanceof Answer.Room room
+          && room.newBytes() > room.spareBytes()
+          && makesRoom.test(room.newBytes() - room.spareBytes());
+    }
   }
 
   private Mutation withinLockLimits(SessionId session, KeyId key, Mutation.SetLock set) {
@@ -400,6 +428,9 @@ public final class MetadataService {
         // Clients of every version retry this up to their deadline, but ENOSPC only for seconds.
         throw new FsException(Errno.EAGAIN, "compaction is freeing space; try again");
       }
+      if (makesRoom.test(Math.max(1, need.bytes() - need.spareBytes(space)))) {
+        throw new FsException(Errno.EAGAIN, "the trash is giving way; try again");
+      }
       return answer;
     }
     long left = promises.take(need, space, board.reportedNanos(), nanoClock.getAsLong());
@@ -416,7 +447,7 @@ public final class MetadataService {
 
   /** Whether so little is known to be free that mounts no longer write behind. */
   boolean isSpaceShort(MetaStore.Snapshot snapshot) {
-    Space space = knownSpace(snapshot);
+    Space space = board.provenSpace(state.clusterMap());
     return space.totalBytes() > 0 && !isAmple(space, new StateFacts(snapshot));
   }
 

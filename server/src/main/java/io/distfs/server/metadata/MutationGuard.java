@@ -8,6 +8,7 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.setting.Setting;
 import java.util.List;
 
 /**
@@ -24,10 +25,7 @@ final class MutationGuard {
    * @throws FsException EOPNOTSUPP
    */
   static void requireLevel(Mutation mutation, int level) {
-    int wanted =
-        Math.max(
-            Footprint.of(mutation).kind().level(),
-            hasEncodedBlock(mutation) ? FeatureLevel.DATA_SERVICES : FeatureLevel.FIRST);
+    int wanted = Math.max(Footprint.of(mutation).kind().level(), levelOfFields(mutation));
     if (wanted > level) {
       throw new FsException(
           Errno.EOPNOTSUPP,
@@ -58,18 +56,29 @@ final class MutationGuard {
     }
   }
 
-  private static boolean hasEncodedBlock(Mutation mutation) {
+  /** Older servers cannot decode these fields of mutations that they know. */
+  private static int levelOfFields(Mutation mutation) {
     return switch (mutation) {
-      case Mutation.WriteData write -> hasEncodedBlock(write.blocks());
-      case Mutation.AppendData append -> hasEncodedBlock(append.blocks());
-      case Mutation.RelocateData move -> hasEncodedBlock(move.blocks());
+      case Mutation.WriteData write -> levelOf(write.blocks());
+      case Mutation.AppendData append -> levelOf(append.blocks());
+      case Mutation.RelocateData move -> levelOf(move.blocks());
+      case Mutation.Unlink unlink when unlink.run() != 0 -> FeatureLevel.RESILIENCE;
+      case Mutation.RemoveDirectory remove when remove.run() != 0 -> FeatureLevel.RESILIENCE;
+      case Mutation.ChangeSettings change
+          when change.values().keySet().stream().anyMatch(Setting::isSoft) ->
+          FeatureLevel.RESILIENCE;
       case Mutation.Together all ->
-          all.parts().stream().anyMatch(part -> hasEncodedBlock(part.mutation()));
-      default -> false;
+          all.parts().stream()
+              .mapToInt(part -> levelOfFields(part.mutation()))
+              .max()
+              .orElse(FeatureLevel.FIRST);
+      default -> FeatureLevel.FIRST;
     };
   }
 
-  private static boolean hasEncodedBlock(List<BlockInfo> blocks) {
-    return !blocks.isEmpty() && !blocks.stream().allMatch(block -> block.encoding().isPlain());
+  private static int levelOf(List<BlockInfo> blocks) {
+    return blocks.isEmpty() || blocks.stream().allMatch(block -> block.encoding().isPlain())
+        ? FeatureLevel.FIRST
+        : FeatureLevel.DATA_SERVICES;
   }
 }

@@ -84,6 +84,7 @@ final class ReadOnlyGuard {
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.CountUsage _,
+          Mutation.SetSessionMode _,
           Mutation.Members _ ->
           REFUSAL;
     };

@@ -1,8 +1,11 @@
 package io.distfs.server.metadata;
 
+import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
@@ -71,6 +74,11 @@ public final class SystemCommands {
     CompletableFuture<Outcome> decision = new CompletableFuture<>();
     leases.gate().enterOwn(mutation, new Decision(decision));
     return decision;
+  }
+
+  /** Whether {@link #proposeGated} of a change to these would fail for an unresponsive mount. */
+  public boolean isBlocked(List<InodeId> inodes) {
+    return leases.hasLateWriter(new Told(SessionId.SYSTEM, inodes, 0));
   }
 
   /**

@@ -1,14 +1,16 @@
 package io.distfs.server.trash;
 
+import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Space;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.TrashIntake;
 import io.distfs.server.namespace.TrashState;
+import io.distfs.server.namespace.TrashSurvey;
 import io.distfs.server.namespace.TrashSweep;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.Reasons;
-import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -16,11 +18,13 @@ import io.distfs.shared.message.TrashChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,35 +33,31 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves removed files into the trash and purges it, while this server leads. All remaining work
  * shows in the state, so any leader continues it. One command is in flight at a time. Confined to
- * one thread, but for {@link #activities}.
+ * one thread, but for {@link #activities} and {@link #makeRoom}.
  */
 public final class TrashKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(TrashKeeper.class);
 
-  /** With less than this part of the space free, the oldest day is purged early. */
-  private static final int LOW_SPACE_PART = 20;
-
-  /**
-   * After a purge has been collected, the time for its blocks to be deleted and the space reported.
-   */
-  private static final long SETTLE_SECONDS = 15;
-
-  /** Other removals may keep the collection busy for ever. */
-  private static final long SETTLE_SECONDS_MAX = 120;
-
   private static final long RETRY_SECONDS = 5;
 
   private final Parts parts;
-  private final TrashIntake intake = new TrashIntake();
+  private final TrashIntake intake;
+  private final EarlyPurge early;
 
   /** The log index at which a whole pass found nothing to move. */
   private long idleIndex = -1;
 
   private boolean moving;
+
+  /** Whether the last plan has left something out for an unresponsive mount. */
+  private boolean wasBlocked;
+
   private @Nullable TrashSweep sweep;
+  private @Nullable TrashSurvey survey;
+  private long purgedSequence = TrashSweep.NOTHING_EARLY;
   private boolean sweepFailed;
   private long sweepEndedSeconds;
-  private long collectedSeconds;
+  private volatile boolean hasTrash;
   private volatile String obstacle = "";
 
   /**
@@ -65,13 +65,15 @@ public final class TrashKeeper {
    *
    * @param log commits a command after recalling the leases that it affects; fails within a bounded
    *     time
-   * @param space the cluster's; a total of 0 while it is not known
+   * @param isBlocked whether an unresponsive mount has a write lease on one of these inodes
+   * @param space the cluster's; a total of 0 unless all servers and disks are accounted for
    * @param collecting whether the space of removed files is still being freed
    * @param clockSeconds Unix time
    */
   public record Parts(
       Supplier<MetaStore.Snapshot> state,
       Function<Mutation, CompletableFuture<Outcome>> log,
+      Predicate<List<InodeId>> isBlocked,
       Supplier<Space> space,
       BooleanSupplier collecting,
       LongSupplier clockSeconds) {}
@@ -79,34 +81,55 @@ public final class TrashKeeper {
   /** A keeper over these parts. */
   public TrashKeeper(Parts parts) {
     this.parts = parts;
+    this.intake = new TrashIntake(this::isBlocked);
+    this.early = new EarlyPurge(parts.space(), parts.clockSeconds());
   }
 
-  /** Commits at most one move and one purge. Returns whether there is more to do at once. */
+  /**
+   * A write lacks so many bytes. Returns whether it should wait and ask again, because the trash
+   * may give way. Does not block.
+   */
+  public boolean makeRoom(long missingBytes) {
+    return hasTrash && early.makeRoom(missingBytes);
+  }
+
+  /** Commits at most one command of each kind. Returns whether there is more to do at once. */
   public boolean step() {
-    TrashState trash = state();
+    TrashState trash = read(TrashState::read).orElse(null);
+    hasTrash = trash != null && (trash.root() != 0 || trash.pending() > 0);
     if (trash == null) {
       return false;
     }
     boolean moved = (trash.pending() > 0 || moving) && move();
-    return purge(trash) || moved;
+    if (intake.isSearchingLinks()) {
+      read(intake::nextLinks).ifPresent(this::commit); // the next day's search finds them again
+    }
+    return purge(trash) || moved || intake.isSearchingLinks();
   }
 
-  private @Nullable TrashState state() {
+  private <T> Optional<T> read(Function<MetaReader, @Nullable T> reading) {
     try (MetaStore.Snapshot snapshot = parts.state().get()) {
-      return TrashState.read(snapshot);
+      return Optional.ofNullable(reading.apply(snapshot));
     }
+  }
+
+  private boolean isBlocked(List<InodeId> inodes) {
+    boolean isBlocked = parts.isBlocked().test(inodes);
+    wasBlocked |= isBlocked;
+    return isBlocked;
   }
 
   private boolean move() {
-    TrashChange.Move batch;
+    TrashChange batch;
     try (MetaStore.Snapshot snapshot = parts.state().get()) {
       long index = new StateFacts(snapshot).appliedIndex();
+      wasBlocked = false;
       batch = index == idleIndex ? null : intake.next(snapshot);
-      idleIndex = batch == null && !moving ? index : -1;
+      idleIndex = batch == null && !moving && !wasBlocked ? index : -1;
     }
     moving = batch != null;
-    if (batch != null) {
-      commit(batch); // the next pass finds it again if this fails
+    if (batch != null && commit(batch)) { // the next pass finds it again if this fails
+      early.arrived();
     }
     return moving;
   }
@@ -116,57 +139,68 @@ public final class TrashKeeper {
     if (pass == null) {
       return false;
     }
-    TrashChange.Purge batch;
-    try (MetaStore.Snapshot snapshot = parts.state().get()) {
-      batch = pass.next(snapshot);
-    }
+    wasBlocked = false;
+    TrashChange.Purge batch = read(pass::next).orElseThrow();
+    sweepFailed |= wasBlocked;
     sweepFailed |= !batch.items().isEmpty() && !commit(batch);
     if (pass.isDone() && pass.request().open() && !sweepFailed) {
       sweepFailed = !commit(new TrashChange.Emptied(pass.request().number()));
     }
     sweepEndedSeconds = parts.clockSeconds().getAsLong();
-    return !pass.isDone();
+    if (purgedSequence != TrashSweep.NOTHING_EARLY) {
+      early.purging();
+    }
+    return !pass.isDone() || survey != null;
   }
 
-  /** Starts a pass if one is due: daily, on request, after a failure, and while space is low. */
+  /** Starts a pass if one is due: daily, on request, after a failure, and for lack of space. */
   private @Nullable TrashSweep begin(TrashState trash) {
     long now = parts.clockSeconds().getAsLong();
-    TrashSweep last = sweep;
-    long early = TrashSweep.NO_DAY;
-    if (last != null) {
-      long rested = Math.abs(now - sweepEndedSeconds); // the clock may have been set back
-      if (isShortOfSpace(now, rested)) {
-        early = last.oldestDay();
-      } else if (sweepFailed
-          ? rested < RETRY_SECONDS
-          : !trash.request().open() && !last.isOutdated(now)) {
+    TrashSurvey finished = survey;
+    survey = null;
+    purgedSequence =
+        finished != null && early.decide(finished) ? finished.sequence() : TrashSweep.NOTHING_EARLY;
+    boolean isDaily = sweep == null || sweep.isOutdated(now);
+    boolean isRested = Math.abs(now - sweepEndedSeconds) >= RETRY_SECONDS;
+    boolean isAsked = trash.request().open() && hasArrived(trash, trash.request().sequence());
+    if (trash.request().open() && trash.request().part() != null && !isAsked) {
+      return null; // its removals are not dropped on the way, so they must have arrived
+    }
+    if (purgedSequence == TrashSweep.NOTHING_EARLY
+        && !(sweepFailed ? isRested : isDaily || trash.request().open())) {
+      if (early.isFreeing() && isSettled(trash)) {
+        early.freed();
+      }
+      survey = trash.request().open() ? null : early.survey(() -> isSettled(trash));
+      if (survey == null) {
         return null;
       }
     }
-    if (early != TrashSweep.NO_DAY) {
-      LOG.warn(
-          "less than 5 % of the space is free: purging the trash of {} early",
-          Timestamp.dateOf(early));
+    if (isDaily) {
+      intake.searchLinks();
     }
-    try (MetaStore.Snapshot snapshot = parts.state().get()) {
-      sweep = new TrashSweep(snapshot, now, early);
+    TrashSweep pass =
+        read(state -> new TrashSweep(state, now, purgedSequence, this::isBlocked)).orElseThrow();
+    if (survey != null) {
+      pass.feed(survey);
     }
+    sweep = pass;
     sweepFailed = false;
-    return sweep;
+    return pass;
   }
 
-  /**
-   * Only once the last purge has had its effect, or every day would go before the first one shows.
-   */
-  private boolean isShortOfSpace(long now, long rested) {
-    if (parts.collecting().getAsBoolean()) {
-      collectedSeconds = now;
+  /** Whether the orphans up to a number have come into the trash, but for those that are open. */
+  private boolean hasArrived(TrashState trash, long sequence) {
+    return trash.pending() == 0 || intake.passedUpTo() >= sequence;
+  }
+
+  private boolean isSettled(TrashState trash) {
+    try (MetaStore.Snapshot snapshot = parts.state().get()) {
+      StateFacts facts = new StateFacts(snapshot);
+      return facts.orphansReportedByAll() == facts.orphanSequence()
+          && hasArrived(trash, facts.orphanSequence())
+          && !parts.collecting().getAsBoolean();
     }
-    Space space = parts.space().get();
-    boolean settled =
-        Math.min(rested, Math.abs(now - collectedSeconds)) >= SETTLE_SECONDS
-            || rested >= SETTLE_SECONDS_MAX;
-    return settled && space.spareBytes() < space.usableBytes() / LOW_SPACE_PART;
   }
 
   private boolean commit(TrashChange change) {
@@ -186,10 +220,10 @@ public final class TrashKeeper {
 
   /** The backlog, for {@code distfs status}. */
   public List<Activity> activities() {
-    TrashState trash = state();
+    TrashState trash = read(TrashState::read).orElse(null);
     String cause = obstacle;
     String delay = cause.isEmpty() ? "" : "; delayed: " + cause;
-    List<Activity> all = new ArrayList<>();
+    List<Activity> all = new ArrayList<>(early.activities());
     if (trash != null && trash.pending() > 0) {
       all.add(
           new Activity(

@@ -10,6 +10,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.message.StoreReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +40,21 @@ final class ReportBoardTest {
         .as("one copy on the one that is left")
         .isEqualTo(new Space(1000, 700));
     assertThat(board.reportedNanos()).isEqualTo(8 * SECOND);
+  }
+
+  @Test
+  void spaceIsProvenOnlyWithEveryServerAndDisk() {
+    ClusterMap map = Clusters.ofThree();
+    IntStream.rangeClosed(1, 3).forEach(server -> board.put(report(server, 1000, 990)));
+    assertThat(board.provenSpace(map).totalBytes()).isPositive();
+
+    board.put(report(3, 100, 99).withStore(new StoreReport(1, "", true, 0, 0).lackingDisk()));
+    assertThat(board.provenSpace(map)).as("a missing disk").isEqualTo(new Space(0, 0));
+
+    board.put(report(3, 1000, 990));
+    now += 60 * SECOND;
+    IntStream.rangeClosed(1, 2).forEach(server -> board.put(report(server, 1000, 990)));
+    assertThat(board.provenSpace(map)).as("a silent server").isEqualTo(new Space(0, 0));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
@@ -13,18 +14,29 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random changes inside and outside the trash, also between the leader's plan and its commit, with
  * open files, failed commits and new leaders. No file is lost unless it was removed within the
  * trash, and a purge takes none from outside.
  */
+@ParameterizedClass
+@ValueSource(ints = {Level.DATA_SERVICES, Level.RESILIENCE})
 class TrashModelTest {
-  private final TrashScenario trash = new TrashScenario();
-  private final Scenario fs = trash.fs;
+  private final int level;
+  private final TrashScenario trash;
+  private final Scenario fs;
   private final Set<InodeId> expected = new HashSet<>();
+
+  TrashModelTest(int level) {
+    this.level = level;
+    trash = new TrashScenario(level);
+    fs = trash.fs;
+  }
 
   static IntStream seeds() {
     return IntStream.range(0, 20);
@@ -69,10 +81,11 @@ class TrashModelTest {
       return;
     }
     switch (paths.isEmpty() ? 0 : random.nextInt(10)) {
-      case 0 -> trash.make(free + "/");
+      case 0 -> fs.send(trash.creation(free + "/"));
       case 1, 2, 3 -> {
-        trash.make(free);
-        expected.add(trash.at(free));
+        if (fs.send(trash.creation(free)).errno() == Errno.OK) { // not within a guarded trash
+          expected.add(trash.at(free));
+        }
       }
       case 4, 5 -> remove(pick(random, paths));
       case 6 -> fs.send(trash.rename(pick(random, paths), free));
@@ -95,7 +108,7 @@ class TrashModelTest {
     if (path.startsWith(".trash/")) {
       expected.remove(trash.at(path));
     }
-    fs.send(trash.removal(path));
+    fs.send(trash.removal(path, level < Level.RESILIENCE ? 0 : 1 + path.length() % 2));
   }
 
   private static String pick(Random random, List<String> paths) {

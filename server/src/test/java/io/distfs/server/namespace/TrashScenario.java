@@ -6,6 +6,7 @@ import io.distfs.server.trash.TrashKeeper;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -18,10 +19,12 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -40,13 +43,21 @@ final class TrashScenario {
   /** Runs between the plan of a command and its commit. */
   Runnable beforeCommit = () -> {};
 
+  /** Inodes on which an unresponsive mount has write leases. */
+  final Set<InodeId> blocked = new HashSet<>();
+
   boolean commitsFail;
   long clockAheadSeconds;
   Space space = new Space(1000, 500);
   TrashKeeper keeper = newKeeper();
 
-  TrashScenario() {
-    fs.system(new Mutation.RaiseLevel(Level.DATA_SERVICES));
+  private final int level;
+  private long runs;
+
+  TrashScenario(int level) {
+    this.level = level;
+    fs.system(new Mutation.RaiseLevel(level));
+    fs.system(new Mutation.IndexLinks());
   }
 
   /** As on a new leader. */
@@ -55,6 +66,7 @@ final class TrashScenario {
         new TrashKeeper.Parts(
             store::snapshot,
             this::commit,
+            inodes -> inodes.stream().anyMatch(blocked::contains),
             () -> space,
             () -> false,
             () -> fs.now().seconds() + clockAheadSeconds));
@@ -118,19 +130,36 @@ final class TrashScenario {
     }
   }
 
+  Mutation creation(String path) {
+    return fs.make(
+        parent(path), name(path), path.endsWith("/") ? FileType.DIRECTORY : FileType.REGULAR, 0755);
+  }
+
   void remove(String... paths) {
     Stream.of(paths).forEach(path -> fs.ok(removal(path)));
   }
 
+  /** By a command of its own. */
   Mutation removal(String path) {
+    return removal(path, newRun());
+  }
+
+  /** By the command with this run, in all directories. */
+  Mutation removal(String path, long run) {
+    FileName name = FileName.of(name(path));
     return path.endsWith("/")
-        ? fs.rmdir(parent(path), name(path))
-        : fs.unlink(parent(path), name(path));
+        ? new Mutation.RemoveDirectory(parent(path), name, Credentials.ROOT, run, run)
+        : new Mutation.Unlink(parent(path), name, Credentials.ROOT, run);
+  }
+
+  long newRun() {
+    return level < Level.RESILIENCE ? 0 : ++runs;
   }
 
   void removeTree(String directory) {
-    tree(directory).descendingKeySet().forEach(path -> remove(directory + "/" + path));
-    remove(directory + "/");
+    long run = newRun();
+    tree(directory).descendingKeySet().forEach(path -> fs.ok(removal(directory + "/" + path, run)));
+    fs.ok(removal(directory + "/", run));
   }
 
   Mutation rename(String from, String to) {

@@ -19,13 +19,24 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The trash is on below /home, for seven days. */
+@ParameterizedClass
+@ValueSource(ints = {Level.DATA_SERVICES, Level.RESILIENCE})
 class TrashTest {
   private static final long DAY = 86_400;
 
-  private final TrashScenario trash = new TrashScenario();
-  private final Scenario fs = trash.fs;
+  private final int level;
+  private final TrashScenario trash;
+  private final Scenario fs;
+
+  TrashTest(int level) {
+    this.level = level;
+    this.trash = new TrashScenario(level);
+    this.fs = trash.fs;
+  }
 
   @BeforeEach
   void makeHome() {
@@ -118,8 +129,10 @@ class TrashTest {
     trash.make("home/p/secret");
     trash.remove("home/p/secret");
     trash.settle();
-    assertToday("home/", "home/p/", "home/p/a", "home/p.~1~/", "home/p.~1~/secret");
-    assertThat(fs.stat(trash.at(TODAY + "/home/p.~1~")).mode() & 0777).isEqualTo(0700);
+    String newer = level < Level.RESILIENCE ? "home/p.~1~" : "home/p";
+    String older = level < Level.RESILIENCE ? "home/p" : "home/p.~1~";
+    assertToday("home/", older + "/", older + "/a", newer + "/", newer + "/secret");
+    assertThat(fs.stat(trash.at(TODAY + "/" + newer)).mode() & 0777).isEqualTo(0700);
   }
 
   @Test
@@ -202,20 +215,16 @@ class TrashTest {
   }
 
   @Test
-  void lowSpacePurgesTheOldestDayFirst() {
+  void fileOfAnUnresponsiveMountHoldsUpNoOtherAndArrivesLater() {
     trash.make("home/b");
-    trash.remove("home/p/a");
-    long day = TrashRecord.dayOf(fs.now().seconds());
-    while (TrashRecord.dayOf(fs.now().seconds()) == day) {
-      fs.system(new Mutation.CollectOrphans(1));
-    }
-    trash.remove("home/b");
+    trash.blocked.add(trash.at("home/p/a"));
+    trash.remove("home/p/a", "home/b");
     trash.settle();
-    trash.space = new Space(1000, 100);
-    trash.clockAheadSeconds = 20;
-    trash.settle();
-    assertThat(trash.tree(".trash"))
-        .containsOnlyKeys("2023-11-15/", "2023-11-15/home/", "2023-11-15/home/b");
+    assertToday("home/", "home/b");
+
+    trash.blocked.clear();
+    trash.keeper.step();
+    assertToday("home/", "home/b", "home/p/", "home/p/a");
   }
 
   @Test

@@ -29,6 +29,12 @@ public final class Health {
   /** The name of the activity by which the leader reports {@link HealthCode#INLINE_DATA_FULL}. */
   public static final String INLINE_DATA_FULL = "inline data";
 
+  /** The name of the activity by which the leader reports {@link HealthCode#TRASH_PURGED_EARLY}. */
+  public static final String TRASH_PURGED_EARLY = "early purge";
+
+  /** The name of the activity by which the leader reports {@link HealthCode#QUOTA_NEAR_LIMIT}. */
+  public static final String QUOTA_NEAR_LIMIT = "quota";
+
   private static final int SPACE_LOW_PERCENT = 15;
   private static final int SPACE_FULL_PERCENT = 2;
   private static final long SKEW_MILLIS_MAX = 2_000;
@@ -355,6 +361,10 @@ public final class Health {
           activity.detail());
     } else if (activity.detail().startsWith("failure domain ")) {
       add(HealthCode.DOMAIN_AT_RISK, activity.detail());
+    } else if (activity.name().equals(TRASH_PURGED_EARLY)) {
+      add(HealthCode.TRASH_PURGED_EARLY, activity.detail(), activity.detail()); // an event for each
+    } else if (activity.name().equals(QUOTA_NEAR_LIMIT)) {
+      add(HealthCode.QUOTA_NEAR_LIMIT, activity.detail());
     } else if (activity.name().equals(INLINE_DATA_FULL)) {
       add(HealthCode.INLINE_DATA_FULL, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {

@@ -17,6 +17,8 @@ public enum HealthCode {
   SERVER_STARTING(Severity.WARNING, "wait; other replicas serve its blocks"),
   SPACE_LOW(Severity.WARNING, "remove files, or add capacity"),
   SPACE_FULL(Severity.CRITICAL, "remove files, or add capacity"),
+  TRASH_PURGED_EARLY(Severity.WARNING, "add capacity, or keep the trash for fewer days"),
+  QUOTA_NEAR_LIMIT(Severity.WARNING, "remove files, or raise the limit; see 'distfs quota list'"),
   METADATA_DAMAGED(
       Severity.CRITICAL,
       "it rebuilds from another server, if there is one; otherwise see docs/operations/recovery.md"),

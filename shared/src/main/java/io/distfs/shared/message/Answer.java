@@ -10,6 +10,7 @@ import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.EffectiveSettings;
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +171,31 @@ public sealed interface Answer {
 
     public Changed {
       directories = List.copyOf(directories);
+    }
+  }
+
+  /** Quotas with their soft limits. */
+  record Limits(List<QuotaStatus> quotas) implements Answer {
+    public Limits {
+      quotas = List.copyOf(quotas);
+    }
+  }
+
+  /**
+   * A page of {@link Query.ListTrash}.
+   *
+   * @param cookie from which to go on; 0 at the end
+   * @param root the inode number of the trash's root; 0 if there is none
+   * @param isEmptying whether a request to empty the trash is open
+   * @param pending removals in the whole filesystem that have not arrived
+   */
+  record Trash(List<TrashEntry> entries, long cookie, long root, boolean isEmptying, long pending)
+      implements Answer {
+    /** Most entries in one page, which then fits into an extended attribute. */
+    public static final int ENTRIES_MAX = 100;
+
+    public Trash {
+      entries = List.copyOf(entries);
     }
   }
 

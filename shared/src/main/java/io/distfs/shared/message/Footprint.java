@@ -203,6 +203,7 @@ public record Footprint(
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
+      case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);
       case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
     };
   }
@@ -220,6 +221,16 @@ public record Footprint(
               purge.items().stream()
                   .map(item -> new Entry(item.directory(), item.name()))
                   .toList());
+      case TrashChange.Arrive arrive ->
+          new Footprint(
+              MutationKind.TRASH_ARRIVAL,
+              arrive.inodes(),
+              List.of(),
+              arrive.names(),
+              arrive.names(),
+              List.of(),
+              Cost.NONE);
+      case TrashChange.EmptyPart _ -> noInodes(MutationKind.EMPTY_TRASH_PART);
       case TrashChange.Empty _ -> noInodes(MutationKind.EMPTY_TRASH);
       case TrashChange.Emptied _ -> noInodes(MutationKind.TRASH);
     };

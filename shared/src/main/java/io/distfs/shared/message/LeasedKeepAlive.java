@@ -2,6 +2,7 @@ package io.distfs.shared.message;
 
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,16 @@ public record LeasedKeepAlive(
     this(session, generation, clean, false);
   }
 
+  /** What a client adapts its changes to. */
+  public enum Hint {
+    /** Removals may carry runs. */
+    REMOVAL_RUNS,
+    /** Some quota is set. */
+    QUOTAS,
+    /** Some quota limits files, and the servers know {@link SessionMode#BOUNDED_CREATES}. */
+    FILE_LIMITS
+  }
+
   /**
    * The leader's reply.
    *
@@ -31,6 +42,7 @@ public record LeasedKeepAlive(
    * @param offersContentLeases whether it can send {@link AwaitRecall.Kind#DROP_ATTRIBUTES}
    * @param isInlineFull only the cap on inline data denies {@code hasRoom}: a client that puts all
    *     data into blocks may write behind
+   * @param hints about the filesystem; none from older leaders
    */
   public record Reply(
       KeepAlive.Reply alive,
@@ -39,7 +51,28 @@ public record LeasedKeepAlive(
       boolean hasRoom,
       @Nullable Timestamp time,
       boolean offersContentLeases,
-      boolean isInlineFull) {
+      boolean isInlineFull,
+      Set<Hint> hints) {
+    /** Of a leader without hints. */
+    public Reply(
+        KeepAlive.Reply alive,
+        Generation generation,
+        int believedMillis,
+        boolean hasRoom,
+        @Nullable Timestamp time,
+        boolean offersContentLeases,
+        boolean isInlineFull) {
+      this(
+          alive,
+          generation,
+          believedMillis,
+          hasRoom,
+          time,
+          offersContentLeases,
+          isInlineFull,
+          Set.of());
+    }
+
     /** Of a leader that does not tell the reason for a lack of room. */
     public Reply(
         KeepAlive.Reply alive,

@@ -81,12 +81,34 @@ public sealed interface Mutation {
     }
   }
 
-  /** unlink(2): outcome {@link Result.Removed}; EISDIR for a directory. */
-  record Unlink(InodeId parent, FileName name, Credentials credentials) implements Mutation {}
+  /**
+   * unlink(2): outcome {@link Result.Removed}; EISDIR for a directory.
+   *
+   * @param run shared by the removals that one command makes in this directory, so that the trash
+   *     keeps them together; 0 if the client does not know
+   */
+  record Unlink(InodeId parent, FileName name, Credentials credentials, long run)
+      implements Mutation {
+    /** Without a run, as every server understands it. */
+    public Unlink(InodeId parent, FileName name, Credentials credentials) {
+      this(parent, name, credentials, 0);
+    }
+  }
 
-  /** rmdir(2): outcome {@link Result.Removed}; ENOTDIR, ENOTEMPTY. */
-  record RemoveDirectory(InodeId parent, FileName name, Credentials credentials)
-      implements Mutation {}
+  /**
+   * rmdir(2): outcome {@link Result.Removed}; ENOTDIR, ENOTEMPTY.
+   *
+   * @param run as of {@link Unlink}
+   * @param contentRun the run by which the same command has emptied the directory
+   */
+  record RemoveDirectory(
+      InodeId parent, FileName name, Credentials credentials, long run, long contentRun)
+      implements Mutation {
+    /** Without runs, as every server understands it. */
+    public RemoveDirectory(InodeId parent, FileName name, Credentials credentials) {
+      this(parent, name, credentials, 0, 0);
+    }
+  }
 
   /**
    * rename(2): outcome {@link Result.Renamed}.
@@ -109,6 +131,12 @@ public sealed interface Mutation {
 
     /** RENAME_WHITEOUT of linux/fs.h: asked for by {@link RenameWithWhiteout}. */
     public static final int WHITEOUT = 4;
+
+    /**
+     * Internal, from feature level 15: the sender has the replaced file open, so that still counts
+     * against its quotas.
+     */
+    public static final int REPLACES_OPEN = 1 << 16;
   }
 
   /**
@@ -577,6 +605,9 @@ public sealed interface Mutation {
    * @param clean the session has released the write leases of its commands up to this sequence
    */
   record MarkStale(SessionId session, long clean) implements Mutation {}
+
+  /** Changes how quotas treat the session that sends it, until that ends. None. */
+  record SetSessionMode(SessionMode mode) implements Mutation {}
 
   /** Starts to count usage, or does the next bounded part of it: {@link Result.Collected}. */
   record CountUsage() implements Mutation {}

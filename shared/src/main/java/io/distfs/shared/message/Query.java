@@ -2,12 +2,14 @@ package io.distfs.shared.message;
 
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A question to the namespace, answered by the leader under one read barrier with an {@link Answer}
@@ -183,6 +185,28 @@ public sealed interface Query {
    * @param position of the previous page; empty at first
    */
   record ListLostFiles(ByteString position) implements Query {}
+
+  /** As {@link ListQuotas}, with soft limits and paths: {@link Answer.Limits}. */
+  record ListLimits(SettingsOwner after) implements Query {}
+
+  /**
+   * The quotas at and above a directory, innermost first: {@link Answer.Limits}.
+   *
+   * @param user adds the quotas of the directories below that this user owns, those of the user's
+   *     groups, and the user's own usage
+   */
+  record GetLimits(InodeId directory, @Nullable Credentials user) implements Query {}
+
+  /**
+   * A page of what a user may see of one directory of the trash: {@link Answer.Trash}. EACCES
+   * unless the user may reach it, and it holds removals from {@code base} or below. Takes no lease.
+   *
+   * @param base a live directory, which the user has reached
+   * @param directory {@code base} itself lists the directories of the trash that stand for it
+   * @param cookie 0 at first, then that of the previous page
+   */
+  record ListTrash(InodeId base, InodeId directory, long cookie, Credentials user)
+      implements Query {}
 
   /** What compression and deduplication save: {@link Answer.Savings}. */
   record GetSavings() implements Query {}

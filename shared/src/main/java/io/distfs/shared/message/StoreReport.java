@@ -9,6 +9,23 @@ package io.distfs.shared.message;
  * @param uploads blocks that it is receiving
  * @param uncommittedBlock the ID of a stored block that its writer has yet to commit; 0 if it knows
  *     none
+ * @param lacksDisk whether a disk is missing or failing, so that its space is not in the report
  */
 public record StoreReport(
-    long epoch, String domain, boolean inventoried, int uploads, long uncommittedBlock) {}
+    long epoch,
+    String domain,
+    boolean inventoried,
+    int uploads,
+    long uncommittedBlock,
+    boolean lacksDisk) {
+  /** With all disks in service. */
+  public StoreReport(
+      long epoch, String domain, boolean inventoried, int uploads, long uncommittedBlock) {
+    this(epoch, domain, inventoried, uploads, uncommittedBlock, false);
+  }
+
+  /** The same of a server that lacks a disk. */
+  public StoreReport lackingDisk() {
+    return new StoreReport(epoch, domain, inventoried, uploads, uncommittedBlock, true);
+  }
+}

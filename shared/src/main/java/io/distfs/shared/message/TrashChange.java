@@ -17,7 +17,46 @@ public sealed interface TrashChange {
   /** Greatest number of directories that one command names. */
   int DIRECTORIES_MAX = 2_048;
 
-  /** By the leader: links removed inodes into the trash. */
+  /** Greatest number of inodes, and of names, that an {@link Arrive} changes. */
+  int CHANGED_MAX = 4_096;
+
+  /**
+   * By the leader: brings removals into the trash. A step that would change anything else is
+   * skipped.
+   *
+   * @param inodes the existing inodes that the steps change
+   * @param names the entries that they move or remove
+   */
+  record Arrive(List<Step> steps, List<InodeId> inodes, List<Footprint.Entry> names)
+      implements TrashChange {
+    public Arrive {
+      steps = List.copyOf(steps);
+      inodes = List.copyOf(inodes);
+      names = List.copyOf(names);
+    }
+  }
+
+  /**
+   * One step of an {@link Arrive}.
+   *
+   * @param inode the removed inode for {@link Kind#ENTER}; otherwise the directory of the removal
+   * @param number the inode for {@link Kind#GATHER}; the former cookie of a hard link
+   */
+  record Step(Kind kind, InodeId inode, long run, long number) {
+    /** What a step does. The order is part of the format. */
+    public enum Kind {
+      /** An inode that has lost its last name enters the trash. */
+      ENTER,
+      /** An entry that came before its directory was removed moves into that directory's tree. */
+      GATHER,
+      /** A hard link returns in the tree of its removed directory, or is forgotten. */
+      LINK,
+      /** A hard link enters the trash, because all other links of its file are there. */
+      LAST_LINK
+    }
+  }
+
+  /** By the leader, below feature level 15: links removed inodes into the trash. */
   record Move(List<InodeId> removed, List<InodeId> directories) implements TrashChange {
     public Move {
       removed = List.copyOf(removed);
@@ -49,6 +88,13 @@ public sealed interface TrashChange {
     /** The name of the activity that {@code distfs status} shows until the request is done. */
     public static final String ACTIVITY = "emptying";
   }
+
+  /**
+   * As {@link Empty}, for one user's files that were removed at or below one directory.
+   *
+   * @param owner the user's ID, as an unsigned number
+   */
+  record EmptyPart(long olderThanSeconds, InodeId directory, long owner) implements TrashChange {}
 
   /** By the leader: the {@link Empty} request with this number is done. */
   record Emptied(long request) implements TrashChange {}

@@ -103,6 +103,11 @@ public record LocalMount(String device, String source, int owner, InodeId base, 
     return names(inside).stream().map(name -> FileName.of(name.toString())).toList();
   }
 
+  /** A symbolic link to the key file of a mount that does not use the usual one. */
+  public static Path keyLink(String device, int owner) {
+    return Path.of(controlSocket(device, owner) + ".key");
+  }
+
   /** Where the daemon of a mount listens. */
   public static Path controlSocket(String device, int owner) {
     String own = owner == Accounts.own() ? System.getenv("XDG_RUNTIME_DIR") : null;

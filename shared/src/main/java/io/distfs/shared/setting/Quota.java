@@ -22,7 +22,7 @@ public record Quota(SettingsOwner owner, long bytes, long files, long bytesLimit
 
   /** Whether these settings, or changes of settings, set a limit. */
   public static boolean isSetBy(Map<Setting, Long> settings) {
-    return settings.getOrDefault(Setting.QUOTA, Setting.OFF) > Setting.OFF
-        || settings.getOrDefault(Setting.QUOTA_FILES, Setting.OFF) > Setting.OFF;
+    return settings.entrySet().stream()
+        .anyMatch(entry -> entry.getKey().isLimit() && entry.getValue() > Setting.OFF);
   }
 }

@@ -17,7 +17,13 @@ public enum Setting {
   /** Inodes. */
   QUOTA_FILES(5, "quota-files", false, Long.MAX_VALUE),
   /** Days to keep. */
-  TRASH(6, "trash", true, 36_500);
+  TRASH(6, "trash", true, 36_500),
+  /** Bytes that may be exceeded for the grace period. */
+  QUOTA_SOFT(7, "quota-soft", false, Long.MAX_VALUE),
+  /** Inodes that may be exceeded for the grace period. */
+  QUOTA_FILES_SOFT(8, "quota-files-soft", false, Long.MAX_VALUE),
+  /** Seconds; off stands for {@link QuotaStatus#GRACE_SECONDS_DEFAULT}. */
+  QUOTA_GRACE(9, "quota-grace", false, Integer.MAX_VALUE);
 
   /** The feature is disabled. */
   public static final long OFF = 0;
@@ -57,10 +63,25 @@ public enum Setting {
 
   /** Whether mounts may use its old value for {@link #CACHE_TIME} after a change. */
   public boolean isCachedByMounts() {
+    return this == COMPRESSION || this == DEDUP || isLimit();
+  }
+
+  /** Whether it limits usage. */
+  public boolean isLimit() {
     return switch (this) {
-      case COMPRESSION, DEDUP, QUOTA, QUOTA_FILES -> true;
-      case SNAPSHOTS, TRASH -> false;
+      case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> true;
+      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE -> false;
     };
+  }
+
+  /** Whether it is part of a quota. */
+  public boolean isOfQuota() {
+    return isLimit() || this == QUOTA_GRACE;
+  }
+
+  /** Whether it belongs to soft limits, which need feature level 15. */
+  public boolean isSoft() {
+    return this == QUOTA_SOFT || this == QUOTA_FILES_SOFT || this == QUOTA_GRACE;
   }
 
   /** Whether the setting can have this value. */

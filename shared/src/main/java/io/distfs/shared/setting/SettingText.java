@@ -1,9 +1,11 @@
 package io.distfs.shared.setting;
 
 import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.setting.SnapshotSchedule.Period;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -59,8 +61,9 @@ public final class SettingText {
           case COMPRESSION -> CODECS.indexOf(word.equals("on") ? "zstd" : word);
           case DEDUP -> word.equals("on") ? 1 : INVALID;
           case SNAPSHOTS -> parseSchedule(word);
-          case QUOTA -> Objects.requireNonNullElse(ByteSize.parse(word), INVALID);
-          case QUOTA_FILES -> number(word);
+          case QUOTA, QUOTA_SOFT -> Objects.requireNonNullElse(ByteSize.parse(word), INVALID);
+          case QUOTA_FILES, QUOTA_FILES_SOFT -> number(word);
+          case QUOTA_GRACE -> seconds(word);
           case TRASH -> number(word.replaceFirst(" *(d|days?)$", ""));
         };
     if (value == Setting.OFF || !setting.accepts(value)) {
@@ -79,14 +82,20 @@ public final class SettingText {
       case SNAPSHOTS ->
           "any of minutely:N,hourly:N,daily:N,weekly:N,monthly:N with N from 1 to "
               + SnapshotSchedule.COUNT_MAX;
-      case QUOTA -> "a size above 0, such as 100GiB";
-      case QUOTA_FILES -> "a count above 0, such as 1000000";
+      case QUOTA_GRACE -> "a time of at least 1s, such as 12h or 7d";
+      case QUOTA, QUOTA_SOFT -> "a size above 0, such as 100GiB";
+      case QUOTA_FILES, QUOTA_FILES_SOFT -> "a count above 0, such as 1000000";
       case TRASH -> "1 to 36500 days, such as 7d";
     };
   }
 
   private static long number(String word) {
     return NUMBER.matcher(word).matches() ? Long.parseLong(word) : INVALID;
+  }
+
+  private static long seconds(String word) {
+    Duration span = TimeSpan.parse(word);
+    return span == null ? INVALID : span.toSeconds();
   }
 
   private static long parseSchedule(String word) {
@@ -119,7 +128,8 @@ public final class SettingText {
       case COMPRESSION -> CODECS.get((int) value);
       case DEDUP -> "on";
       case SNAPSHOTS -> format(new SnapshotSchedule(value));
-      case QUOTA, QUOTA_FILES -> Long.toString(value);
+      case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> Long.toString(value);
+      case QUOTA_GRACE -> TimeSpan.text(Duration.ofSeconds(value));
       case TRASH -> value + "d";
     };
   }

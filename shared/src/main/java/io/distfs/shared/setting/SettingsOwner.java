@@ -38,8 +38,18 @@ public record SettingsOwner(Kind kind, long id) {
     return new SettingsOwner(Kind.DIRECTORY, directory.value());
   }
 
+  /** A user. */
+  public static SettingsOwner user(int uid) {
+    return new SettingsOwner(Kind.USER, Integer.toUnsignedLong(uid));
+  }
+
+  /** A group. */
+  public static SettingsOwner group(int gid) {
+    return new SettingsOwner(Kind.GROUP, Integer.toUnsignedLong(gid));
+  }
+
   /** Whether it can have this setting. */
   public boolean supports(Setting setting) {
-    return kind == Kind.DIRECTORY || setting == Setting.QUOTA || setting == Setting.QUOTA_FILES;
+    return kind == Kind.DIRECTORY || setting.isOfQuota();
   }
 }

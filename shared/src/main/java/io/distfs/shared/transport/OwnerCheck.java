@@ -32,7 +32,8 @@ final class OwnerCheck extends ChannelInboundHandlerAdapter {
         + uid
         + " is refused by this server of user "
         + own
-        + "; 'other-users: allowed' in server.yaml admits all local users, with root"
+        + "; use sudo, or a command that the mount serves: get, du, quota list, snapshot list, trash."
+        + " 'other-users: allowed' in server.yaml would give all local users root"
         + " access to all files";
   }
 

@@ -18,6 +18,8 @@ public final class AnswerCodec {
   private static final int ORPHANS = 9;
   private static final int SETTINGS = 18;
   private static final int USAGE = 60;
+  private static final int LIMITS = 62;
+  private static final int TRASH = 64;
   private static final int ROOM_WITH_SETTINGS = 19;
   private static final int SAVINGS = 20;
   private static final int LOCK = 16;
@@ -53,6 +55,8 @@ public final class AnswerCodec {
       case Answer.Listings listings -> AnswerFields.write(writer, listings);
       case Answer.Bytes bytes ->
           BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
+      case Answer.Limits limits -> UsageCodec.write(writer, limits);
+      case Answer.Trash trash -> TrashListCodec.write(writer, trash);
       case Answer.LostFiles lost -> LostFilesCodec.write(writer, lost);
       case Answer.Changed changed -> TreeCodec.write(writer, changed);
       case Answer.Names names -> AnswerFields.write(writer, names);
@@ -86,6 +90,8 @@ public final class AnswerCodec {
       case LISTING -> AnswerFields.readListing(reader);
       case LISTINGS -> AnswerFields.readListings(reader);
       case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
+      case LIMITS -> UsageCodec.readLimits(reader);
+      case TRASH -> TrashListCodec.readAnswer(reader);
       case LOST_FILES -> LostFilesCodec.read(reader);
       case CHANGED -> TreeCodec.readChanged(reader);
       case NAMES -> AnswerFields.readNames(reader);
@@ -113,6 +119,8 @@ public final class AnswerCodec {
       case Answer.Listing _ -> LISTING;
       case Answer.Listings _ -> LISTINGS;
       case Answer.Bytes _ -> BYTES;
+      case Answer.Limits _ -> LIMITS;
+      case Answer.Trash _ -> TRASH;
       case Answer.LostFiles _ -> LOST_FILES;
       case Answer.Changed _ -> CHANGED;
       case Answer.Names _ -> NAMES;

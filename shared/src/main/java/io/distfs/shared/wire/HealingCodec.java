@@ -112,6 +112,9 @@ final class HealingCodec {
     writer.flag(report.inventoried());
     writer.u31("uploads", report.uploads(), Integer.MAX_VALUE);
     writer.u63("uncommitted block", report.uncommittedBlock());
+    if (report.lacksDisk()) {
+      writer.flag(true);
+    }
   }
 
   static StoreReport readStore(WireReader reader) {
@@ -120,7 +123,8 @@ final class HealingCodec {
         reader.text("domain"),
         reader.flag("inventoried"),
         reader.u31("uploads", Integer.MAX_VALUE),
-        reader.u63("uncommitted block"));
+        reader.u63("uncommitted block"),
+        reader.remaining() > 0 && reader.flag("lacks a disk"));
   }
 
   static void writeStatuses(WireWriter writer, List<ServerStatus> statuses) {

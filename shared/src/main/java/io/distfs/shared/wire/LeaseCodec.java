@@ -13,6 +13,8 @@ import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Bytes of what sessions with leases ask, and of replies that bring leases. Stateless. */
 public final class LeaseCodec {
@@ -31,6 +33,13 @@ public final class LeaseCodec {
 
   /** Tag of an empty field in a reply: there is room for write-behind without inline data. */
   private static final int INLINE_FULL = 3;
+
+  /** Tags of empty fields in a reply. */
+  private static final Map<LeasedKeepAlive.Hint, Integer> HINTS =
+      Map.of(
+          LeasedKeepAlive.Hint.REMOVAL_RUNS, 4,
+          LeasedKeepAlive.Hint.QUOTAS, 5,
+          LeasedKeepAlive.Hint.FILE_LIMITS, 6);
 
   private LeaseCodec() {}
 
@@ -80,6 +89,12 @@ public final class LeaseCodec {
           if (value.isInlineFull()) {
             fields.put(INLINE_FULL, _ -> {});
           }
+          HINTS.forEach(
+              (hint, tag) -> {
+                if (value.hints().contains(hint)) {
+                  fields.put(tag, _ -> {});
+                }
+              });
           fields.writeLast(writer);
         });
   }
@@ -107,7 +122,11 @@ public final class LeaseCodec {
         hasRoom,
         time,
         fields.has(CONTENT_LEASES),
-        fields.has(INLINE_FULL));
+        fields.has(INLINE_FULL),
+        HINTS.entrySet().stream()
+            .filter(hint -> fields.has(hint.getValue()))
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toUnmodifiableSet()));
   }
 
   private static TaggedFields contentLeaseFields(boolean isSet) {

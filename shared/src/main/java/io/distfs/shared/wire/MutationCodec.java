@@ -67,6 +67,9 @@ public final class MutationCodec {
   private static final int REPACK = 71;
   private static final int COPY_NODES = 72;
   private static final int COPY_ATTRIBUTES = 73;
+  private static final int UNLINK_IN_RUN = 74;
+  private static final int REMOVE_DIRECTORY_IN_RUN = 75;
+  private static final int SET_SESSION_MODE = 76;
 
   private MutationCodec() {}
 
@@ -125,6 +128,7 @@ public final class MutationCodec {
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
       case Mutation.CountUsage _ -> {}
+      case Mutation.SetSessionMode set -> writer.u8(set.mode().tag());
       case Mutation.Together together -> TogetherCodec.write(writer, together);
       case Mutation.Claim claim -> TogetherCodec.write(writer, claim);
       case Mutation.Members members -> MemberCodec.write(writer, members.change());
@@ -148,8 +152,11 @@ public final class MutationCodec {
   private static Mutation read(WireReader reader, int tag) {
     return switch (tag) {
       case MAKE_NODE -> NodeMutationCodec.readMakeNode(reader);
-      case UNLINK -> NodeMutationCodec.readUnlink(reader);
-      case REMOVE_DIRECTORY -> NodeMutationCodec.readRemoveDirectory(reader);
+      case UNLINK -> NodeMutationCodec.readUnlink(reader, false);
+      case UNLINK_IN_RUN -> NodeMutationCodec.readUnlink(reader, true);
+      case REMOVE_DIRECTORY -> NodeMutationCodec.readRemoveDirectory(reader, false);
+      case REMOVE_DIRECTORY_IN_RUN -> NodeMutationCodec.readRemoveDirectory(reader, true);
+      case SET_SESSION_MODE -> SessionMutationCodec.readSetSessionMode(reader);
       case RENAME -> NodeMutationCodec.readRename(reader);
       case LINK -> NodeMutationCodec.readLink(reader);
       case SET_ATTRIBUTES -> InodeMutationCodec.readSetAttributes(reader);
@@ -214,8 +221,10 @@ public final class MutationCodec {
   private static int tagOf(Mutation mutation) {
     return switch (mutation) {
       case Mutation.MakeNode make -> make.umask() == 0 ? MAKE_NODE : MAKE_NODE_UNMASKED;
-      case Mutation.Unlink _ -> UNLINK;
-      case Mutation.RemoveDirectory _ -> REMOVE_DIRECTORY;
+      case Mutation.Unlink unlink -> unlink.run() == 0 ? UNLINK : UNLINK_IN_RUN;
+      case Mutation.RemoveDirectory remove ->
+          remove.run() == 0 ? REMOVE_DIRECTORY : REMOVE_DIRECTORY_IN_RUN;
+      case Mutation.SetSessionMode _ -> SET_SESSION_MODE;
       case Mutation.Rename _ -> RENAME;
       case Mutation.Link _ -> LINK;
       case Mutation.SetAttributes _ -> SET_ATTRIBUTES;

@@ -57,22 +57,45 @@ final class NodeMutationCodec {
     IdCodec.write(writer, unlink.parent());
     BytesCodec.write(writer, unlink.name());
     CredentialsCodec.write(writer, unlink.credentials());
+    if (unlink.run() != 0) {
+      writer.u63("run", unlink.run());
+    }
   }
 
-  static Mutation.Unlink readUnlink(WireReader reader) {
+  static Mutation.Unlink readUnlink(WireReader reader, boolean hasRun) {
     return new Mutation.Unlink(
-        IdCodec.readInode(reader), BytesCodec.readName(reader), CredentialsCodec.read(reader));
+        IdCodec.readInode(reader),
+        BytesCodec.readName(reader),
+        CredentialsCodec.read(reader),
+        hasRun ? readRun(reader) : 0);
   }
 
   static void write(WireWriter writer, Mutation.RemoveDirectory remove) {
     IdCodec.write(writer, remove.parent());
     BytesCodec.write(writer, remove.name());
     CredentialsCodec.write(writer, remove.credentials());
+    if (remove.run() != 0) {
+      writer.u63("run", remove.run());
+      writer.u63("run", remove.contentRun());
+    }
   }
 
-  static Mutation.RemoveDirectory readRemoveDirectory(WireReader reader) {
+  static Mutation.RemoveDirectory readRemoveDirectory(WireReader reader, boolean hasRuns) {
     return new Mutation.RemoveDirectory(
-        IdCodec.readInode(reader), BytesCodec.readName(reader), CredentialsCodec.read(reader));
+        IdCodec.readInode(reader),
+        BytesCodec.readName(reader),
+        CredentialsCodec.read(reader),
+        hasRuns ? readRun(reader) : 0,
+        hasRuns ? readRun(reader) : 0);
+  }
+
+  /** A run of 0 has the older tag, so that every mutation has one encoding. */
+  private static long readRun(WireReader reader) {
+    long run = reader.u63("run");
+    if (run == 0) {
+      throw reader.unknown("run", 0);
+    }
+    return run;
   }
 
   static void write(WireWriter writer, Mutation.Rename rename) {

@@ -25,6 +25,9 @@ public final class QueryCodec {
   private static final int GET_INLINE_DATA = 29;
   private static final int GET_USAGE = 60;
   private static final int LIST_QUOTAS = 61;
+  private static final int LIST_LIMITS = 62;
+  private static final int GET_LIMITS = 63;
+  private static final int LIST_TRASH = 64;
   private static final int GET_FILE_MAP_COMPRESSED = 24;
   private static final int ROOM_FOR_SETTINGS = 25;
   private static final int GET_SAVINGS = 26;
@@ -119,6 +122,18 @@ public final class QueryCodec {
         writer.u8(LIST_QUOTAS);
         SettingsCodec.write(writer, list.after());
       }
+      case Query.ListLimits list -> {
+        writer.u8(LIST_LIMITS);
+        SettingsCodec.write(writer, list.after());
+      }
+      case Query.GetLimits get -> {
+        writer.u8(GET_LIMITS);
+        UsageCodec.write(writer, get);
+      }
+      case Query.ListTrash list -> {
+        writer.u8(LIST_TRASH);
+        TrashListCodec.write(writer, list);
+      }
       case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
       case Query.GetInlineData get -> inode(writer, GET_INLINE_DATA, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
@@ -168,6 +183,9 @@ public final class QueryCodec {
               reader.u63("orphan sequence"), reader.u31("orphans", Mutation.HELD_MAX));
       case GET_USAGE -> new Query.GetUsage(IdCodec.readInode(reader));
       case LIST_QUOTAS -> new Query.ListQuotas(SettingsCodec.readOwner(reader));
+      case LIST_LIMITS -> new Query.ListLimits(SettingsCodec.readOwner(reader));
+      case GET_LIMITS -> UsageCodec.readQuery(reader);
+      case LIST_TRASH -> TrashListCodec.readQuery(reader);
       case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
       case GET_INLINE_DATA -> new Query.GetInlineData(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));

@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.SessionMode;
 import java.util.List;
 
 /** Bytes of the mutations of sessions, grants, orphans and reclaimed blocks. Stateless. */
@@ -91,5 +92,14 @@ final class SessionMutationCodec {
 
   static Mutation.ReclaimDone readReclaimDone(WireReader reader) {
     return new Mutation.ReclaimDone(IdCodec.readServer(reader), reader.u63("reclaimed up to"));
+  }
+
+  static Mutation.SetSessionMode readSetSessionMode(WireReader reader) {
+    int tag = reader.u8();
+    SessionMode mode = SessionMode.ofTag(tag);
+    if (mode == null) {
+      throw reader.unknown("session mode", tag);
+    }
+    return new Mutation.SetSessionMode(mode);
   }
 }

@@ -1,9 +1,13 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
+import java.util.List;
 
-/** Bytes of {@link Answer.Usage}. Stateless. */
+/** Bytes of {@link Answer.Usage} and {@link Answer.Limits}. Stateless. */
 final class UsageCodec {
   private static final int QUOTA_BYTES = 1 + 5 * Long.BYTES;
 
@@ -14,13 +18,58 @@ final class UsageCodec {
     writer.flag(usage.isEnabled());
     writer.u63("inodes to count", usage.inodesToCount());
     writer.count16("quotas", usage.quotas().size(), Answer.Usage.QUOTAS_MAX);
-    for (Quota quota : usage.quotas()) {
-      SettingsCodec.write(writer, quota.owner());
-      writer.u63("bytes", quota.bytes());
-      writer.u63("files", quota.files());
-      writer.u63("limit of bytes", quota.bytesLimit());
-      writer.u63("limit of files", quota.filesLimit());
+    Decoding.writeAll(writer, usage.quotas(), UsageCodec::writeQuota);
+  }
+
+  private static void writeQuota(WireWriter writer, Quota quota) {
+    SettingsCodec.write(writer, quota.owner());
+    writer.u63("bytes", quota.bytes());
+    writer.u63("files", quota.files());
+    writer.u63("limit of bytes", quota.bytesLimit());
+    writer.u63("limit of files", quota.filesLimit());
+  }
+
+  static void write(WireWriter writer, Query.GetLimits query) {
+    IdCodec.write(writer, query.directory());
+    Credentials user = query.user();
+    writer.flag(user != null);
+    if (user != null) {
+      CredentialsCodec.write(writer, user);
     }
+  }
+
+  static Query.GetLimits readQuery(WireReader reader) {
+    return new Query.GetLimits(
+        IdCodec.readInode(reader), reader.flag("user") ? CredentialsCodec.read(reader) : null);
+  }
+
+  static void write(WireWriter writer, Answer.Limits limits) {
+    writer.count16("quotas", limits.quotas().size(), Answer.Usage.QUOTAS_MAX);
+    for (QuotaStatus status : limits.quotas()) {
+      writeQuota(writer, status.quota());
+      for (QuotaStatus.Soft soft : List.of(status.bytes(), status.files())) {
+        writer.u63("soft limit", soft.limit());
+        writer.i64(soft.graceEndSeconds());
+      }
+      BytesCodec.write(writer, "path", status.path(), WireLimits.ANSWER_BYTES_MAX);
+    }
+  }
+
+  static Answer.Limits readLimits(WireReader reader) {
+    return new Answer.Limits(
+        Decoding.readAll(
+            reader,
+            reader.count16("quotas", Answer.Usage.QUOTAS_MAX, QUOTA_BYTES),
+            in ->
+                new QuotaStatus(
+                    readQuota(in),
+                    readSoft(in),
+                    readSoft(in),
+                    BytesCodec.read(in, "path", WireLimits.ANSWER_BYTES_MAX))));
+  }
+
+  private static QuotaStatus.Soft readSoft(WireReader reader) {
+    return new QuotaStatus.Soft(reader.u63("soft limit"), reader.i64());
   }
 
   static Answer.Usage read(WireReader reader) {

@@ -120,6 +120,10 @@ class HealthTest {
           activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
       case INLINE_DATA_FULL ->
           activity = new Activity(Health.INLINE_DATA_FULL, "full", 0, -1, false);
+      case TRASH_PURGED_EARLY ->
+          activity = new Activity(Health.TRASH_PURGED_EARLY, "purged", 0, -1, false);
+      case QUOTA_NEAR_LIMIT ->
+          activity = new Activity(Health.QUOTA_NEAR_LIMIT, "near", 0, -1, false);
       case DISK_ERRORS -> vitals = new Vitals(5_000, 1, false, false);
       case DISK_MISSING ->
           vitals =

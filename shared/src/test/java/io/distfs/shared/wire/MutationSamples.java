@@ -33,10 +33,12 @@ import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -186,6 +188,23 @@ final class MutationSamples {
     TrashChange.Item purged =
         new TrashChange.Item(new InodeId(9), FileName.of("a"), new InodeId(34));
     all.put("trash-purge", new Mutation.Trash(new TrashChange.Purge(List.of(purged), trash)));
+    all.put(
+        "trash-arrive",
+        new Mutation.Trash(
+            new TrashChange.Arrive(
+                List.of(new TrashChange.Step(TrashChange.Step.Kind.GATHER, new InodeId(8), 5, 34)),
+                trash,
+                List.of(new Footprint.Entry(new InodeId(9), FileName.of("a"))))));
+    all.put(
+        "trash-empty-part",
+        new Mutation.Trash(new TrashChange.EmptyPart(60, new InodeId(9), 1000)));
+    all.put(
+        "unlink-in-run",
+        new Mutation.Unlink(new InodeId(9), FileName.of("a"), Credentials.ROOT, 5));
+    all.put(
+        "remove-directory-in-run",
+        new Mutation.RemoveDirectory(new InodeId(9), FileName.of("a"), Credentials.ROOT, 5, 6));
+    all.put("set-session-mode", new Mutation.SetSessionMode(SessionMode.RESTORING));
     all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
     all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));
     all.put("raise-level", new Mutation.RaiseLevel(3));

@@ -16,8 +16,10 @@ import static io.distfs.shared.wire.Values.ODD_NAME;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.SnapshotInfo;
@@ -29,8 +31,10 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.TrashEntry;
 import io.distfs.shared.setting.EffectiveSettings;
 import io.distfs.shared.setting.Quota;
+import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashMap;
@@ -69,6 +73,9 @@ final class ReplySamples {
     Map<String, Query> all = new LinkedHashMap<>();
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
     all.put("list-lost-files", new Query.ListLostFiles(ByteString.of("p")));
+    all.put("list-limits", new Query.ListLimits(SettingsOwner.user(7)));
+    all.put("get-limits", new Query.GetLimits(new InodeId(9), Credentials.ROOT));
+    all.put("list-trash", new Query.ListTrash(InodeId.ROOT, new InodeId(9), 16, Credentials.ROOT));
     all.put("get-savings", new Query.GetSavings());
     all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
@@ -121,6 +128,24 @@ final class ReplySamples {
             new EffectiveSettings(
                 Map.of(Setting.TRASH, new EffectiveSettings.Value(7, InodeId.ROOT)))));
     all.put("refused", new Answer.Refused(Errno.ESTALE));
+    var quota = new Quota(SettingsOwner.of(new InodeId(9)), 1, 2, 3, 4);
+    all.put(
+        "limits",
+        new Answer.Limits(
+            List.of(
+                new QuotaStatus(
+                    quota,
+                    new QuotaStatus.Soft(5, 6),
+                    QuotaStatus.Soft.NONE,
+                    ByteString.of("/d")))));
+    var removed =
+        new TrashEntry(
+            new TrashEntry.Stored(new InodeId(34), 16, FileName.of("a.~1~")),
+            TrashEntry.Kind.TREE,
+            new TrashEntry.Removal(FileName.of("a"), 2, 100),
+            -1,
+            true);
+    all.put("trash", new Answer.Trash(List.of(removed), 16, 9, false, 3));
     all.put("lost-files", new Answer.LostFiles(List.of(ByteString.of("/f")), ByteString.of("p")));
     all.put("changed", new Answer.Changed(List.of(new InodeId(34)), ByteString.EMPTY));
     all.put(

@@ -1,7 +1,9 @@
 package io.distfs.integration.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.Checkout;
@@ -74,6 +76,109 @@ final class QuotasIT {
     assertThat((byte[]) Files.getAttribute(there, "user:distfs.directory"))
         .asString(StandardCharsets.UTF_8)
         .endsWith("bytes\t5\nfiles\t1\n");
+  }
+
+  @Test
+  void removedFilesThatStayOpenCountUntilTheyAreClosed() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    distfs("set " + tree.byOne() + " quota=3MiB");
+
+    assertOverQuota(
+        "cd %s; exec 7>a; head -c 2M /dev/zero >&7; rm a; head -c 2M /dev/zero >b"
+            .formatted(tree.byOther()));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(300))
+        .ignoreExceptionsInstanceOf(AssertionError.class)
+        .untilAsserted(() -> Shell.bash("head -c 3M /dev/zero >" + tree.byOther().resolve("b")));
+  }
+
+  /** Holes would count for nothing, so the space is reserved. */
+  @Test
+  void largeFileIsNotMovedOrLinkedBehindTheBackOfAFarQuota() throws IOException {
+    Path source = mounts.newFolder().byOther();
+    TwoMounts.Seen limited = mounts.newFolder();
+    distfs("set " + limited.byOne() + " quota=300MiB");
+    Shell.bash("cd %s; mkdir tree; fallocate -l 301M tree/large".formatted(source));
+
+    for (String way : List.of("mv tree/large", "mv tree", "ln tree/large")) {
+      assertOverQuota(
+          "cd %1$s; touch tree/large tree . %2$s/recent; %3$s %2$s"
+              .formatted(source, limited.byOther(), way));
+    }
+    Shell.bash("rm -r " + source);
+  }
+
+  @Test
+  void farLimitOfFilesCostsFewCommitsAndIsStillExact() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    distfs("set " + tree.byOne() + " quota-files=4700");
+    List<HostPort> servers = HostPort.parseAll(mounts.cluster().addresses());
+    try (AdminClient admin = new AdminClient(servers)) {
+      long before = admin.verify(servers.getFirst()).appliedIndex();
+      Shell.bash(
+          "cd %s; for i in {1..500}; do echo $i >$i; done; sync .".formatted(tree.byOther()));
+      assertThat(admin.verify(servers.getFirst()).appliedIndex() - before).isLessThan(125);
+    }
+
+    assertOverQuota(
+        "cd %s; set -e; for i in {501..5000}; do : >$i; done".formatted(tree.byOther()));
+    assertThat(distfs("du --json " + tree.byOne())).containsIgnoringWhitespaces("\"files\": 4700}");
+  }
+
+  @Test
+  void softLimitIsShownWarnedOfAndEnforcedAfterItsGracePeriod() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    distfs("set " + tree.byOne() + " quota-soft=1MiB quota-grace=1h");
+    Shell.bash("head -c 2M /dev/zero >" + tree.byOther().resolve("a"));
+    assertThat(distfs("quota list " + tree.byOne())).containsPattern("1.0 MiB \\(.* left\\)");
+    assertThat(distfs("get " + tree.byOne())).containsPattern("quota-soft +1MiB");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(distfs("health --servers " + mounts.cluster().addresses() + " || true"))
+                    .contains("QUOTA_NEAR_LIMIT", "above its soft limit"));
+
+    distfs("set " + tree.byOne() + " quota-grace=1s quota-soft=1MiB");
+    assertOverQuota("echo more >>" + tree.byOther().resolve("a"));
+  }
+
+  @Test
+  void refusedWriteToAFileClosedEarlierFailsNoOtherFsync() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    Path full = tree.byOther().resolve("full");
+    Shell.bash("head -c 2M /dev/zero >" + full);
+    distfs("set " + tree.byOne() + " quota=1MiB");
+
+    assertOverQuota("echo more >>" + full);
+
+    Path unrelated = mounts.newFolder().byOther().resolve("unrelated");
+    Shell.bash("echo text >%1$s; sync %1$s".formatted(unrelated));
+    assertThat(unrelated).hasContent("text");
+  }
+
+  @Test
+  void reservationsInPiecesStopAtTheCallThatExceedsAFarQuota() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    distfs("set " + tree.byOne() + " quota=320MiB");
+    String script =
+        """
+        import errno, os, sys
+        file = os.open(sys.argv[1], os.O_CREAT | os.O_WRONLY)
+        try:
+            for piece in range(100):
+                os.posix_fallocate(file, piece << 24, 1 << 24)
+        except OSError as e:
+            print(piece, errno.errorcode[e.errno])
+        """;
+    Path file = tree.byOther().resolve("log");
+
+    Shell.Output output = Shell.run(Shell.LIMIT, List.of("python3", "-c", script, file.toString()));
+
+    assertThat(output.text()).isEqualToIgnoringNewLines("20 EDQUOT");
+    assertThat(file).hasSize(320L * MIB);
+    Files.delete(file);
   }
 
   @Test

@@ -1,0 +1,114 @@
+package io.distfs.client.namespace;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.id.InodeId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Tells which removals belong to one command, so that the trash gives back exactly what {@code rm
+ * -r} took. A <em>run</em> is what one process removes from one directory after listing it: a
+ * program that has removed journals there for hours starts a new run when it lists the directory to
+ * remove it. Thread-safe.
+ */
+public final class RemovalRuns {
+  private static final int DIRECTORIES_MAX = 32_768;
+  private static final int PROCESSES_PER_DIRECTORY_MAX = 8;
+
+  // Go's RemoveAll lists a directory anew after each 1,024 entries, some of which may be gone.
+  private static final int BATCH_MIN = 1_000;
+  private static final int BATCH_MAX = 1_024;
+
+  /** A listing within this time may only check that the directory is empty, before its rmdir. */
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final LongSupplier nanoClock;
+
+  @GuardedBy("this")
+  private final LinkedHashMap<InodeId, LinkedHashMap<Integer, Run>> directories =
+      new LinkedHashMap<>(16, 0.75f, true);
+
+  @GuardedBy("this")
+  private long lastNumber;
+
+  private static final class Run {
+    final long number;
+    int removedSinceListing;
+    long removedNanos;
+
+    /** Whether the next removal starts another run. */
+    boolean isOver;
+
+    Run(long number) {
+      this.number = number;
+    }
+  }
+
+  /** Runs are numbered upwards from a random start, so that those of two mounts differ. */
+  public RemovalRuns(RandomGenerator random, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    this.lastNumber = random.nextLong(Long.MAX_VALUE / 2);
+  }
+
+  /**
+   * A process begins to read a directory.
+   *
+   * @param process asked only if something was removed there
+   */
+  public void listed(InodeId directory, IntSupplier process) {
+    if (hasRuns(directory)) {
+      listed(directory, process.getAsInt());
+    }
+  }
+
+  private synchronized boolean hasRuns(InodeId directory) {
+    return directories.containsKey(directory);
+  }
+
+  private synchronized void listed(InodeId directory, int process) {
+    Map<Integer, Run> runs = directories.get(directory);
+    Run run = runs == null ? null : runs.get(process);
+    if (runs == null || run == null) {
+      return;
+    }
+    if (nanoClock.getAsLong() - run.removedNanos > CHECK_NANOS) {
+      runs.remove(process);
+    }
+    run.isOver = run.removedSinceListing < BATCH_MIN || run.removedSinceListing > BATCH_MAX;
+    run.removedSinceListing = 0;
+  }
+
+  /** The run of a removal from this directory. */
+  public synchronized long removing(InodeId directory, int process) {
+    LinkedHashMap<Integer, Run> runs =
+        directories.computeIfAbsent(directory, _ -> new LinkedHashMap<>(2));
+    Run run = runs.remove(process);
+    run = run == null || run.isOver ? new Run(++lastNumber) : run;
+    run.removedSinceListing++;
+    run.removedNanos = nanoClock.getAsLong();
+    runs.put(process, run);
+    if (runs.size() > PROCESSES_PER_DIRECTORY_MAX) {
+      runs.pollFirstEntry();
+    }
+    if (directories.size() > DIRECTORIES_MAX) {
+      directories.pollFirstEntry();
+    }
+    return run.number;
+  }
+
+  /** The run by which a process has emptied a directory; a new one if it has removed nothing. */
+  public synchronized long emptying(InodeId directory, int process) {
+    Map<Integer, Run> runs = directories.get(directory);
+    Run run = runs == null ? null : runs.get(process);
+    return run == null ? ++lastNumber : run.number;
+  }
+
+  /** A directory is gone. */
+  public synchronized void removed(InodeId directory) {
+    directories.remove(directory);
+  }
+}

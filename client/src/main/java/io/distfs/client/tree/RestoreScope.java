@@ -1,0 +1,99 @@
+package io.distfs.client.tree;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.setting.Setting;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What a restore compares: everything but the trash, and the settings of directories. */
+final class RestoreScope {
+  private static final FileName TRASH = FileName.of(".trash");
+
+  private final TreeAccess access;
+  private final TreeDiff diff;
+  private final Predicate<Difference> isTrash;
+
+  RestoreScope(TreeAccess access, InodeId wanted, InodeId current) {
+    this.access = access;
+    this.diff = new TreeDiff(access, wanted, current);
+    this.isTrash = SnapshotIds.live(current).equals(InodeId.ROOT) ? findTrash() : _ -> false;
+  }
+
+  /** A user may own {@code /.trash}; only servers older than 0.3.0 cannot name the real one. */
+  private Predicate<Difference> findTrash() {
+    try {
+      var query = new Query.ListTrash(InodeId.ROOT, InodeId.ROOT, 0, Credentials.ROOT);
+      long root = ((Answer.Trash) access.query(query)).root();
+      return entry -> {
+        Node node = entry.after != null ? entry.after : entry.before;
+        return node != null && node.live().value() == root;
+      };
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      return entry -> entry.name().equals(TRASH);
+    }
+  }
+
+  Difference top() {
+    return diff.top();
+  }
+
+  /** The entry of a name that the wanted snapshot has. */
+  Difference child(Difference parent, FileName name) {
+    Node before =
+        Objects.requireNonNull(
+            Node.lookUp(access, Objects.requireNonNull(parent.before).inode(), name));
+    return new Difference(
+        parent,
+        name,
+        before,
+        parent.after == null || !parent.after.isDirectory()
+            ? null
+            : Node.lookUp(access, parent.after.inode(), name));
+  }
+
+  List<Difference> children(Difference directory) {
+    return diff.children(directory).stream().filter(isTrash.negate()).toList();
+  }
+
+  /**
+   * The settings of a directory in the snapshot that its live version lacks. Those that were added
+   * since stay: a restore must not lift a quota, or end the trash or a schedule.
+   *
+   * @param now null for a new copy
+   */
+  Map<Setting, Long> missingSettings(Node wanted, @Nullable Node now) {
+    Map<Setting, Long> missing = own(wanted.inode());
+    if (now != null && !missing.isEmpty()) {
+      missing.entrySet().removeAll(own(now.inode()).entrySet());
+    }
+    return missing;
+  }
+
+  private Map<Setting, Long> own(InodeId directory) {
+    Map<Setting, Long> own = new EnumMap<>(Setting.class);
+    ((Answer.Settings) access.query(new Query.GetSettings(directory)))
+        .settings()
+        .values()
+        .forEach(
+            (setting, value) -> {
+              if (value.from().equals(directory)) {
+                own.put(setting, value.value());
+              }
+            });
+    return own;
+  }
+}

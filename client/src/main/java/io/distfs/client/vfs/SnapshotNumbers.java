@@ -1,0 +1,76 @@
+package io.distfs.client.vfs;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.SnapshotInfo;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.InodeNumbers;
+import io.distfs.shared.id.SnapshotIds;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.UUID;
+
+/**
+ * Gives inodes their {@link InodeNumbers}. It learns each snapshot's name as a path or a listing
+ * passes {@code .snapshots}, so it asks no server. Thread-safe.
+ */
+final class SnapshotNumbers {
+  private static final int SNAPSHOTS_MAX = 2 * SnapshotInfo.COUNT_MAX;
+
+  /** By slot. A number must not change while a kernel caches it, so the first hash stays. */
+  @GuardedBy("this")
+  private final LinkedHashMap<Integer, Long> hashes = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Whether a directory is a {@code .snapshots}. */
+  static boolean isList(InodeId directory) {
+    return SnapshotIds.isVirtual(directory) && SnapshotIds.slot(directory) == 0;
+  }
+
+  /** An entry of a {@code .snapshots} was found. */
+  void named(InodeId list, byte[] name, Attributes root) {
+    if (SnapshotIds.isVirtual(root.inode()) && !isList(root.inode())) {
+      long _ = hash(SnapshotIds.slot(root.inode()), list.value(), name);
+    }
+  }
+
+  /** A sink that also passes the entries of a {@code .snapshots} to {@link #named}. */
+  Vfs.EntrySink watching(InodeId directory, Vfs.EntrySink sink) {
+    if (!isList(directory)) {
+      return sink;
+    }
+    return (name, cookie, attributes) -> {
+      named(directory, name, attributes);
+      return sink.accept(name, cookie, attributes);
+    };
+  }
+
+  long of(Attributes attributes) {
+    InodeId inode = attributes.inode();
+    if (!SnapshotIds.isVirtual(inode) || isList(inode)) {
+      return inode.value();
+    }
+    int slot = SnapshotIds.slot(inode);
+    return attributes.type() == FileType.DIRECTORY
+        // One that is reached by a file handle has no name to go by.
+        ? InodeNumbers.ofDirectory(inode, hash(slot, slot, new byte[0]))
+        : InodeNumbers.ofFile(inode, attributes.version());
+  }
+
+  private synchronized long hash(int slot, long place, byte[] name) {
+    long hash =
+        hashes.computeIfAbsent(
+            slot,
+            _ ->
+                UUID.nameUUIDFromBytes(
+                        ByteBuffer.allocate(Long.BYTES + name.length)
+                            .putLong(place)
+                            .put(name)
+                            .array())
+                    .getLeastSignificantBits());
+    if (hashes.size() > SNAPSHOTS_MAX) {
+      hashes.pollFirstEntry();
+    }
+    return hash;
+  }
+}

@@ -1,0 +1,174 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.SessionMode;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the primary entry of a file with several hard links, where its usage counts. From feature
+ * level 15 that entry lies under every directory quota that any other does, and in the trash only
+ * if all do. So removing a link, which cannot be refused, never adds to a quota. A change that
+ * leaves no such entry fails with EXDEV, as between projects of XFS. Confined to one command.
+ */
+final class PrimaryLinks {
+  private final Transition transition;
+  private final Map<InodeId, Place> places = new HashMap<>();
+  private final Map<InodeId, Departure> departures = new HashMap<>();
+
+  /** What lies above a directory, itself included. */
+  private record Place(boolean isInTrash, List<SettingsOwner> quotas) {
+    boolean covers(Place other) {
+      return other.isInTrash || (!isInTrash && quotas.containsAll(other.quotas));
+    }
+  }
+
+  private record Departure(Place place, boolean wasPrimary) {}
+
+  PrimaryLinks(Transition transition) {
+    this.transition = transition;
+  }
+
+  private boolean isNeeded() {
+    return transition.level() >= Level.RESILIENCE
+        && (transition.usageCount() != null || transition.trashGuard().root() != null);
+  }
+
+  /** See {@link Links#detach}. */
+  void detach(InodeId directory, Dentry entry) {
+    Inode child = transition.linked(entry.inode());
+    boolean wasPrimary = Links.isPrimary(child, directory, entry.cookie());
+    Links.detach(transition, directory, entry);
+    if (child.isDirectory() || child.parentCookie == 0 || !isNeeded()) {
+      return;
+    }
+    Place left = place(directory);
+    departures.put(child.id, new Departure(left, wasPrimary));
+    if (wasPrimary) {
+      elect(child, left);
+    }
+  }
+
+  /** See {@link Links#attach}. EXDEV. */
+  void attach(Inode child, InodeId directory, long cookie) {
+    Links.attach(transition, child, directory, cookie);
+    if (Links.isPrimary(child, directory, cookie) || !isNeeded()) {
+      return;
+    }
+    Place added = place(directory);
+    Place primary = place(new InodeId(child.parent));
+    Departure departure = departures.get(child.id);
+    boolean isPromoted;
+    if (departure != null && departure.place.equals(added)) {
+      isPromoted = departure.wasPrimary; // links that are older than their quotas may conflict
+    } else {
+      isPromoted = !primary.covers(added) && added.covers(primary);
+      refuseUnless(isPromoted || primary.covers(added));
+    }
+    if (isPromoted) {
+      Links.promote(transition.transaction(), child, directory, cookie);
+    }
+  }
+
+  /** After a rename: the links below a directory have moved with it. EXDEV. */
+  void moved(Inode inode, InodeId from, InodeId to) {
+    if (!inode.isDirectory() || from.equals(to) || !isNeeded()) {
+      return;
+    }
+    places.clear();
+    transition.trashGuard().directoryMoved();
+    if (place(from).equals(place(to))) {
+      return;
+    }
+    Set<InodeId> files = new LinkedFiles(transition, inode.id).find();
+    if (files == null) {
+      refuseUnless(place(from).quotas.equals(place(to).quotas));
+      return;
+    }
+    files.forEach(file -> refuseUnless(reelect(file)));
+  }
+
+  /** A directory has got a quota. Links that cannot be reconciled with it stay as they are. */
+  void limited(InodeId directory) {
+    Set<InodeId> files = isNeeded() ? new LinkedFiles(transition, directory).find() : null;
+    if (files != null) {
+      files.forEach(this::reelect);
+    }
+  }
+
+  /** Returns whether the primary entry covers all others afterwards. */
+  private boolean reelect(InodeId id) {
+    Inode file = transition.linked(id);
+    if (elect(file, null)) {
+      transition.changeInPlace(file);
+    }
+    return coversAll(file);
+  }
+
+  /** The directories with a quota at or above this one, as the command has left them so far. */
+  List<SettingsOwner> covering(InodeId directory) {
+    return place(directory).quotas;
+  }
+
+  /**
+   * Returns whether another entry became the primary one.
+   *
+   * @param enough ends the search, so that removing many links of one file takes linear time
+   */
+  private boolean elect(Inode file, @Nullable Place enough) {
+    Place best = place(new InodeId(file.parent));
+    byte[] winner = null;
+    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
+      while ((enough == null || !best.covers(enough)) && links.next()) {
+        Place place = place(Links.directory(links.key()));
+        if (!best.covers(place) && place.covers(best)) {
+          best = place;
+          winner = links.key();
+        }
+      }
+    }
+    if (winner != null) {
+      Links.promote(transition.transaction(), file, Links.directory(winner), Links.cookie(winner));
+    }
+    return winner != null;
+  }
+
+  private boolean coversAll(Inode file) {
+    Place primary = place(new InodeId(file.parent));
+    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
+      while (links.next()) {
+        if (!primary.covers(place(Links.directory(links.key())))) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private void refuseUnless(boolean isPossible) {
+    if (!isPossible && transition.hasSession() && !transition.isPromised()) {
+      Refusal.when(!Sessions.isIn(transition, SessionMode.RESTORING), Errno.EXDEV);
+    }
+  }
+
+  private Place place(InodeId directory) {
+    Place known = places.get(directory);
+    if (known == null) {
+      List<SettingsOwner> quotas = new ArrayList<>();
+      for (InodeId at = directory; at != null; at = UsageRow.parent(transition.peek(at))) {
+        if (transition.quotas().isLimited(SettingsOwner.of(at))) {
+          quotas.add(SettingsOwner.of(at));
+        }
+      }
+      known = new Place(transition.trashGuard().holdsDirectory(directory), quotas);
+      places.put(directory, known);
+    }
+    return known;
+  }
+}

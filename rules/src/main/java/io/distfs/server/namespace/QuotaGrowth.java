@@ -1,0 +1,96 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What one command adds to each quota that covers its inodes; zero if that is all. */
+final class QuotaGrowth {
+  private final Transition transition;
+  private final Map<InodeId, Inode> created = new HashMap<>();
+  private final Map<SettingsOwner, UsageAmount> growth = new HashMap<>();
+  private final List<Recharge> recharges = new ArrayList<>();
+
+  private record Recharge(InodeId inode, HeldCharge before, HeldCharge after) {}
+
+  QuotaGrowth(Transition transition, List<InodeChange> changes) {
+    this.transition = transition;
+    changes.stream()
+        .filter(change -> change.before() == null)
+        .forEach(change -> created.put(change.after().id, change.after()));
+    changes.forEach(this::add);
+  }
+
+  Map<SettingsOwner, UsageAmount> byOwner() {
+    return growth;
+  }
+
+  /** The command is admitted. */
+  void storeCharges() {
+    recharges.forEach(one -> one.after.store(transition, one.inode, one.before));
+  }
+
+  private void add(InodeChange change) {
+    Inode before = change.before();
+    Inode after = change.after();
+    UsageAmount below = UsageAmount.ZERO;
+    if (after.isDirectory() && before != null && after.nlink > 0) {
+      SettingsOwner itself = SettingsOwner.of(after.id);
+      below = change.isMove() ? UsageRow.read(transition.transaction(), itself).total() : below;
+      addIfLimited(itself, UsageAmount.ZERO);
+    }
+    if (change.isMove() && before != null && after.nlink > 0 && after.nlink < before.nlink) {
+      return; // a removal makes another hard link the primary one, and must not fail for that
+    }
+    if (before != null && before.nlink > 0) {
+      charge(before, covering(change, before), UsageAmount.of(before).negated(), below.negated());
+    }
+    boolean grows = before != null && after.allocatedBytes > before.allocatedBytes;
+    boolean keepsCharges = transition.level() >= Level.RESILIENCE;
+    if (keepsCharges && (after.nlink == 0 || (before != null && before.nlink == 0))) {
+      recharge(after, grows);
+    }
+    // Without charges an unlinked file is in no total, but must fit its accounts' quotas to grow.
+    boolean counts = after.nlink > 0 || (grows && !keepsCharges);
+    charge(
+        after,
+        covering(change, after),
+        counts ? new UsageAmount(after.allocatedBytes, Math.min(1, after.nlink)) : UsageAmount.ZERO,
+        below);
+  }
+
+  private void recharge(Inode inode, boolean grows) {
+    HeldCharge before = HeldCharge.read(transition.transaction(), inode.id);
+    HeldCharge after = before.next(transition, inode, grows || inode.isOpen || before.isOpen());
+    before.owners().forEach(owner -> addIfLimited(owner, before.amount().negated()));
+    after.owners().forEach(owner -> addIfLimited(owner, after.amount()));
+    recharges.add(new Recharge(inode.id, before, after));
+  }
+
+  private List<SettingsOwner> covering(InodeChange change, Inode version) {
+    InodeId parent = UsageRow.parent(version);
+    if (parent != null && change.after().inPlace && change.isMove()) {
+      // It got another primary entry as a directory moved, whose total went along first.
+      return transition.primaries().covering(parent);
+    }
+    while (parent != null && created.containsKey(parent)) {
+      parent = UsageRow.parent(created.get(parent));
+    }
+    return transition.quotas().covering(parent);
+  }
+
+  private void charge(
+      Inode inode, List<SettingsOwner> directories, UsageAmount own, UsageAmount below) {
+    UsageRow.accounts(inode).forEach(account -> addIfLimited(account, own));
+    directories.forEach(owner -> growth.merge(owner, own.plus(below), UsageAmount::plus));
+  }
+
+  private void addIfLimited(SettingsOwner owner, UsageAmount amount) {
+    if (transition.quotas().isLimited(owner)) {
+      growth.merge(owner, amount, UsageAmount::plus);
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package io.distfs.server.namespace;
+
+import static io.distfs.server.namespace.TrashScenario.TODAY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.setting.SettingsOwner;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** From feature level 15 a directory in the trash is exactly what one command removed. */
+class TrashTreesTest {
+  private static final long DAY = 86_400;
+
+  private final TrashScenario trash = new TrashScenario(Level.RESILIENCE);
+  private final Scenario fs = trash.fs;
+
+  @BeforeEach
+  void makeHome() {
+    trash.make("home/", "home/p/", "home/p/a");
+    trash.keep("home", 7);
+  }
+
+  private void assertHome(String... paths) {
+    assertThat(trash.tree(TODAY + "/home")).containsOnlyKeys(paths);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void earlierRemovalsStayOutOfTheTree(boolean haveArrived) {
+    trash.make("home/p/journal");
+    trash.remove("home/p/journal");
+    if (haveArrived) {
+      trash.settle();
+    }
+    trash.removeTree("home/p");
+    trash.settle();
+
+    assertHome("p/", "p/a", "p.~1~/", "p.~1~/journal");
+  }
+
+  @Test
+  void whatArrivedDuringTheCommandJoinsItsTreeWithTheFormerTimes() {
+    trash.make("home/p/sub/");
+    IntStream.range(0, TrashChange.ITEMS_MAX + 10).forEach(i -> trash.make("home/p/sub/f" + i));
+    NavigableMap<String, InodeId> before = trash.tree("home");
+    Timestamp mtime = fs.stat(trash.at("home/p/sub")).times().mtime();
+    long run = trash.newRun();
+    for (String path : before.descendingKeySet()) {
+      if (path.endsWith("/")) {
+        trash.settle();
+      }
+      fs.ok(trash.removal("home/" + path, run));
+    }
+    trash.settle();
+
+    assertHome(before.keySet().toArray(String[]::new));
+    assertThat(fs.stat(trash.at(TODAY + "/home/p/sub")).times().mtime()).isEqualTo(mtime);
+  }
+
+  @Test
+  void newestVersionHasThePlainNameEvenIfAnOlderOneArrivesLater() {
+    InodeId oldest = trash.at("home/p/a");
+    trash.remove("home/p/a");
+    trash.make("home/p/a");
+    trash.remove("home/p/a");
+    trash.settle(oldest);
+    trash.make("home/p/a");
+    InodeId newest = trash.at("home/p/a");
+    trash.remove("home/p/a");
+    trash.settle(oldest);
+    trash.settle();
+
+    assertHome("p/", "p/a", "p/a.~1~", "p/a.~2~");
+    assertThat(trash.at(TODAY + "/home/p/a")).isEqualTo(newest);
+  }
+
+  @Test
+  void hardLinksReturnWithTheirTreeButNotByThemselves() {
+    InodeId file = trash.at("home/p/a");
+    fs.ok(fs.link(file, trash.at("home"), "kept"));
+    fs.ok(fs.link(file, trash.at("home"), "lock"));
+    trash.remove("home/lock");
+    trash.removeTree("home/p");
+    trash.settle();
+    assertHome("p/", "p/a");
+    fs.writeBlock(file, 0, 10);
+
+    trash.remove("home/kept");
+    trash.settle();
+    assertHome("kept", "p/", "p/a");
+  }
+
+  @Test
+  void linkOfARunThatLeftItsDirectoryIsForgottenAfterADay() {
+    fs.ok(fs.link(trash.at("home/p/a"), trash.at("home"), "lock"));
+    trash.remove("home/lock");
+    long removed = fs.now().seconds();
+    while (fs.now().seconds() <= removed + DAY) {
+      fs.system(new Mutation.CollectOrphans(1));
+    }
+    trash.settle();
+
+    try (MetaReader.Cursor rows = fs.store().scan(Table.TRASH, Keys.FIRST, Keys.END)) {
+      assertThat(rows.next()).isFalse();
+    }
+  }
+
+  @Test
+  void nothingIsCreatedOrGrownInside() {
+    InodeId file = trash.at("home/p/a");
+    trash.make("home/live");
+    trash.remove("home/p/a");
+    trash.settle();
+    InodeId inside = trash.at(TODAY + "/home/p");
+
+    fs.refused(Errno.EPERM, trash.creation(TODAY + "/home/p/new"));
+    fs.refused(Errno.EPERM, fs.link(trash.at("home/live"), inside, "link"));
+    fs.refused(Errno.EPERM, trash.rename("home/live", TODAY + "/home/p/a"));
+    fs.refused(
+        Errno.EPERM,
+        new Mutation.MakeUnnamed(inside, fs.freshInode(), 0600, 0, Credentials.ROOT, true));
+    fs.refused(Errno.EDQUOT, Scenario.write(file, List.of(Scenario.inline(0, 1, 1))));
+    fs.refused(Errno.EDQUOT, fs.change(file, AttributeChange.ofSize(1)));
+    var chmod = new Mutation.Together.Part(fs.now(), fs.change(file, AttributeChange.ofMode(0600)));
+    fs.ok(new Mutation.Together(List.of(chmod), false, List.of()));
+    assertThat(trash.facts().written()).as("write leases").isEmpty();
+
+    fs.ok(new Mutation.Trash(new TrashChange.Empty(0)));
+    trash.settle(file);
+    fs.refused(Errno.EDQUOT, Scenario.write(file, List.of(Scenario.inline(0, 1, 1))));
+  }
+
+  @Test
+  void treeOfTheLevelBeforeStaysWhereItIs() {
+    TrashScenario old = new TrashScenario(Level.READ_ONLY_KEYS);
+    old.make("home/", "home/b", "home/c", "home/p/", "home/p/a");
+    old.keep("home", 7);
+    old.removeTree("home/p");
+    old.settle();
+    old.remove("home/b");
+    old.fs.system(new Mutation.RaiseLevel(Level.RESILIENCE));
+    old.remove("home/c");
+    old.settle();
+
+    assertThat(old.tree(TODAY))
+        .containsOnlyKeys("home/", "home/b", "home/c", "home/p/", "home/p/a");
+    old.fs.ok(old.rename(TODAY + "/home/p", "home/p"));
+  }
+
+  @Test
+  void goldenRowsAreWrittenAndRead() {
+    var origin =
+        new TrashRecord.Origin(TrashRecord.Kind.TREE, new InodeId(3), 4, 5, new Timestamp(6, 7));
+    TrashRecord record = new TrashRecord(new InodeId(9), FileName.of("a"), 2, 100, 7, origin);
+    String row =
+        "02000000000000000900000000000000020000000000000064"
+            + "00000007"
+            + "02000000000000000300000000000000040000000000000005"
+            + "00000000000000060000000761";
+    assertThat(HexFormat.of().formatHex(record.encode())).isEqualTo(row);
+    assertThat(TrashRecord.decode(HexFormat.of().parseHex(row))).isEqualTo(record);
+
+    var charge = new HeldCharge(true, new UsageAmount(8, 1), List.of(SettingsOwner.user(9)));
+    String held = "01010000000000000008020000000000000009";
+    assertThat(HexFormat.of().formatHex(charge.encode())).isEqualTo(held);
+    assertThat(HeldCharge.decode(HexFormat.of().parseHex(held))).isEqualTo(charge);
+  }
+}
