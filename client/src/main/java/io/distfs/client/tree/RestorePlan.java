@@ -8,6 +8,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.rules.Protection;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;
@@ -41,7 +42,12 @@ public final class RestorePlan {
   /** A file with several links counts once for each quota, and is freed only with its last name. */
   private static final class Linked {
     final Set<Growth> quotas = new HashSet<>();
+    final Node node;
     int names;
+
+    Linked(Node node) {
+      this.node = node;
+    }
   }
 
   /** An entry with the quotas of the directories above it. */
@@ -87,7 +93,7 @@ public final class RestorePlan {
       Place next = open.pop();
       if (next.entry.isDirectoryInBoth()) {
         enter(next, visitor);
-      } else if (next.entry.isChanged()) {
+      } else if (next.entry.isChanged() && !isProtected(next.entry.after)) {
         visitor.accept(next.entry.reversed());
         if (hasQuotas()) {
           walk(next.entry.before, next.above, 1);
@@ -95,14 +101,47 @@ public final class RestorePlan {
         }
       }
     }
+    added.forEach((inode, file) -> settle(file, removed.remove(inode)));
+    removed.values().forEach(RestorePlan::free);
     quotas.values().forEach(RestorePlan::requireRoom);
+  }
+
+  /** A restore leaves such an entry as it is. */
+  private static boolean isProtected(@Nullable Node live) {
+    return live != null && !Protection.isChangeable(live.flags());
+  }
+
+  /** An unchanged file is linked to again, which adds nothing where it counts already. */
+  private void settle(Linked coming, @Nullable Linked going) {
+    if (going != null && coming.node.isSame(going.node)) {
+      coming.quotas.removeAll(going.quotas);
+    } else if (going != null) {
+      free(going);
+    }
+    charge(coming.node, coming.quotas, 1);
+  }
+
+  private static void free(Linked file) {
+    if (file.names == file.node.links()) {
+      charge(file.node, file.quotas, -1);
+    }
+  }
+
+  private List<QuotaStatus> quotasAbove() {
+    try {
+      return ((Answer.Limits) access.query(new Query.GetLimits(top, null))).quotas();
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      return List.of(); // servers older than 0.3.0 refuse each copy that does not fit
+    }
   }
 
   private Place start(List<FileName> path) {
     List<Growth> above = new ArrayList<>();
     if (hasQuotas()) {
-      for (QuotaStatus status :
-          ((Answer.Limits) access.query(new Query.GetLimits(top, null))).quotas()) {
+      for (QuotaStatus status : quotasAbove()) {
         SettingsOwner owner = status.quota().owner();
         if (!owner.equals(SettingsOwner.of(top))) {
           above.add(quotas.computeIfAbsent(owner, _ -> new Growth(status)));
@@ -143,7 +182,10 @@ public final class RestorePlan {
       own.replaced = settings.keySet();
     }
     List<Growth> above = within(directory);
-    scope.children(directory.entry).reversed().forEach(child -> open.push(new Place(child, above)));
+    List<Difference> entries = scope.children(directory.entry);
+    if (!isProtected(after) || !RestoreScope.changes(directory.entry, entries)) {
+      entries.reversed().forEach(child -> open.push(new Place(child, above)));
+    }
   }
 
   /** Adds (1) or subtracts (-1) a file or a whole tree. */
@@ -156,8 +198,10 @@ public final class RestorePlan {
     while (!directories.isEmpty()) {
       if (directories.getFirst().hasNext()) {
         Node child = Node.of(directories.getFirst().next());
-        count(child, above, sign);
-        directories.push(new Entries(access, child));
+        if (sign > 0 || !isProtected(child)) {
+          count(child, above, sign);
+          directories.push(new Entries(access, child));
+        }
       } else {
         directories.pop();
       }
@@ -170,14 +214,17 @@ public final class RestorePlan {
         .map(quotas::get)
         .filter(Objects::nonNull)
         .forEach(affected::add);
-    if (node.isLinked() && sign > 0) {
-      Linked file = added.computeIfAbsent(node.live(), _ -> new Linked());
-      affected.removeIf(growth -> !file.quotas.add(growth));
-    } else if (node.isLinked()) {
-      Linked file = removed.computeIfAbsent(node.live(), _ -> new Linked());
+    if (node.isLinked()) {
+      Linked file =
+          (sign > 0 ? added : removed).computeIfAbsent(node.live(), _ -> new Linked(node));
       file.quotas.addAll(affected);
-      affected = ++file.names == node.links() ? file.quotas : Set.of();
+      file.names++;
+    } else {
+      charge(node, affected, sign);
     }
+  }
+
+  private static void charge(Node node, Set<Growth> affected, int sign) {
     for (Growth growth : affected) {
       growth.bytes += sign * node.allocatedBytes();
       growth.files += sign;

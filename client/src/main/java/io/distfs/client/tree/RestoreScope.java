@@ -4,11 +4,13 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Setting;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,7 @@ final class RestoreScope {
       long root = ((Answer.Trash) access.query(query)).root();
       return entry -> {
         Node node = entry.after != null ? entry.after : entry.before;
-        return node != null && node.live().value() == root;
+        return node != null && (node.live().value() == root || isFormerTrash(entry, node));
       };
     } catch (FsException e) {
       if (e.errno() != Errno.EBADMSG) {
@@ -45,6 +47,14 @@ final class RestoreScope {
       }
       return entry -> entry.name().equals(TRASH);
     }
+  }
+
+  /** Its copy would be an ordinary directory, where nothing expires. */
+  private boolean isFormerTrash(Difference entry, Node node) {
+    return entry.after == null
+        && node.isDirectory()
+        && node.uid() == 0
+        && Arrays.equals(TRASH.bytes(), entry.path());
   }
 
   Difference top() {
@@ -65,6 +75,11 @@ final class RestoreScope {
             : Node.lookUp(access, parent.after.inode(), name));
   }
 
+  /** Whether a directory with these children has to change itself. */
+  static boolean changes(Difference directory, List<Difference> children) {
+    return directory.isChanged() || !children.stream().allMatch(Difference::isDirectoryInBoth);
+  }
+
   List<Difference> children(Difference directory) {
     return diff.children(directory).stream().filter(isTrash.negate()).toList();
   }
@@ -79,8 +94,24 @@ final class RestoreScope {
     Map<Setting, Long> missing = own(wanted.inode());
     if (now != null && !missing.isEmpty()) {
       missing.entrySet().removeAll(own(now.inode()).entrySet());
+      if (missing.containsKey(Setting.SNAPSHOTS) && hasScheduledSnapshots(now.live())) {
+        missing.remove(Setting.SNAPSHOTS); // a shorter schedule would delete them at once
+      }
     }
     return missing;
+  }
+
+  private boolean hasScheduledSnapshots(InodeId directory) {
+    long after = 0;
+    while (true) {
+      List<SnapshotInfo> page =
+          ((Answer.Snapshots) access.query(new Query.ListSnapshots(directory, false, after)))
+              .page();
+      if (page.isEmpty() || page.stream().anyMatch(one -> SnapshotInfo.isScheduled(one.name()))) {
+        return !page.isEmpty();
+      }
+      after = page.getLast().number();
+    }
   }
 
   private Map<Setting, Long> own(InodeId directory) {

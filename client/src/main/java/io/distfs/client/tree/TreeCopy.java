@@ -39,6 +39,7 @@ final class TreeCopy {
   private final List<Mutation.CopyAttributes.Pair> attributes = new ArrayList<>();
   private final Set<InodeId> linkedInBatch = new HashSet<>();
   private final Map<InodeId, InodeId> copyOfLinked = new HashMap<>();
+  private final Map<InodeId, InodeId> sourceOfLinked = new HashMap<>();
   private final Map<InodeId, Integer> protectedFlags = new HashMap<>();
   private BiConsumer<Node, InodeId> onDirectory = (_, _) -> {};
   private long copied;
@@ -84,6 +85,14 @@ final class TreeCopy {
     }
     if (batch.size() + links.size() >= BATCH) {
       flush();
+    }
+  }
+
+  /** A copy is removed again, so further links of its source need a new one. */
+  void forget(Node copy) {
+    InodeId source = sourceOfLinked.remove(copy.inode());
+    if (source != null) {
+      copyOfLinked.remove(source);
     }
   }
 
@@ -173,6 +182,7 @@ final class TreeCopy {
             new Directory(new Entries(access, source), copy, () -> addAttributes(source, copy)));
       } else if (source.isLinked()) {
         copyOfLinked.put(source.inode(), copy);
+        sourceOfLinked.put(copy, source.inode());
       }
     }
     if (result.attributes().size() < done.getLast().source().size()) {

@@ -147,8 +147,7 @@ public final class TreeRestore {
     queueSettings(Objects.requireNonNull(directory.before), now, now.live());
     sendSettings();
     List<Difference> entries = scope.children(directory);
-    boolean changes =
-        directory.isChanged() || !entries.stream().allMatch(Difference::isDirectoryInBoth);
+    boolean changes = RestoreScope.changes(directory, entries);
     if (changes && !Protection.isChangeable(now.flags())) {
       fail(directory, Errno.EPERM);
       return;
@@ -201,7 +200,8 @@ public final class TreeRestore {
             access,
             directory,
             new Difference(null, draftName(number), null, draft),
-            (_, removal) -> {
+            (entry, removal) -> {
+              copy.forget(Objects.requireNonNull(entry.after));
               removals.add(removal);
               if (removals.size() == BATCH) {
                 var _ = access.send(removals);

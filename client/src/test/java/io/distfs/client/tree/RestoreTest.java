@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.TrashIntake;
 import io.distfs.server.namespace.TrashState;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restore does with settings, quotas and the trash. */
 class RestoreTest {
@@ -139,5 +148,105 @@ class RestoreTest {
 
     assertThat(tree.walk(InodeId.ROOT))
         .containsKeys(".trash/mine", "home/alice/f", ".trash.~1~/2033-05-18/home/alice/f");
+  }
+
+  @Test
+  void formerScheduleDoesNotReturnWhereItCouldDeleteSnapshots() {
+    SettingsOwner owner = SettingsOwner.of(alice);
+    long few = SettingText.parse(Setting.SNAPSHOTS, "daily:1");
+    long many = SettingText.parse(Setting.SNAPSHOTS, "daily:30");
+    tree.set(owner, Setting.SNAPSHOTS, few);
+    InodeId before = snapshot(alice);
+    tree.set(owner, Setting.SNAPSHOTS, many);
+    tree.system(new Mutation.TakeSnapshot(alice, FileName.of("auto-2033-05-18_00.00.00")));
+
+    tree.restore(before, snapshot(alice));
+
+    assertThat(tree.settings(alice)).isEqualTo(Map.of(Setting.SNAPSHOTS, many));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"home/alice/d", "home/alice/d/b"})
+  void immutableEntriesFreeNothing(String immutable) {
+    file(alice, "a");
+    tree.set(SettingsOwner.of(alice), Setting.QUOTA, 100);
+    InodeId before = snapshot(alice);
+    tree.mutate(new Mutation.Unlink(alice, FileName.of("a"), ROOT));
+    file(tree.make(alice, "d", FileType.DIRECTORY), "b");
+    tree.mutate(new Mutation.SetFlags(find(immutable), InodeFlags.IMMUTABLE, ROOT));
+
+    assertThatThrownBy(() -> tree.restore(before, snapshot(alice)))
+        .hasMessageContaining("would have to hold 120");
+  }
+
+  @Test
+  void hardLinkInARenamedDirectoryNeedsNoRoom() {
+    InodeId file = file(tree.make(alice, "d", FileType.DIRECTORY), "x");
+    tree.mutate(new Mutation.Link(file, alice, FileName.of("y"), ROOT));
+    tree.set(SettingsOwner.of(alice), Setting.QUOTA, 100);
+    InodeId before = snapshot(alice);
+    tree.mutate(new Mutation.Rename(alice, FileName.of("d"), alice, FileName.of("e"), 0, ROOT));
+
+    assertThat(tree.restore(before, snapshot(alice))).isEmpty();
+
+    assertThat(find("home/alice/d/x")).isEqualTo(file);
+  }
+
+  @Test
+  void hardLinkIsRestoredAlthoughItsFirstNameCannotBe() {
+    InodeId sub = tree.make(alice, "sub", FileType.DIRECTORY);
+    tree.mutate(new Mutation.Link(file(alice, "a"), sub, FileName.of("b"), ROOT));
+    InodeId before = snapshot(alice);
+    tree.mutate(new Mutation.Unlink(alice, FileName.of("a"), ROOT));
+    tree.mutate(new Mutation.Unlink(sub, FileName.of("b"), ROOT));
+    snapshot(tree.make(alice, "a", FileType.DIRECTORY));
+
+    assertThat(tree.restore(before, snapshot(alice))).containsOnly("a");
+
+    assertThat(tree.walk(alice)).containsOnlyKeys(".", "a", "sub", "sub/b");
+  }
+
+  @Test
+  void formerTrashDoesNotReturnAsAnOrdinaryDirectory() {
+    file(alice, "f");
+    tree.set(SettingsOwner.of(home), Setting.TRASH, 7);
+    tree.mutate(new Mutation.Unlink(alice, FileName.of("f"), ROOT));
+    tree.upkeep();
+    assertThat(tree.arrive(new TrashIntake(_ -> false))).isTrue();
+    InodeId before = snapshot(InodeId.ROOT);
+    tree.mutate(
+        new Mutation.Rename(InodeId.ROOT, FileName.of(".trash"), home, FileName.of("x"), 0, ROOT));
+
+    tree.restore(before, snapshot(InodeId.ROOT));
+
+    assertThat(tree.walk(InodeId.ROOT)).doesNotContainKey(".trash");
+  }
+
+  @Test
+  void planWorksWithServersThatDoNotKnowTheQuotasAboveADirectory() {
+    tree.set(SettingsOwner.of(alice), Setting.QUOTA, 100);
+    InodeId before = snapshot(alice);
+    file(alice, "f");
+    TreeAccess old =
+        new TreeAccess() {
+          @Override
+          public Answer query(Query query) {
+            if (query instanceof Query.GetLimits || query instanceof Query.ListLimits) {
+              throw new FsException(Errno.EBADMSG, "unknown query");
+            }
+            return tree.query(query);
+          }
+
+          @Override
+          public List<Outcome> send(List<Mutation> mutations) {
+            return tree.send(mutations);
+          }
+        };
+    List<String> planned = new ArrayList<>();
+
+    new RestorePlan(old, before, snapshot(alice))
+        .check(List.of(), entry -> planned.add(entry.sign() + FileName.printable(entry.path())));
+
+    assertThat(planned).contains("-f");
   }
 }
