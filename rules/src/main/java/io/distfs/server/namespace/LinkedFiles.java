@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkedFiles {
   private static final int ENTRIES_MAX = 16_384;
-  private static final int LINKS_MAX = 32_768;
+  static final int LINKS_MAX = 32_768;
 
   /** Most of them are former entries that snapshots keep, which cost little to pass. */
   private static final int ROWS_MAX = 1_000_000;
@@ -41,6 +41,7 @@ final class LinkedFiles {
   private boolean walkTree() {
     Deque<InodeId> open = new ArrayDeque<>(List.of(top));
     int visited = 0;
+    long links = 0;
     while (!open.isEmpty()) {
       InodeId directory = open.pop();
       try (MetaReader.Cursor entries =
@@ -52,8 +53,11 @@ final class LinkedFiles {
           InodeId child = DentryCodec.inode(entries.value());
           if (DentryCodec.type(entries.value()) == FileType.DIRECTORY) {
             open.push(child);
-          } else if (inode(child).nlink > 1 && inode(child).parentCookie != 0) {
-            found.add(child);
+          } else if (inode(child).nlink > 1 && inode(child).parentCookie != 0 && found.add(child)) {
+            links += inode(child).nlink - 1; // the caller reads them all
+            if (links > LINKS_MAX) {
+              return false;
+            }
           }
         }
       }

@@ -43,6 +43,7 @@ final class QuotaGrowth {
       addIfLimited(itself, UsageAmount.ZERO);
     }
     if (change.isMove() && before != null && after.nlink > 0 && after.nlink < before.nlink) {
+      creditDeparture(change, before);
       return; // a removal makes another hard link the primary one, and must not fail for that
     }
     if (before != null && before.nlink > 0) {
@@ -51,7 +52,11 @@ final class QuotaGrowth {
     boolean grows = before != null && after.allocatedBytes > before.allocatedBytes;
     boolean keepsCharges = transition.level() >= Level.RESILIENCE;
     if (keepsCharges && (after.nlink == 0 || (before != null && before.nlink == 0))) {
-      recharge(after, grows);
+      boolean isSame =
+          before != null
+              && before.nlink == after.nlink
+              && UsageRow.accounts(before).equals(UsageRow.accounts(after));
+      recharge(after, grows, isSame && !grows);
     }
     // Without charges an unlinked file is in no total, but must fit its accounts' quotas to grow.
     boolean counts = after.nlink > 0 || (grows && !keepsCharges);
@@ -62,11 +67,26 @@ final class QuotaGrowth {
         below);
   }
 
-  private void recharge(Inode inode, boolean grows) {
+  /** The quotas that a file has left with one of its hard links have room for what replaces it. */
+  private void creditDeparture(InodeChange change, Inode before) {
+    if (transition.level() >= Level.RESILIENCE) {
+      List<SettingsOwner> left = new ArrayList<>(covering(change, before));
+      left.removeAll(covering(change, change.after()));
+      left.forEach(owner -> addIfLimited(owner, UsageAmount.of(before).negated()));
+    }
+  }
+
+  /**
+   * @param addsNothing then a charge that is new, because its quota is, must not refuse the change
+   */
+  private void recharge(Inode inode, boolean grows, boolean addsNothing) {
     HeldCharge before = HeldCharge.read(transition.transaction(), inode.id);
     HeldCharge after = before.next(transition, inode, grows || inode.isOpen || before.isOpen());
     before.owners().forEach(owner -> addIfLimited(owner, before.amount().negated()));
-    after.owners().forEach(owner -> addIfLimited(owner, after.amount()));
+    for (SettingsOwner owner : after.owners()) {
+      boolean isNew = !before.owners().contains(owner);
+      addIfLimited(owner, addsNothing && isNew ? UsageAmount.ZERO : after.amount());
+    }
     recharges.add(new Recharge(inode.id, before, after));
   }
 

@@ -66,6 +66,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Delegation.class);
       kinds.removeAll(List.of(Mutation.OpenBoundSession.class, Mutation.ReadOnly.class));
       kinds.remove(Mutation.CountUsage.class);
+      kinds.remove(Mutation.SetSessionMode.class); // see QuotaLoopholeTest
       kinds.remove(Mutation.Together.class);
       kinds.removeAll( // see SnapshotModelTest
           List.of(

@@ -176,4 +176,35 @@ class QuotaLoopholeTest {
     fs.writeBlock(fs.create(InodeId.ROOT, "large"), 0, 10);
     return "large";
   }
+
+  @Test
+  void removedFileThatIsOlderThanItsQuotaCanBeOverwrittenAndShrunk() {
+    fs.ok(fs.unlink(outside, "f"));
+    hold(file);
+    set(outside, Setting.QUOTA, 10);
+
+    fs.ok(write(file, 0, 5));
+    fs.ok(fs.change(file, AttributeChange.ofSize(40)));
+
+    assertThat(status(outside).quota().bytes()).isEqualTo(40);
+    fs.refused(Errno.EDQUOT, write(file, 40, 1));
+  }
+
+  @Test
+  void renameOverAHardLinkGetsItsRoom() {
+    fs.ok(fs.link(file, limited, "a"));
+    fs.writeBlock(fs.create(outside, "new"), 0, 80);
+
+    fs.ok(fs.rename(outside, "new", limited, "a", 0));
+
+    assertThat(status(limited).quota().bytes()).isEqualTo(80);
+  }
+
+  @Test
+  void smallDirectoryOfFilesWithVeryManyLinksIsNotExamined() {
+    fs.ok(fs.link(file, fs.mkdir(outside, "d"), "link"));
+    IntStream.range(0, LinkedFiles.LINKS_MAX).forEach(i -> fs.ok(fs.link(file, other, "l" + i)));
+
+    fs.refused(Errno.EXDEV, fs.rename(outside, "d", limited, "d", 0));
+  }
 }
