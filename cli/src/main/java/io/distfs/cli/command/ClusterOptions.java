@@ -131,12 +131,17 @@ final class ClusterOptions {
     return Mounts.keyOf(directory.path()).orElseGet(Machine::usualKey);
   }
 
-  /** Whether the servers would refuse this user, so that only the mount can serve a command. */
-  boolean isOrdinaryUser(MountedDirectory directory) throws IOException {
-    if (Accounts.own() == Accounts.ROOT
+  /** Whether this is root, the user who mounted, or one who names servers or has a key. */
+  boolean actsAsAdministrator(MountedDirectory directory) throws IOException {
+    return Accounts.own() == Accounts.ROOT
         || namesServers()
         || hasOwnKey()
-        || LocalMount.of(directory.path()).owner() == Accounts.own()) {
+        || LocalMount.of(directory.path()).owner() == Accounts.own();
+  }
+
+  /** Whether the servers would refuse this user, so that only the mount can serve a command. */
+  boolean isOrdinaryUser(MountedDirectory directory) throws IOException {
+    if (actsAsAdministrator(directory)) {
       return false;
     }
     List<HostPort> cluster = servers(directory.path());

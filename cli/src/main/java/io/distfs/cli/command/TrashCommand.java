@@ -9,6 +9,7 @@ import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -91,7 +92,8 @@ final class TrashCommand {
             "Invalid --older-than '" + olderThan + "': want a time such as 12h or 2d");
       }
       MountedDirectory root = MountedDirectory.of(path);
-      if (options.isOrdinaryUser(root)) {
+      if (!options.actsAsAdministrator(root)
+          || (Accounts.own() != Accounts.ROOT && !root.inode().equals(InodeId.ROOT))) {
         emptyPart(root, age);
       } else if (root.inode().equals(InodeId.ROOT)) {
         emptyAll(root, age);

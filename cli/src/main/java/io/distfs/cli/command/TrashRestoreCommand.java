@@ -3,6 +3,7 @@ package io.distfs.cli.command;
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.place.MountedTrash;
 import io.distfs.cli.view.SnapshotView;
+import io.distfs.cli.view.Units;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.message.TrashEntry;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,19 +69,25 @@ final class TrashRestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     MountedTrash trash = MountedTrash.of(path);
-    if (trash.wanted().isEmpty()) {
+    if (trash.wanted().isEmpty() && id == 0) {
       throw failure("it is the mount point; name what was removed");
     }
-    List<FileName> target = target(trash);
-    Path restored = Path.of(trash.text(target));
-    if (Files.exists(restored, LinkOption.NOFOLLOW_LINKS)) {
-      throw failure(restored + " exists; move it away, or use --to DIR");
+    if (id == 0) {
+      requireFree(trash.text(target(trash, trash.wanted()))); // before any waiting
     }
-    MountedTrash.Item item = choose(trash, TrashCommand.awaitArrivals(trash));
+    long pending = TrashCommand.awaitArrivals(trash);
+    MountedTrash.Item item = choose(trash, pending);
+    List<FileName> target = target(trash, item.path());
+    Path restored = requireFree(trash.text(target));
     try {
       trash.restore(item, target);
     } catch (FsException e) {
       throw failure(reason(e));
+    }
+    if (pending > 0 && id == 0) {
+      options.tell(
+          "This is the version removed at %s. If a program has a newer one open, that arrives later."
+              .formatted(Units.time(item.removal().seconds(), ZoneId.systemDefault())));
     }
     long since = System.nanoTime();
     while (!Files.exists(restored, LinkOption.NOFOLLOW_LINKS)
@@ -100,22 +108,29 @@ final class TrashRestoreCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private List<FileName> target(MountedTrash trash) throws IOException {
+  private Path requireFree(String target) throws IOException {
+    if (Files.exists(Path.of(target), LinkOption.NOFOLLOW_LINKS)) {
+      throw failure(target + " exists; move it away, or use --to DIR");
+    }
+    return Path.of(target);
+  }
+
+  private List<FileName> target(MountedTrash trash, List<FileName> former) throws IOException {
     if (directory == null) {
-      return trash.wanted();
+      return former;
     }
     MountedTrash place = MountedTrash.of(MountedDirectory.of(directory).path());
     if (!place.point().equals(trash.point())) {
       throw failure(directory + " is on another mount");
     }
-    return Stream.concat(place.wanted().stream(), Stream.of(trash.wanted().getLast())).toList();
+    return Stream.concat(place.wanted().stream(), Stream.of(former.getLast())).toList();
   }
 
   private MountedTrash.Item choose(MountedTrash trash, long pending) throws IOException {
     List<MountedTrash.Item> versions = new ArrayList<>();
     trash.forEach(
         item -> {
-          if (item.path().equals(trash.wanted()) && (id == 0 || item.id() == id)) {
+          if (id == 0 ? item.path().equals(trash.wanted()) : item.id() == id) {
             versions.add(item);
           }
         });

@@ -39,6 +39,7 @@ public final class RemovalRuns {
     final long number;
     int removedSinceListing;
     long removedNanos;
+    boolean hasGrown;
 
     /** Whether the next removal starts another run. */
     boolean isOver;
@@ -78,8 +79,17 @@ public final class RemovalRuns {
     if (nanoClock.getAsLong() - run.removedNanos > CHECK_NANOS) {
       runs.remove(process);
     }
-    run.isOver = run.removedSinceListing < BATCH_MIN || run.removedSinceListing > BATCH_MAX;
+    run.isOver =
+        run.hasGrown || run.removedSinceListing < BATCH_MIN || run.removedSinceListing > BATCH_MAX;
     run.removedSinceListing = 0;
+  }
+
+  /** A directory gets an entry, so what is being removed there is no batch of a listing. */
+  public synchronized void added(InodeId directory) {
+    Map<Integer, Run> runs = directories.get(directory);
+    if (runs != null) {
+      runs.values().forEach(run -> run.hasGrown = true);
+    }
   }
 
   /** The run of a removal from this directory. */

@@ -227,6 +227,7 @@ final class DistfsVfs implements Vfs {
   public Attributes makeNode(
       InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
     files.admitCreation();
+    runs.added(parent);
     return changes.makeNode(parent, name, mode, rdev, credentials);
   }
 
@@ -234,6 +235,7 @@ final class DistfsVfs implements Vfs {
   public Attributes makeSymlink(
       InodeId parent, FileName name, ByteString target, Credentials credentials) {
     files.admitCreation();
+    runs.added(parent);
     return changes.makeSymlink(parent, name, target, credentials);
   }
 
@@ -309,6 +311,7 @@ final class DistfsVfs implements Vfs {
       int flags,
       Credentials credentials) {
     files.awaitClosed();
+    runs.added(newParent);
     changes.rename(new Mutation.Rename(parent, name, newParent, newName, flags, credentials));
   }
 
@@ -316,6 +319,7 @@ final class DistfsVfs implements Vfs {
   public Attributes link(
       InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
     files.awaitClosed();
+    runs.added(newParent);
     return merged(changes.link(inode, newParent, newName, credentials));
   }
 
@@ -323,6 +327,7 @@ final class DistfsVfs implements Vfs {
   public OpenFile create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
     files.admitCreation();
+    runs.added(parent);
     return limit.open(() -> opener.create(parent, name, mode, openFlags, credentials));
   }
 

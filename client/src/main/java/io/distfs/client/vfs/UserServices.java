@@ -118,7 +118,7 @@ final class UserServices {
             target,
             names.getLast(),
             Mutation.Rename.NO_REPLACE,
-            Credentials.ROOT);
+            user); // for the sticky bit, should another's newer removal have taken the name
     namespace.nodes().rename(rename);
     invalidate.accept(rename);
   }

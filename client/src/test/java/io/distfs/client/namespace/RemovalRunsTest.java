@@ -70,4 +70,15 @@ class RemovalRunsTest {
   void listingWithoutRemovalsDoesNotLookTheProcessUp() {
     runs.listed(DIRECTORY, () -> fail("reads /proc"));
   }
+
+  @Test
+  void aThousandJournalsAreNoBatch() {
+    long journals = remove(500);
+    runs.added(DIRECTORY);
+    assertThat(remove(501)).isEqualTo(journals);
+
+    list();
+
+    assertThat(remove(1)).isNotEqualTo(journals);
+  }
 }

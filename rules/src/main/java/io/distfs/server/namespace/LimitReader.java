@@ -50,6 +50,20 @@ public final class LimitReader {
         countMax);
   }
 
+  /** Whether a file lies outside the trash, and all its quotas have room for so many bytes. */
+  public boolean mayGrow(InodeId file, long bytes, long nowSeconds) {
+    Inode inode = NamespaceReader.inode(records, file);
+    InodeId parent = UsageRow.parent(inode);
+    InodeId trash = TrashState.of(reader).rootIn(records);
+    if (trash != null && Directories.isWithin(records, inode, trash)) {
+      return false;
+    }
+    return UsageCount.read(reader) == null
+        || Stream.concat(
+                UsageRow.accounts(inode).stream(), index.covering(records, parent).stream())
+            .allMatch(owner -> bytes <= index.status(reader, owner).bytesLeft(nowSeconds));
+  }
+
   Answer get(Query.GetLimits query) {
     Inode directory = NamespaceReader.inode(records, query.directory());
     if (UsageCount.read(reader) == null || SnapshotIds.isVirtual(directory.id)) {

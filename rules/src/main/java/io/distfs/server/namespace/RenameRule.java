@@ -127,6 +127,7 @@ final class RenameRule {
     moved.ctime = transition.now();
     other.isOpen = replacesOpen;
     long orphanSequence = Directories.unlinked(transition, to, target, other);
+    TrashRule.replaced(transition, to, target);
     return new Result.Renamed(moved.attributes(), other.attributes(), orphanSequence);
   }
 

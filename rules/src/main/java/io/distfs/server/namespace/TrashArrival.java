@@ -131,6 +131,7 @@ final class TrashArrival {
 
   private void link(TrashChange.Step step) {
     TrashRecord link = TrashRecord.decode(take(TrashTable.LINK_TAG, step));
+    transaction.delete(Table.TRASH, TrashTable.awaitedKey(link, step.number()));
     TrashRecord removal = layout.removalOf(step.inode(), step.run());
     if (removal == null) {
       Refusal.when(!isAbandoned(link, transition.now().seconds()), Errno.EBUSY);

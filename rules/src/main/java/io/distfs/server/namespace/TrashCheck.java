@@ -29,7 +29,10 @@ final class TrashCheck {
         counted.size());
     each(TrashTable.TREE_TAG, (key, _) -> tree(new InodeId(Keys.numberAt(key, 1))));
     each(TrashTable.ARRIVED_TAG, (key, _) -> arrived(key));
-    each(TrashTable.LINK_TAG, (_, value) -> TrashRecord.decode(value));
+    inspection.compare(
+        "number of removed links that wait for their trees",
+        each(TrashTable.AWAITED_TAG, (_, value) -> NumberCodec.decode(value)),
+        each(TrashTable.LINK_TAG, (_, value) -> TrashRecord.decode(value)));
     each(TrashTable.PATH_TAG, (key, _) -> path(key));
   }
 

@@ -74,8 +74,7 @@ final class TrashReader {
       InodeId original =
           record != null && record.kind() == TrashRecord.Kind.PATH ? record.origin().inode() : null;
       Inode live = original == null || !isAboveBase ? null : records.inode(original);
-      if (!allows(at, Permission.SEARCH)
-          && (live == null || !TrashPath.grantsSameAccess(records, at, live))) {
+      if (!allows(at, Permission.SEARCH) && (live == null || !isAsToday(at, live))) {
         return false;
       }
       isAboveBase |= query.base().equals(original);
@@ -83,6 +82,11 @@ final class TrashReader {
       at = parent == null ? null : records.inode(parent);
     }
     return false;
+  }
+
+  private boolean isAsToday(Inode path, Inode live) {
+    return TrashPath.grantsSameAccess(records, path, live)
+        && Directories.isWithin(records, NamespaceReader.inode(records, query.base()), live.id);
   }
 
   private long listPaths() {

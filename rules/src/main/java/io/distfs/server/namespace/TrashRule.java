@@ -39,6 +39,7 @@ final class TrashRule {
       return;
     }
     int days = daysToKeep(transition.records(), state, victim.isDirectory() ? victim : parent);
+    days = days > 0 ? days : daysOwed(transition, parent, victim);
     TrashRecord record =
         new TrashRecord(
             parent.id,
@@ -58,6 +59,26 @@ final class TrashRule {
       TrashTable.countPending(transaction, record, 1);
       Orphans.count(transition, victim.id, 1);
     }
+  }
+
+  /** After a rename has replaced an entry, which is kept only for another link's sake. */
+  static void replaced(Transition transition, Inode parent, Dentry entry) {
+    Inode victim = transition.linked(entry.inode());
+    if (daysOwed(transition, parent, victim) > 0) {
+      var origin = new TrashRecord.Origin(TrashRecord.Kind.REMOVED, victim.id, 0, 0, parent.mtime);
+      removed(transition, parent, entry, origin);
+    }
+  }
+
+  /** For how long a file without names is kept because a removed link waits for its tree. */
+  private static int daysOwed(Transition transition, Inode parent, Inode victim) {
+    boolean mayBeOwed =
+        transition.level() >= Level.RESILIENCE
+            && victim.nlink == 0
+            && !victim.isDirectory()
+            && TrashState.read(transition.transaction()) != null;
+    int days = mayBeOwed ? TrashTable.awaitedDays(transition.transaction(), victim.id) : 0;
+    return days > 0 && !transition.trashGuard().holdsDirectory(parent.id) ? days : 0;
   }
 
   /** Whether a directory that is not kept itself supplies the path of entries that are. */
@@ -83,6 +104,14 @@ final class TrashRule {
       int tag = isLast ? TrashTable.LAST_LINK_TAG : TrashTable.LINK_TAG;
       byte[] key = Keys.tagged(tag, record.directory().value(), record.run(), cookie);
       transition.transaction().put(Table.TRASH, key, record.encode());
+      if (!isLast) {
+        transition
+            .transaction()
+            .put(
+                Table.TRASH,
+                TrashTable.awaitedKey(record, cookie),
+                NumberCodec.encode(record.days()));
+      }
     }
   }
 
@@ -136,7 +165,7 @@ final class TrashRule {
         store(
             transition,
             new TrashState.EmptyRequest(
-                number, request.sequence(), request.untilSeconds(), false, null));
+                number, request.sequence(), request.untilSeconds(), false, request.part()));
       }
     }
     return new Result.None();

@@ -159,12 +159,14 @@ public final class TrashSweep {
     }
   }
 
-  /** A file in a tree may be a hard link, whose own record is of another removal. */
+  /** A file in a tree may be a hard link with another removal's record; the longer period holds. */
   private static @Nullable TrashRecord removal(Records records, Frame holder, Inode inode) {
-    if (holder.tree != null && !inode.isDirectory()) {
+    TrashRecord own = TrashTable.record(records.reader(), inode.id);
+    if (holder.tree != null
+        && !inode.isDirectory()
+        && (own == null || own.days() <= holder.tree.days())) {
       return holder.tree;
     }
-    TrashRecord own = TrashTable.record(records.reader(), inode.id);
     return own == null || holder.tree == null ? own : own.at(holder.tree);
   }
 

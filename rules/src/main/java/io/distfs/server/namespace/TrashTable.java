@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   5 | directory | run | cookie -> TrashRecord of a hard link, for the directory's tree
  *   6 | directory | 2^63 - 1 - path   the directories of the trash that collect its removals
  *   7 | directory | run | cookie -> TrashRecord of a hard link that is pending by itself
+ *   8 | inode | directory | cookie -> days, for each row under 5
  * </pre>
  */
 final class TrashTable {
@@ -28,6 +29,7 @@ final class TrashTable {
   static final int LINK_TAG = 5;
   static final int PATH_TAG = 6;
   static final int LAST_LINK_TAG = 7;
+  static final int AWAITED_TAG = 8;
 
   private TrashTable() {}
 
@@ -93,6 +95,22 @@ final class TrashTable {
     try (MetaReader.Cursor arrived = ofRun(reader, ARRIVED_TAG, directory, run, 0);
         MetaReader.Cursor links = ofRun(reader, LINK_TAG, directory, run, 0)) {
       return arrived.next() || links.next();
+    }
+  }
+
+  static byte[] awaitedKey(TrashRecord link, long cookie) {
+    return Keys.tagged(
+        AWAITED_TAG, link.origin().inode().value(), link.directory().value(), cookie);
+  }
+
+  /** The period of a removed link of this file that waits for its tree; 0 if none does. */
+  static int awaitedDays(MetaReader reader, InodeId file) {
+    try (MetaReader.Cursor rows =
+        reader.scan(
+            Table.TRASH,
+            Keys.tagged(AWAITED_TAG, file.value()),
+            Keys.tagged(AWAITED_TAG, file.value() + 1))) {
+      return rows.next() ? (int) NumberCodec.decode(rows.value()) : 0;
     }
   }
 

@@ -4,6 +4,7 @@ import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
 import io.distfs.server.namespace.DelegationRow;
+import io.distfs.server.namespace.LimitReader;
 import io.distfs.server.namespace.LockReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.NamespaceReader;
@@ -66,6 +67,7 @@ public final class MetadataService {
   private final CollectionPace collectionPace;
   private final ReportBoard board;
   private final SpacePromises promises = new SpacePromises();
+  private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
   private final int sessionMillis;
   private final MetadataRoom room = new MetadataRoom();
@@ -105,6 +107,7 @@ public final class MetadataService {
             parts, watch, leases.leases(), new SystemCommands(batcher, leases), readOnly);
     this.collectionPace = new CollectionPace(parts.nanoClock().getAsLong());
     this.board = parts.board();
+    this.clock = parts.clock();
     this.nanoClock = parts.nanoClock();
     this.sessionMillis = Math.toIntExact(parts.session().toMillis());
     state.onApplied(expiry::applied);
@@ -281,6 +284,8 @@ public final class MetadataService {
                   .answer(new Query.RoomFor(allocate.inode(), List.of(range)), space)
               instanceof Answer.Room room
           && room.newBytes() > room.spareBytes()
+          && new LimitReader(snapshot)
+              .mayGrow(allocate.inode(), room.newBytes(), clock.get().seconds())
           && makesRoom.test(room.newBytes() - room.spareBytes());
     }
   }

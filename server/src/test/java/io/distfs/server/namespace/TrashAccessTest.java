@@ -156,4 +156,28 @@ class TrashAccessTest {
     assertThat(found("", BOB)).isEmpty();
     assertThat(found("", new Credentials(1003, 1003, List.of()))).containsExactly("open");
   }
+
+  @Test
+  void finishedEmptyingOfAPartTakesNothingThatArrivesLater() {
+    InodeId open = trash.at("home/alice/pub/open");
+    trash.remove("home/alice/pub/open");
+    fs.ok(new Mutation.Trash(new TrashChange.EmptyPart(0, InodeId.ROOT, 1002)));
+    trash.settle(open);
+    assertThat(TrashState.of(fs.store()).request().open()).isFalse();
+
+    trash.settle();
+
+    assertThat(found("", ALICE)).containsExactly("open*");
+  }
+
+  @Test
+  void directoryMovedOutOfAClosedOneShowsNothingFromThen() {
+    chmod("home/alice", 0700);
+    removeBoth();
+
+    fs.ok(trash.rename("home/alice/pub", "home/pub"));
+
+    assertThat(found("home/pub", BOB)).isEmpty();
+    assertThat(found("home/pub", ALICE)).containsExactly("open*", "secret*");
+  }
 }

@@ -11,9 +11,11 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,5 +180,53 @@ class TrashTreesTest {
     String held = "01010000000000000008020000000000000009";
     assertThat(HexFormat.of().formatHex(charge.encode())).isEqualTo(held);
     assertThat(HeldCharge.decode(HexFormat.of().parseHex(held))).isEqualTo(charge);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void hardLinkReturnsAlthoughTheLastNameGoesWithoutTheTrash(boolean byRename) {
+    trash.make("home/build/", "home/build/next");
+    trash.keep("home/build", Setting.OFF);
+    fs.ok(fs.link(trash.at("home/p/a"), trash.at("home/build"), "a"));
+    trash.removeTree("home/p");
+
+    fs.ok(
+        byRename ? trash.rename("home/build/next", "home/build/a") : trash.removal("home/build/a"));
+    trash.settle();
+
+    assertHome("build/", "build/a", "p/", "p/a");
+  }
+
+  @Test
+  void fileKeepsItsPeriodInTheTreeOfADirectoryThatIsNotKept() {
+    fs.ok(trash.removal("home/p/a", 0));
+    trash.settle();
+    trash.keep("home", Setting.OFF);
+    fs.ok(trash.removal("home/p/", 0));
+    trash.settle();
+
+    trash.clockAheadSeconds = 3 * DAY;
+    trash.settle();
+
+    assertHome("p/", "p/a");
+  }
+
+  @Test
+  void reservationThatWouldBeRefusedAnywayIsNoReasonToPurge() {
+    trash.make("home/b", "home/c");
+    InodeId removed = trash.at("home/c");
+    trash.remove("home/c");
+    trash.settle();
+    fs.ok(
+        new Mutation.ChangeSettings(
+            SettingsOwner.of(trash.at("home/p")), Map.of(Setting.QUOTA, 100L)));
+    fs.system(new Mutation.CountUsage());
+    LimitReader limits = new LimitReader(fs.store());
+    long now = fs.now().seconds();
+
+    assertThat(limits.mayGrow(trash.at("home/p/a"), 100, now)).isTrue();
+    assertThat(limits.mayGrow(trash.at("home/p/a"), 101, now)).isFalse();
+    assertThat(limits.mayGrow(trash.at("home/b"), 101, now)).isTrue();
+    assertThat(limits.mayGrow(removed, 1, now)).isFalse();
   }
 }

@@ -8,7 +8,9 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +153,48 @@ final class TrashRestoreIT {
           cat "$m"/.trash/*/home/outside
           """
               .formatted(part.point()));
+    }
+  }
+
+  @Test
+  void restoringAnOlderVersionIsPointedOutWhileANewerOneIsOpen() {
+    assertThat(
+            run(
+                """
+                cd home; echo old >versions; rm versions; exec 7>versions; rm versions
+                distfs trash restore versions 7>&- 2>&1; grep old versions
+                """))
+        .contains("If a program has a newer one open");
+  }
+
+  @Test
+  void nameThatIsNoUtf8IsRestoredByItsId() {
+    run(
+        """
+        mkdir home/latin; cd home/latin; name=$'caf\\xe9'; echo text >"$name"; id=$(stat -c %i "$name")
+        rm "$name"; distfs trash restore . --id "$id"; grep text "$name"
+        """);
+  }
+
+  @Test
+  void userEmptiesOnlyTheirOwnAlthoughTheServerAdmitsEverybody(@TempDir Path own)
+      throws IOException {
+    try (TestCluster open = TestCluster.start(own, 1)) {
+      open.killAll();
+      Files.writeString(
+          open.servers().getFirst().config(), "other-users: allowed\n", StandardOpenOption.APPEND);
+      open.startAll();
+      open.awaitLeader();
+      try (TestMount mount = TestMount.of(open, own.resolve("mount"))) {
+        run(
+            """
+            chmod 755 '%s'; cd '%s'; chmod 755 ..; distfs set . trash=7d
+            touch mine theirs; chown 61001 mine; rm mine theirs; distfs trash list .
+            as 61001 "$program" trash empty .
+            [[ $(ls .trash/*) == theirs ]]
+            """
+                .formatted(own, mount.point()));
+      }
     }
   }
 }
