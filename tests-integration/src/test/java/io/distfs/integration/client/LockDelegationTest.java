@@ -78,6 +78,7 @@ class LockDelegationTest {
                       new FsException(Errno.EHOSTDOWN, "partitioned"));
                 }
                 if (arguments != null
+                    && arguments.length > 1
                     && arguments[1] instanceof Command command
                     && Footprint.of(command.mutation()).kind().label().equals("lock")) {
                   lockCommands.incrementAndGet();
