@@ -159,7 +159,7 @@ final class TrashRestoreCommand implements Callable<Integer> {
       case EPERM -> "the target is in the trash, or a file or directory is immutable";
       case EDQUOT -> "it does not fit the quota of the target directory; see 'distfs quota list'";
       case EXDEV ->
-          "it may have hard links under another quota; move it out of /.trash with mv, which copies it";
+          "it has too many entries or hard links for another quota; move it out of /.trash with mv, which copies it";
       case ESTALE -> "it was restored or purged meanwhile";
       default -> e.detail();
     };

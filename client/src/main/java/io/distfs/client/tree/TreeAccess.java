@@ -45,7 +45,7 @@ public interface TreeAccess {
           "an entry is not as expected (" + errno + "); is the tree being changed?";
       case ESTALE -> "the snapshot or a directory was deleted meanwhile";
       case EDQUOT -> "a quota would be exceeded; see 'distfs quota list'";
-      case EXDEV -> "hard links of one file would lie under two different quotas";
+      case EXDEV -> "it has too many entries or hard links to move to another quota";
       case EROFS -> "the target is in a snapshot";
       case ENOSPC -> "the servers have no space left for metadata";
       case E2BIG -> "the metadata holds as much data of small files as it can; use cp -a";

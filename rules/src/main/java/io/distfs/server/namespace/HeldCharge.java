@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an inode without a name still counts for: all its quotas while it is open, and those that
  * cover the trash while it waits for that. Other orphans count for nothing, so that a removal gives
- * quota back at once. From feature level 15. Immutable.
+ * quota back at once. A file with hard links under separate quotas has one too, for those that do
+ * not cover its primary link. From feature level 15. Immutable.
  *
  * @param owners those with a limit. They are stored, since the directory may be removed too
  */
@@ -31,7 +32,7 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
     return value == null ? NONE : decode(value);
   }
 
-  /** All that an owner is charged for inodes without a name. */
+  /** All that an owner is charged for in this way. */
   static UsageAmount total(MetaReader reader, SettingsOwner owner) {
     byte[] value = reader.get(Table.USAGE, UsageRow.key(TOTAL_TAG, owner));
     return value == null ? UsageAmount.ZERO : UsageRow.decode(value).total();

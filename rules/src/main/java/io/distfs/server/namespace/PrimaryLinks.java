@@ -6,6 +6,8 @@ import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the primary entry of a file with several hard links, where its usage counts. From feature
  * level 15 that entry lies under every directory quota that any other does, and in the trash only
- * if all do. So removing a link, which cannot be refused, never adds to a quota. A change that
- * leaves no such entry fails with EXDEV, as between projects of XFS. Confined to one command.
+ * if all do. Where no entry does, a {@link HeldCharge} counts the file for the remaining quotas. So
+ * removing a link, which cannot be refused, never adds to a quota. Confined to one command.
  */
 final class PrimaryLinks {
   private final Transition transition;
   private final Map<InodeId, Place> places = new HashMap<>();
   private final Map<InodeId, Departure> departures = new HashMap<>();
+  private final Set<InodeId> relinked = new HashSet<>();
+  private final Set<InodeId> conflicting = new HashSet<>();
 
   /** What lies above a directory, itself included. */
   private record Place(boolean isInTrash, List<SettingsOwner> quotas) {
@@ -45,6 +49,7 @@ final class PrimaryLinks {
     Inode child = transition.linked(entry.inode());
     boolean wasPrimary = Links.isPrimary(child, directory, entry.cookie());
     Links.detach(transition, directory, entry);
+    relinked.add(child.id);
     if (child.isDirectory() || child.parentCookie == 0 || !isNeeded()) {
       return;
     }
@@ -55,9 +60,10 @@ final class PrimaryLinks {
     }
   }
 
-  /** See {@link Links#attach}. EXDEV. */
+  /** See {@link Links#attach}. */
   void attach(Inode child, InodeId directory, long cookie) {
     Links.attach(transition, child, directory, cookie);
+    relinked.add(child.id);
     if (Links.isPrimary(child, directory, cookie) || !isNeeded()) {
       return;
     }
@@ -66,17 +72,19 @@ final class PrimaryLinks {
     Departure departure = departures.get(child.id);
     boolean isPromoted;
     if (departure != null && departure.place.equals(added)) {
-      isPromoted = departure.wasPrimary; // links that are older than their quotas may conflict
+      isPromoted = departure.wasPrimary;
     } else {
       isPromoted = !primary.covers(added) && added.covers(primary);
-      refuseUnless(isPromoted || primary.covers(added));
+      if (!isPromoted && !primary.covers(added)) {
+        conflicting.add(child.id);
+      }
     }
     if (isPromoted) {
       Links.promote(transition.transaction(), child, directory, cookie);
     }
   }
 
-  /** After a rename: the links below a directory have moved with it. EXDEV. */
+  /** After a rename: the links below a directory have moved with it. EXDEV if too many. */
   void moved(Inode inode, InodeId from, InodeId to) {
     if (!inode.isDirectory() || from.equals(to) || !isNeeded()) {
       return;
@@ -87,14 +95,16 @@ final class PrimaryLinks {
       return;
     }
     Set<InodeId> files = new LinkedFiles(transition, inode.id).find();
-    if (files == null) {
-      refuseUnless(place(from).quotas.equals(place(to).quotas));
-      return;
+    if (files != null) {
+      files.forEach(this::reelect);
+    } else if (transition.hasSession()
+        && !transition.isPromised()
+        && !place(from).quotas.equals(place(to).quotas)) {
+      Refusal.when(!Sessions.isIn(transition, SessionMode.RESTORING), Errno.EXDEV);
     }
-    files.forEach(file -> refuseUnless(reelect(file)));
   }
 
-  /** A directory has got a quota. Links that cannot be reconciled with it stay as they are. */
+  /** A directory has got a quota, or lost it. */
   void limited(InodeId directory) {
     Set<InodeId> files = isNeeded() ? new LinkedFiles(transition, directory).find() : null;
     if (files != null) {
@@ -102,13 +112,16 @@ final class PrimaryLinks {
     }
   }
 
-  /** Returns whether the primary entry covers all others afterwards. */
-  private boolean reelect(InodeId id) {
+  private void reelect(InodeId id) {
     Inode file = transition.linked(id);
-    if (elect(file, null)) {
+    boolean hasChanged = elect(file, null);
+    if (!uncovered(file).equals(HeldCharge.read(transition.transaction(), id).owners())) {
+      conflicting.add(id);
+      hasChanged = true;
+    }
+    if (hasChanged) {
       transition.changeInPlace(file);
     }
-    return coversAll(file);
   }
 
   /** The directories with a quota at or above this one, as the command has left them so far. */
@@ -139,22 +152,27 @@ final class PrimaryLinks {
     return winner != null;
   }
 
-  private boolean coversAll(Inode file) {
-    Place primary = place(new InodeId(file.parent));
-    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
-      while (links.next()) {
-        if (!primary.covers(place(Links.directory(links.key())))) {
-          return false;
-        }
-      }
-    }
-    return true;
+  /**
+   * The quotas that cover a further link of a file, but not its primary one.
+   *
+   * @param before those from before the command; the links are read only if the answer may differ
+   */
+  List<SettingsOwner> furtherQuotas(Inode file, List<SettingsOwner> before) {
+    boolean mayDiffer =
+        conflicting.contains(file.id) || (!before.isEmpty() && relinked.contains(file.id));
+    return mayDiffer ? uncovered(file) : before;
   }
 
-  private void refuseUnless(boolean isPossible) {
-    if (!isPossible && transition.hasSession() && !transition.isPromised()) {
-      Refusal.when(!Sessions.isIn(transition, SessionMode.RESTORING), Errno.EXDEV);
+  private List<SettingsOwner> uncovered(Inode file) {
+    Set<SettingsOwner> quotas = new LinkedHashSet<>();
+    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
+      while (links.next()) {
+        Place place = place(Links.directory(links.key()));
+        quotas.addAll(place.isInTrash ? List.of() : place.quotas);
+      }
     }
+    place(new InodeId(file.parent)).quotas.forEach(quotas::remove);
+    return List.copyOf(quotas);
   }
 
   private Place place(InodeId directory) {

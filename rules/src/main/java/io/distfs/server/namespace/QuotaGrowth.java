@@ -42,9 +42,13 @@ final class QuotaGrowth {
       below = change.isMove() ? UsageRow.read(transition.transaction(), itself).total() : below;
       addIfLimited(itself, UsageAmount.ZERO);
     }
+    if (before != null && !after.isDirectory() && Math.max(before.nlink, after.nlink) > 1) {
+      rechargeLinks(after);
+    }
     if (change.isMove() && before != null && after.nlink > 0 && after.nlink < before.nlink) {
+      // A removal makes another hard link the primary one, and must not fail for that.
       creditDeparture(change, before);
-      return; // a removal makes another hard link the primary one, and must not fail for that
+      return;
     }
     if (before != null && before.nlink > 0) {
       charge(before, covering(change, before), UsageAmount.of(before).negated(), below.negated());
@@ -67,12 +71,30 @@ final class QuotaGrowth {
         below);
   }
 
+  private void rechargeLinks(Inode file) {
+    if (!HeldCharge.isKept(transition)) {
+      return;
+    }
+    HeldCharge before = HeldCharge.read(transition.transaction(), file.id);
+    List<SettingsOwner> owners = transition.primaries().furtherQuotas(file, before.owners());
+    HeldCharge after =
+        owners.isEmpty() ? HeldCharge.NONE : new HeldCharge(false, UsageAmount.of(file), owners);
+    before.owners().forEach(owner -> addIfLimited(owner, before.amount().negated()));
+    owners.forEach(owner -> addIfLimited(owner, after.amount()));
+    recharges.add(new Recharge(file.id, before, after));
+  }
+
   /** The quotas that a file has left with one of its hard links have room for what replaces it. */
   private void creditDeparture(InodeChange change, Inode before) {
     if (transition.level() >= Level.RESILIENCE) {
       List<SettingsOwner> left = new ArrayList<>(covering(change, before));
       left.removeAll(covering(change, change.after()));
       left.forEach(owner -> addIfLimited(owner, UsageAmount.of(before).negated()));
+      // Where it was charged as a further link, it stays as the primary one.
+      HeldCharge further = HeldCharge.read(transition.transaction(), before.id);
+      covering(change, change.after()).stream()
+          .filter(further.owners()::contains)
+          .forEach(owner -> addIfLimited(owner, further.amount()));
     }
   }
 

@@ -51,9 +51,9 @@ final class SettingsRule {
     }
     if (Quota.isSetBy(values)) {
       UsageCount _ = UsageCount.start(transaction);
-      if (!wasLimited && owner.kind() == SettingsOwner.Kind.DIRECTORY) {
-        transition.primaries().limited(new InodeId(owner.id()));
-      }
+    }
+    if (wasLimited != Quota.isSetBy(values) && owner.kind() == SettingsOwner.Kind.DIRECTORY) {
+      transition.primaries().limited(new InodeId(owner.id()));
     }
     return new Result.None();
   }

@@ -36,7 +36,8 @@ final class UsageCheck {
     held.forEach(
         (owner, counted) -> {
           if (!HeldCharge.total(reader, owner).equals(counted)) {
-            inspection.problem("open removed files of " + owner + " are counted as " + counted);
+            inspection.problem(
+                "open removed files and further links of " + owner + " are counted as " + counted);
           }
         });
   }
@@ -54,8 +55,9 @@ final class UsageCheck {
       case HeldCharge.INODE_TAG -> {
         HeldCharge charge = HeldCharge.decode(value);
         Inode inode = records.inode(new InodeId(Keys.numberAt(rest, 0)));
-        if (inode == null || inode.nlink > 0 || !UsageAmount.of(inode).equals(charge.amount())) {
-          throw new CorruptStateException("the charge is not that of an inode without a name");
+        if (inode == null || inode.nlink == 1 || !UsageAmount.of(inode).equals(charge.amount())) {
+          throw new CorruptStateException(
+              "the charge is not that of an inode with no name, or several");
         }
         charge.owners().forEach(owner -> held.merge(owner, charge.amount(), UsageAmount::plus));
       }

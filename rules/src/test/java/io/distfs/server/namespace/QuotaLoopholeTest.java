@@ -103,14 +103,37 @@ class QuotaLoopholeTest {
   }
 
   @Test
-  void linksCannotLieUnderTwoSeparateQuotasButOlderOnesCanBeRenamed() {
+  void linksUnderSeparateQuotasCountForEachAndGrowWithinBoth() {
     fs.ok(fs.rename(outside, "f", limited, "f", 0));
-    fs.ok(fs.link(file, other, "old"));
-    set(other, Setting.QUOTA, 1);
+    set(other, Setting.QUOTA, 79);
+    fs.refused(Errno.EDQUOT, fs.link(file, other, "link"));
+    set(other, Setting.QUOTA, 90);
+    fs.ok(fs.link(file, other, "link"));
 
-    fs.refused(Errno.EXDEV, fs.link(file, other, "new"));
-    fs.ok(fs.rename(limited, "f", limited, "g", 0));
-    fs.ok(fs.rename(other, "old", other, "older", 0));
+    fs.refused(Errno.EDQUOT, write(file, 80, 11));
+    fs.ok(write(file, 80, 10));
+    fs.ok(fs.rename(other, "link", other, "renamed", 0));
+
+    assertThat(status(limited).quota().bytes()).isEqualTo(90);
+    assertThat(status(other).quota().bytes()).isEqualTo(90);
+    fs.ok(fs.unlink(limited, "f"));
+    assertThat(status(limited).quota().bytes()).isZero();
+    assertThat(status(other).quota().bytes()).isEqualTo(90);
+  }
+
+  @Test
+  void chargeOfAFurtherLinkFollowsNewQuotasAndMovedDirectories() {
+    fs.ok(fs.rename(outside, "f", limited, "f", 0));
+    fs.ok(fs.link(file, fs.mkdir(other, "d"), "link"));
+
+    set(other, Setting.QUOTA, 1);
+    assertThat(status(other).quota().bytes()).isEqualTo(80);
+
+    set(other, Setting.QUOTA, Setting.OFF);
+    fs.ok(fs.rename(other, "d", outside, "d", 0));
+    set(other, Setting.QUOTA, 1);
+    assertThat(status(other).quota().bytes()).isZero();
+    fs.refused(Errno.EDQUOT, fs.rename(outside, "d", other, "d", 0));
     assertThat(status(limited).quota().bytes()).isEqualTo(80);
   }
 
