@@ -25,6 +25,7 @@ import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ class DataServicesModelTest {
   private final InodeId home = tree.make(InodeId.ROOT, "home", FileType.DIRECTORY);
   private final TrashIntake intake = new TrashIntake(_ -> false);
   private final Set<InodeId> open = new LinkedHashSet<>();
+  private final Set<SettingsOwner> grownWhileRemoved = new HashSet<>();
   private final List<InodeId> snapshots = new ArrayList<>();
   private final Map<Errno, Integer> refusals = new EnumMap<>(Errno.class);
   private SplittableRandom random = new SplittableRandom(0);
@@ -270,7 +272,13 @@ class DataServicesModelTest {
     for (QuotaStatus status : QuotaListing.all(tree::query)) {
       Quota quota = status.quota();
       if (status.ownerName().startsWith("/" + TRASH)) {
+        if (quota.bytesLeft() < 0) {
+          grownWhileRemoved.add(quota.owner());
+        }
         continue;
+      }
+      if (grownWhileRemoved.contains(quota.owner())) {
+        continue; // it is given back all the same
       }
       boolean isUser = quota.owner().kind() == SettingsOwner.Kind.USER;
       InodeId top = isUser ? InodeId.ROOT : new InodeId(quota.owner().id());

@@ -24,6 +24,7 @@ final class PrimaryLinks {
   private final Map<InodeId, Place> places = new HashMap<>();
   private final Map<InodeId, Departure> departures = new HashMap<>();
   private final Set<InodeId> relinked = new HashSet<>();
+  private final Set<InodeId> reelected = new HashSet<>();
   private final Set<InodeId> conflicting = new HashSet<>();
 
   /** What lies above a directory, itself included. */
@@ -114,6 +115,7 @@ final class PrimaryLinks {
 
   private void reelect(InodeId id) {
     Inode file = transition.linked(id);
+    reelected.add(id);
     boolean hasChanged = elect(file, null);
     if (!uncovered(file).equals(HeldCharge.read(transition.transaction(), id).owners())) {
       conflicting.add(id);
@@ -122,6 +124,11 @@ final class PrimaryLinks {
     if (hasChanged) {
       transition.changeInPlace(file);
     }
+  }
+
+  /** Whether a file has a link below a directory that has moved, or whose quota has changed. */
+  boolean wasReelected(InodeId file) {
+    return reelected.contains(file);
   }
 
   /** The directories with a quota at or above this one, as the command has left them so far. */

@@ -114,7 +114,7 @@ final class QuotaGrowth {
 
   private List<SettingsOwner> covering(InodeChange change, Inode version) {
     InodeId parent = UsageRow.parent(version);
-    if (parent != null && change.after().inPlace && change.isMove()) {
+    if (parent != null && change.isMove() && transition.primaries().wasReelected(version.id)) {
       // It got another primary entry as a directory moved, whose total went along first.
       return transition.primaries().covering(parent);
     }

@@ -230,4 +230,14 @@ class QuotaLoopholeTest {
 
     fs.refused(Errno.EXDEV, fs.rename(outside, "d", limited, "d", 0));
   }
+
+  @Test
+  void exchangeOfALinkWithTheDirectoryOfAnotherKeepsTheFileCounted() {
+    InodeId directory = fs.mkdir(outside, "d");
+    fs.ok(fs.rename(outside, "f", limited, "f", 0));
+    fs.ok(fs.link(file, directory, "link"));
+    fs.writeBlock(fs.create(directory, "more"), 0, 80);
+
+    fs.refused(Errno.EDQUOT, fs.rename(limited, "f", outside, "d", Mutation.Rename.EXCHANGE));
+  }
 }
