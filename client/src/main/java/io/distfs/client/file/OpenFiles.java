@@ -132,6 +132,18 @@ public final class OpenFiles {
     return descriptor;
   }
 
+  /**
+   * Internal: attributes with the link count that programs see. Links in the trash do not count,
+   * unless the file has no others and was not left open here when it lost the last.
+   */
+  public Attributes withVisibleLinks(Attributes told) {
+    if (told.trashedLinks() == 0) {
+      return told;
+    }
+    boolean isInTrash = told.liveLinks() == 0 && !inodes.wasLive(told.inode());
+    return told.withLinks(isInTrash ? told.nlink() : told.liveLinks());
+  }
+
   /** To be read before the lookup of what is then {@linkplain #holdForAMoment held}. */
   public long stamp() {
     return inodes.looks();
@@ -259,7 +271,7 @@ public final class OpenFiles {
           attributes.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.EINVAL,
           "inode " + attributes.inode() + " is a " + attributes.type());
     }
-    if (!inodes.validate(file.inode(), attributes.nlink())) {
+    if (!inodes.validate(file.inode(), attributes.nlink(), attributes.liveLinks())) {
       throw new FsException(Errno.ESTALE, "inode " + file.inode() + " is unlinked");
     }
     return new OpenDescriptor(

@@ -25,7 +25,10 @@ final class OpenInodes implements HeldInodes {
   private final ClosedFiles closed = new ClosedFiles();
   private final AtomicLong looks = new AtomicLong();
 
-  private record Held(OpenInode file, int opens, boolean validated) {}
+  /**
+   * @param wasLive whether it had a link outside the trash at one of these opens
+   */
+  private record Held(OpenInode file, int opens, boolean validated, boolean wasLive) {}
 
   OpenInodes(BiFunction<InodeId, WriteErrors, OpenInode> make) {
     this.make = make;
@@ -49,8 +52,8 @@ final class OpenInodes implements HeldInodes {
             inode,
             (id, before) ->
                 before == null
-                    ? new Held(again(id), 1, false)
-                    : new Held(before.file, before.opens + 1, before.validated));
+                    ? new Held(again(id), 1, false, false)
+                    : new Held(before.file, before.opens + 1, before.validated, before.wasLive));
     return now.file;
   }
 
@@ -64,11 +67,27 @@ final class OpenInodes implements HeldInodes {
    * before, so that the open is to be refused.
    */
   boolean validate(InodeId inode, int nlink) {
+    return validate(inode, nlink, nlink);
+  }
+
+  /** As {@link #validate(InodeId, int)}, where some of the links may lie in the trash. */
+  boolean validate(InodeId inode, int nlink, int liveLinks) {
     Held now =
         held.computeIfPresent(
             inode,
-            (_, before) -> new Held(before.file, before.opens, before.validated || nlink > 0));
+            (_, before) ->
+                new Held(
+                    before.file,
+                    before.opens,
+                    before.validated || nlink > 0,
+                    before.wasLive || liveLinks > 0));
     return now != null && now.validated;
+  }
+
+  /** Whether it has been open here since it had a link outside the trash. */
+  boolean wasLive(InodeId inode) {
+    Held found = held.get(inode);
+    return found != null && found.wasLive;
   }
 
   /** Ends an open; true if it was the last. */
@@ -77,7 +96,7 @@ final class OpenInodes implements HeldInodes {
             inode,
             (id, before) -> {
               if (before.opens > 1) {
-                return new Held(before.file, before.opens - 1, before.validated);
+                return new Held(before.file, before.opens - 1, before.validated, before.wasLive);
               }
               kept.keep(id, before.file.errors());
               closed.add(before.file);

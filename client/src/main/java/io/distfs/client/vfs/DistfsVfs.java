@@ -183,7 +183,10 @@ final class DistfsVfs implements Vfs {
                 inodeChanges.setAttributes(
                     handle.descriptor(), change, credentials, opened.lockCheck(handle));
     try {
-      return change.atime() == null ? access.merged(set.get()) : access.overriding(inode, set);
+      return files
+          .opens()
+          .withVisibleLinks(
+              change.atime() == null ? access.merged(set.get()) : access.overriding(inode, set));
     } catch (FsException e) {
       if (e.errno() == Errno.EPERM) {
         cache.invalidate(inode); // whoever let it come here believed in another owner
@@ -255,7 +258,22 @@ final class DistfsVfs implements Vfs {
   public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
     long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
     files.awaitClosed();
+    Attributes before = cache.lastKnown(parent, name);
     changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials, run));
+    if (before != null && before.trashedLinks() > 0 && before.liveLinks() > 0) {
+      undoKernelCount(before);
+    }
+  }
+
+  /**
+   * The kernel lowers its link count after any unlink, also of a link in the trash that it never
+   * counted. At 0 it refuses link(2) without asking, for as long as it believes the file's names.
+   */
+  private void undoKernelCount(Attributes before) {
+    Attributes after = cache.known(before.inode());
+    if (after == null || after.liveLinks() == before.liveLinks()) {
+      Waiting.pause(Duration.ofNanos(frontEnd.forget(before.inode())));
+    }
   }
 
   @Override
@@ -607,6 +625,6 @@ final class DistfsVfs implements Vfs {
 
   /** What this client knows beyond what servers tell: unflushed data, and who has read. */
   private Attributes merged(Attributes told) {
-    return access.merged(files.merged(told));
+    return files.opens().withVisibleLinks(access.merged(files.merged(told)));
   }
 }

@@ -25,6 +25,7 @@ import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -261,6 +262,16 @@ class DataServicesModelTest {
     }
     TrashState trash = Objects.requireNonNull(TrashState.read(tree.state()));
     assertThat(trash.pending()).isZero();
+    Map<Attributes, Integer> liveLinks = new HashMap<>();
+    tree.walk(InodeId.ROOT)
+        .forEach(
+            (path, node) -> {
+              if (!isDirectory(node) && !path.startsWith(TRASH + "/")) {
+                liveLinks.merge(node, 1, Integer::sum);
+              }
+            });
+    liveLinks.forEach(
+        (file, links) -> assertThat(file.liveLinks()).as("links of %s", file).isEqualTo(links));
   }
 
   /**

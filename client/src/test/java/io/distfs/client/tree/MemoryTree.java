@@ -4,6 +4,7 @@ import io.distfs.server.namespace.Clusters;
 import io.distfs.server.namespace.Genesis;
 import io.distfs.server.namespace.InMemoryMetaStore;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.LinkRecount;
 import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.Namespace;
 import io.distfs.server.namespace.NamespaceReader;
@@ -53,6 +54,7 @@ import java.util.stream.Stream;
 /** The real state machine in memory, with one session, and a naive view of its trees. */
 final class MemoryTree implements TreeAccess {
   private final InMemoryMetaStore store = new InMemoryMetaStore();
+  private final LinkRecount recount = new LinkRecount(_ -> false);
   private final Namespace namespace;
   private SessionId session;
   private long index;
@@ -152,7 +154,8 @@ final class MemoryTree implements TreeAccess {
 
   /** Commits the leader's next command for the trash; false if there is none. */
   boolean arrive(TrashIntake intake) {
-    TrashChange next = intake.next(store);
+    TrashChange arrival = intake.next(store);
+    TrashChange next = arrival != null ? arrival : recount.next(store);
     if (next != null) {
       system(new Mutation.Trash(next));
     }

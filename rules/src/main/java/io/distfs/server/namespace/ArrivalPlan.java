@@ -48,7 +48,10 @@ final class ArrivalPlan implements TrashIntake.Batch {
   /** Offers the hard links that are pending by themselves. */
   void offerLastLinks() {
     try (MetaReader.Cursor rows =
-        reader.scan(Table.TRASH, Keys.tagged(TrashTable.LAST_LINK_TAG, 0), Keys.END)) {
+        reader.scan(
+            Table.TRASH,
+            Keys.tagged(TrashTable.LAST_LINK_TAG, 0),
+            Keys.tagged(TrashTable.LAST_LINK_TAG + 1, 0))) {
       while (!isFull() && rows.next()) {
         offer(TrashTable.step(TrashChange.Step.Kind.LAST_LINK, rows.key()));
       }
@@ -97,11 +100,13 @@ final class ArrivalPlan implements TrashIntake.Batch {
     return null;
   }
 
-  /** Takes a step unless it is refused, or would wait for an unresponsive mount. */
+  /** Takes a step unless it is refused or needless, or would wait for an unresponsive mount. */
   void offer(TrashChange.Step step) {
     scratch.begin();
     try {
       TrashArrival.Changed changed = arrival.run(step);
+      boolean isRecount = step.kind() == TrashChange.Step.Kind.RECOUNT;
+      Refusal.when(isRecount && changed.inodes().isEmpty(), Errno.EEXIST);
       Refusal.when(isBlocked.test(List.copyOf(changed.inodes())), Errno.EBUSY);
       scratch.commit();
       steps.add(step);

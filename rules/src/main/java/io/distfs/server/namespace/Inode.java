@@ -18,6 +18,10 @@ final class Inode {
   int flags;
 
   int nlink;
+
+  /** Those of the links that lie in the trash: see {@link TrashedLinks}. */
+  int trashedLinks;
+
   int uid;
   int gid;
   long rdev;
@@ -98,6 +102,6 @@ final class Inode {
     Attributes.Times times = new Attributes.Times(atime, mtime, ctime, btime);
     boolean bare = xattrBytes == 0;
     return new Attributes(
-        id, mode, nlink, uid, gid, rdev, size, content, times, version, bare, flags);
+        id, mode, nlink, uid, gid, rdev, size, content, times, version, bare, flags, trashedLinks);
   }
 }

@@ -90,6 +90,11 @@ final class InodeCheck {
     if (inode.parentCookie != 0) {
       checkHint(inode);
     }
+    if (inode.trashedLinks > 0
+        && (inode.trashedLinks > names
+            || records.reader().get(Table.TRASH, TrashedLinks.key(inode.id)) == null)) {
+      inspection.problem("inode " + inode.id + " has a wrong count of links in the trash");
+    }
     if (inode.isSymlink() && inode.target.length() != inode.size) {
       inspection.compare("symlink " + inode.id + "'s size", inode.size, inode.target.length());
     }

@@ -20,7 +20,7 @@ final class InodeCodec {
         .i32(inode.nlink)
         .i32(inode.uid)
         .i32(inode.gid);
-    out.i64(inode.rdev).i64(inode.size);
+    out.i64(Attributes.deviceWord(inode.rdev, inode.trashedLinks)).i64(inode.size);
     out.i64(inode.allocatedBytes).i32(inode.inlineBytes).i64(inode.contentVersion);
     out.time(inode.atime).time(inode.mtime).time(inode.ctime).time(inode.btime);
     out.i64(inode.version);
@@ -43,7 +43,9 @@ final class InodeCodec {
     inode.nlink = in.i32();
     inode.uid = in.i32();
     inode.gid = in.i32();
-    inode.rdev = in.i64();
+    long deviceWord = in.i64();
+    inode.rdev = Attributes.rdevOf(modeWord, deviceWord);
+    inode.trashedLinks = Attributes.trashedLinksOf(modeWord, deviceWord);
     inode.size = in.i64();
     inode.allocatedBytes = in.i64();
     inode.inlineBytes = in.i32();
@@ -82,7 +84,8 @@ final class InodeCodec {
     out.i64(attributes.inode().value());
     out.i32(Attributes.modeWord(attributes.mode(), attributes.flags())).i32(attributes.nlink());
     out.i32(attributes.uid()).i32(attributes.gid());
-    out.i64(attributes.rdev()).i64(attributes.size());
+    out.i64(Attributes.deviceWord(attributes.rdev(), attributes.trashedLinks()))
+        .i64(attributes.size());
     Attributes.Content content = attributes.content();
     out.i64(content.allocatedBytes()).i32(content.inlineBytes()).i64(content.version());
     Attributes.Times times = attributes.times();
@@ -93,18 +96,23 @@ final class InodeCodec {
   static Attributes readAttributes(ValueReader in) {
     InodeId inode = new InodeId(in.i64());
     int modeWord = in.i32();
+    int nlink = in.i32();
+    int uid = in.i32();
+    int gid = in.i32();
+    long deviceWord = in.i64();
     return new Attributes(
         inode,
         Attributes.modeOf(modeWord),
-        in.i32(),
-        in.i32(),
-        in.i32(),
-        in.i64(),
+        nlink,
+        uid,
+        gid,
+        Attributes.rdevOf(modeWord, deviceWord),
         in.i64(),
         new Attributes.Content(in.i64(), in.i32(), in.i64()),
         new Attributes.Times(in.time(), in.time(), in.time(), in.time()),
         in.i64(),
         false,
-        Attributes.flagsOf(modeWord));
+        Attributes.flagsOf(modeWord),
+        Attributes.trashedLinksOf(modeWord, deviceWord));
   }
 }

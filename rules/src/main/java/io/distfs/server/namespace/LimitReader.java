@@ -54,8 +54,7 @@ public final class LimitReader {
   public boolean mayGrow(InodeId file, long bytes, long nowSeconds) {
     Inode inode = NamespaceReader.inode(records, file);
     InodeId parent = UsageRow.parent(inode);
-    InodeId trash = TrashState.of(reader).rootIn(records);
-    if (trash != null && Directories.isWithin(records, inode, trash)) {
+    if (TrashState.holds(records, inode)) {
       return false;
     }
     return UsageCount.read(reader) == null

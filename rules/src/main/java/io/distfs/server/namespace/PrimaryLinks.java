@@ -50,25 +50,33 @@ final class PrimaryLinks {
     Inode child = transition.linked(entry.inode());
     boolean wasPrimary = Links.isPrimary(child, directory, entry.cookie());
     Links.detach(transition, directory, entry);
+    TrashedLinks.detached(transition, child, directory);
+    if (child.isDirectory() || !isNeeded()) {
+      return;
+    }
     relinked.add(child.id);
-    if (child.isDirectory() || child.parentCookie == 0 || !isNeeded()) {
+    if (child.parentCookie == 0) {
       return;
     }
     Place left = place(directory);
     departures.put(child.id, new Departure(left, wasPrimary));
     if (wasPrimary) {
       elect(child, left);
+      if (!left.isInTrash && transition.trashGuard().holds(child)) {
+        TrashedLinks.leftOpen(transition.transaction(), child, left.quotas);
+      }
     }
   }
 
   /** See {@link Links#attach}. */
   void attach(Inode child, InodeId directory, long cookie) {
     Links.attach(transition, child, directory, cookie);
-    relinked.add(child.id);
     if (Links.isPrimary(child, directory, cookie) || !isNeeded()) {
       return;
     }
+    relinked.add(child.id);
     Place added = place(directory);
+    TrashedLinks.attached(transition, child, added.isInTrash);
     Place primary = place(new InodeId(child.parent));
     Departure departure = departures.get(child.id);
     boolean isPromoted;
@@ -87,7 +95,14 @@ final class PrimaryLinks {
 
   /** After a rename: the links below a directory have moved with it. EXDEV if too many. */
   void moved(Inode inode, InodeId from, InodeId to) {
-    if (!inode.isDirectory() || from.equals(to) || !isNeeded()) {
+    if (!inode.isDirectory() || !isNeeded()) {
+      return;
+    }
+    if (inode.id.equals(transition.trashGuard().root())
+        || transition.trashGuard().holdsDirectory(from)) {
+      TrashedLinks.directoryLeft(transition.transaction());
+    }
+    if (from.equals(to)) {
       return;
     }
     places.clear();

@@ -29,7 +29,7 @@ final class RemoveRule {
         transition, parent, entry, origin(parent, victim, wish.run(), wish.contentRun()));
   }
 
-  private static TrashRecord.Origin origin(Inode parent, Inode victim, long run, long contentRun) {
+  static TrashRecord.Origin origin(Inode parent, Inode victim, long run, long contentRun) {
     return new TrashRecord.Origin(
         TrashRecord.Kind.REMOVED, victim.id, run, contentRun, parent.mtime);
   }

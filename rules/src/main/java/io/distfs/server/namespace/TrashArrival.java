@@ -28,6 +28,7 @@ final class TrashArrival {
   private final long firstNew;
 
   private final Set<Footprint.Entry> names = new LinkedHashSet<>();
+  private long linksRead;
 
   /** What needs its leases recalled. */
   record Changed(Set<InodeId> inodes, Set<Footprint.Entry> names) {
@@ -51,7 +52,7 @@ final class TrashArrival {
   }
 
   boolean isFull() {
-    return layout.isFull();
+    return layout.isFull() || linksRead > LinkedFiles.LINKS_MAX;
   }
 
   /** The last step was taken back. */
@@ -61,7 +62,7 @@ final class TrashArrival {
 
   /** Refuses a step that is outdated (ESTALE) or has to wait (EBUSY). */
   Changed run(TrashChange.Step step) {
-    Refusal.when(layout.isFull(), Errno.EBUSY);
+    Refusal.when(isFull(), Errno.EBUSY);
     names.clear();
     layout.beginStep();
     switch (step.kind()) {
@@ -69,6 +70,7 @@ final class TrashArrival {
       case GATHER -> gather(step);
       case LINK -> link(step);
       case LAST_LINK -> lastLink(step);
+      case RECOUNT -> linksRead += TrashedLinks.recount(transition, transition.named(step.inode()));
     }
     Set<InodeId> inodes = new LinkedHashSet<>(transition.changed());
     inodes.removeIf(inode -> inode.value() >= firstNew);

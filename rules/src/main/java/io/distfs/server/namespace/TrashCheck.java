@@ -34,6 +34,7 @@ final class TrashCheck {
         each(TrashTable.AWAITED_TAG, (_, value) -> NumberCodec.decode(value)),
         each(TrashTable.LINK_TAG, (_, value) -> TrashRecord.decode(value)));
     each(TrashTable.PATH_TAG, (key, _) -> path(key));
+    each(TrashTable.COUNTED_TAG, this::counted);
   }
 
   private long each(int tag, Inspection.Visitor visitor) {
@@ -74,6 +75,14 @@ final class TrashCheck {
     TrashRecord record = TrashTable.record(reader, inode);
     if (record == null || !Arrays.equals(key, TrashTable.arrivedKey(record, inode))) {
       throw new CorruptStateException("the inode has no such removal");
+    }
+  }
+
+  private void counted(byte[] key, byte[] value) {
+    var _ = TrashedLinks.formerQuotas(value);
+    Inode file = inspection.records().inode(new InodeId(Keys.numberAt(key, 1)));
+    if (file == null || file.trashedLinks == 0) {
+      throw new CorruptStateException("the file has no count of links in the trash");
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrashGuard {
   private final Transition transition;
-  private final @Nullable InodeId root;
+  private @Nullable InodeId root;
   private final Map<InodeId, Boolean> directories = new HashMap<>();
 
   TrashGuard(Transition transition) {
@@ -31,6 +31,11 @@ final class TrashGuard {
   /** Null if there is no trash to guard. */
   @Nullable InodeId root() {
     return root;
+  }
+
+  /** The command at work has made the trash. */
+  void rootMade(InodeId directory) {
+    root = directory;
   }
 
   /** Whether the command at work is subject to the guard. */
@@ -61,7 +66,12 @@ final class TrashGuard {
             after.allocatedBytes > before.allocatedBytes
                 || after.size > before.size
                 || after.xattrBytes > before.xattrBytes;
-        Refusal.when(grows && !hasLinkOutside(after) && !isExempt.getAsBoolean(), Errno.EDQUOT);
+        Refusal.when(
+            grows
+                && !hasLinkOutside(after)
+                && !TrashedLinks.mayGrow(transition, after)
+                && !isExempt.getAsBoolean(),
+            Errno.EDQUOT);
         inside.add(after.id);
       }
     }

@@ -229,6 +229,7 @@ final class TrashLayout {
         TrashPath.freeName(records, InodeId.ROOT, step.name(), root.id),
         root);
     TrashState.update(transaction, state -> state.withRoot(root));
+    transition.trashGuard().rootMade(root.id);
     return root;
   }
 

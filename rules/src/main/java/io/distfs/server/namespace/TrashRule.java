@@ -65,8 +65,7 @@ final class TrashRule {
   static void replaced(Transition transition, Inode parent, Dentry entry) {
     Inode victim = transition.linked(entry.inode());
     if (daysOwed(transition, parent, victim) > 0) {
-      var origin = new TrashRecord.Origin(TrashRecord.Kind.REMOVED, victim.id, 0, 0, parent.mtime);
-      removed(transition, parent, entry, origin);
+      removed(transition, parent, entry, RemoveRule.origin(parent, victim, 0, 0));
     }
   }
 

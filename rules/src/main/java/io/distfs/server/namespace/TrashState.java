@@ -79,6 +79,12 @@ public record TrashState(long root, long rootCookie, long pending, EmptyRequest 
         : null;
   }
 
+  /** Whether an inode's primary entry lies in the trash. */
+  static boolean holds(Records records, Inode inode) {
+    InodeId root = of(records.reader()).rootIn(records);
+    return root != null && inode.parent != 0 && Directories.isWithin(records, inode, root);
+  }
+
   TrashState withRoot(Inode directory) {
     return new TrashState(directory.id.value(), directory.parentCookie, pending, request);
   }

@@ -2,7 +2,6 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.id.InodeId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,7 +73,7 @@ public final class TrashSurvey {
   }
 
   private long freedBytes(Records records, Containment containment, Inode file) {
-    if (file.nlink > 1 && !isInTrash(records, file)) {
+    if (file.nlink > 1 && !TrashState.holds(records, file)) {
       return 0;
     }
     long newestSnapshot = containment.newest(file.id);
@@ -112,11 +111,5 @@ public final class TrashSurvey {
       return (long) block.info().length() * links;
     }
     return block.info().length();
-  }
-
-  private static boolean isInTrash(Records records, Inode file) {
-    InodeId root = TrashState.of(records.reader()).rootIn(records);
-    Inode directory = records.inode(new InodeId(file.parent));
-    return root != null && directory != null && Directories.isWithin(records, directory, root);
   }
 }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   6 | directory | 2^63 - 1 - path   the directories of the trash that collect its removals
  *   7 | directory | run | cookie -> TrashRecord of a hard link that is pending by itself
  *   8 | inode | directory | cookie -> days, for each row under 5
+ *   9 | inode     -> for each file with {@link TrashedLinks}, the quotas that it may grow in
+ *  10 | 0         -> number of directories that have left the trash
  * </pre>
  */
 final class TrashTable {
@@ -30,6 +32,8 @@ final class TrashTable {
   static final int PATH_TAG = 6;
   static final int LAST_LINK_TAG = 7;
   static final int AWAITED_TAG = 8;
+  static final int COUNTED_TAG = 9;
+  static final int DEPARTURES_TAG = 10;
 
   private TrashTable() {}
 

@@ -1,5 +1,6 @@
 package io.distfs.server.trash;
 
+import io.distfs.server.namespace.LinkRecount;
 import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Space;
@@ -42,6 +43,7 @@ public final class TrashKeeper {
 
   private final Parts parts;
   private final TrashIntake intake;
+  private final LinkRecount recount;
   private final EarlyPurge early;
 
   /** The log index at which a whole pass found nothing to move. */
@@ -82,6 +84,7 @@ public final class TrashKeeper {
   public TrashKeeper(Parts parts) {
     this.parts = parts;
     this.intake = new TrashIntake(this::isBlocked);
+    this.recount = new LinkRecount(parts.isBlocked());
     this.early = new EarlyPurge(parts.space(), parts.clockSeconds());
   }
 
@@ -104,7 +107,8 @@ public final class TrashKeeper {
     if (intake.isSearchingLinks()) {
       read(intake::nextLinks).ifPresent(this::commit); // the next day's search finds them again
     }
-    return purge(trash) || moved || intake.isSearchingLinks();
+    read(recount::next).ifPresent(this::commit); // the next pass finds them again
+    return purge(trash) || moved || intake.isSearchingLinks() || recount.isInPass();
   }
 
   private <T> Optional<T> read(Function<MetaReader, @Nullable T> reading) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From feature level 15 a directory in the trash is exactly what one command removed. */
@@ -228,5 +230,71 @@ class TrashTreesTest {
     assertThat(limits.mayGrow(trash.at("home/p/a"), 101, now)).isFalse();
     assertThat(limits.mayGrow(trash.at("home/b"), 101, now)).isTrue();
     assertThat(limits.mayGrow(removed, 1, now)).isFalse();
+  }
+
+  private InodeId linkedTreeInTrash() {
+    InodeId file = trash.at("home/p/a");
+    trash.make("home/q/");
+    fs.ok(fs.link(file, trash.at("home/p"), "b"));
+    fs.ok(fs.link(file, trash.at("home/q"), "live"));
+    trash.removeTree("home/p");
+    trash.settle();
+    assertThat(fs.stat(file))
+        .extracting(Attributes::nlink, Attributes::liveLinks)
+        .containsExactly(3, 1);
+    return file;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ".trash/2023-11-14/home/p/a, home/a, 2",
+    ".trash/2023-11-14/home/p, home/p, 3",
+    ".trash, kept, 3"
+  })
+  void linksCountAgainWhenTheyLeaveTheTrash(String from, String to, int links) {
+    InodeId file = linkedTreeInTrash();
+    fs.ok(trash.rename(from, to));
+    trash.settle();
+    assertThat(fs.stat(file).liveLinks()).isEqualTo(links);
+  }
+
+  @Test
+  void recountOutlastsABlockedFileAndANewLeader() {
+    InodeId file = linkedTreeInTrash();
+    fs.ok(trash.rename(TODAY + "/home/p", "home/p"));
+    trash.blocked.add(file);
+    trash.settle();
+    assertThat(fs.stat(file).liveLinks()).isOne();
+
+    trash.keeper = trash.newKeeper();
+    trash.settle();
+    trash.blocked.clear();
+    trash.settle();
+    assertThat(fs.stat(file).liveLinks()).isEqualTo(3);
+  }
+
+  @Test
+  void purgeLeavesTheLiveCountAsItWas() {
+    InodeId file = linkedTreeInTrash();
+    fs.ok(new Mutation.Trash(new TrashChange.Empty(0)));
+    trash.settle();
+    assertThat(fs.stat(file))
+        .extracting(Attributes::nlink, Attributes::trashedLinks)
+        .containsExactly(1, 0);
+  }
+
+  @Test
+  void fileLeftOpenWithLinksInTheTrashGrowsWithinItsFormerQuota() {
+    InodeId file = linkedTreeInTrash();
+    fs.ok(
+        new Mutation.ChangeSettings(
+            SettingsOwner.of(trash.at("home/q")), Map.of(Setting.QUOTA, 100L)));
+    fs.system(new Mutation.CountUsage());
+    trash.remove("home/q/live");
+    trash.settle();
+    assertThat(fs.stat(file).liveLinks()).isZero();
+
+    fs.ok(Scenario.write(file, List.of(Scenario.inline(0, 100, 1))));
+    fs.refused(Errno.EDQUOT, Scenario.write(file, List.of(Scenario.inline(100, 1, 1))));
   }
 }

@@ -14,6 +14,7 @@ import io.distfs.shared.id.InodeId;
  *     what caches compare
  * @param bare it is known to have no extended attributes; false says nothing about them
  * @param flags of {@link InodeFlags}
+ * @param trashedLinks how many of the links lie in the trash; may be 0 for a file with only one
  */
 public record Attributes(
     InodeId inode,
@@ -27,7 +28,8 @@ public record Attributes(
     Times times,
     long version,
     boolean bare,
-    int flags) {
+    int flags,
+    int trashedLinks) {
   private static final int MODE_MASK = 0xFFFF;
   private static final int BARE_BIT = 1 << 16;
   private static final int FLAGS_SHIFT = 16;
@@ -45,6 +47,23 @@ public record Attributes(
       Times times,
       long version) {
     this(inode, mode, nlink, uid, gid, rdev, size, content, times, version, false, 0);
+  }
+
+  /** Attributes of an inode without links in the trash. */
+  public Attributes(
+      InodeId inode,
+      int mode,
+      int nlink,
+      int uid,
+      int gid,
+      long rdev,
+      long size,
+      Content content,
+      Times times,
+      long version,
+      boolean bare,
+      int flags) {
+    this(inode, mode, nlink, uid, gid, rdev, size, content, times, version, bare, flags, 0);
   }
 
   /** The four times of an inode. */
@@ -88,28 +107,105 @@ public record Attributes(
     return (modeWord & BARE_BIT) != 0;
   }
 
+  /**
+   * The device number as it is stored and travels. For other types the upper half, which no kernel
+   * sees, holds the trashed links.
+   */
+  public static long deviceWord(long rdev, int trashedLinks) {
+    return rdev | (long) trashedLinks << Integer.SIZE;
+  }
+
+  /** The device number in such a word. */
+  public static long rdevOf(int modeWord, long deviceWord) {
+    return FileType.ofMode(modeWord).isDevice() ? deviceWord : deviceWord & 0xFFFF_FFFFL;
+  }
+
+  /** The trashed links in such a word. */
+  public static int trashedLinksOf(int modeWord, long deviceWord) {
+    return FileType.ofMode(modeWord).isDevice() ? 0 : (int) (deviceWord >>> Integer.SIZE);
+  }
+
+  /** The links that are not known to lie in the trash. */
+  public int liveLinks() {
+    return Math.max(0, nlink - trashedLinks);
+  }
+
+  /** The same version with this link count, which includes no trashed links. */
+  public Attributes withLinks(int links) {
+    return new Attributes(
+        inode, mode, links, uid, gid, rdev, size, content, times, version, bare, flags);
+  }
+
   /** The same with another mode and owner. */
   public Attributes withOwner(int newMode, int newUid, int newGid) {
     return new Attributes(
-        inode, newMode, nlink, newUid, newGid, rdev, size, content, times, version, bare, flags);
+        inode,
+        newMode,
+        nlink,
+        newUid,
+        newGid,
+        rdev,
+        size,
+        content,
+        times,
+        version,
+        bare,
+        flags,
+        trashedLinks);
   }
 
   /** The same with another content. */
   public Attributes withContent(long newSize, Content other) {
     return new Attributes(
-        inode, mode, nlink, uid, gid, rdev, newSize, other, times, version, bare, flags);
+        inode,
+        mode,
+        nlink,
+        uid,
+        gid,
+        rdev,
+        newSize,
+        other,
+        times,
+        version,
+        bare,
+        flags,
+        trashedLinks);
   }
 
   /** The same with other times. */
   public Attributes withTimes(Times others) {
     return new Attributes(
-        inode, mode, nlink, uid, gid, rdev, size, content, others, version, bare, flags);
+        inode,
+        mode,
+        nlink,
+        uid,
+        gid,
+        rdev,
+        size,
+        content,
+        others,
+        version,
+        bare,
+        flags,
+        trashedLinks);
   }
 
   /** The next version, with so many links and these times. */
   public Attributes next(int links, Times others) {
     return new Attributes(
-        inode, mode, links, uid, gid, rdev, size, content, others, version + 1, bare, flags);
+        inode,
+        mode,
+        links,
+        uid,
+        gid,
+        rdev,
+        size,
+        content,
+        others,
+        version + 1,
+        bare,
+        flags,
+        trashedLinks);
   }
 
   /** The file type in the mode. */

@@ -19,6 +19,11 @@ public enum FileType {
     this.modeBits = modeBits;
   }
 
+  /** Whether inodes of this type have a device number. */
+  public boolean isDevice() {
+    return this == CHARACTER_DEVICE || this == BLOCK_DEVICE;
+  }
+
   /** The S_IFxxx bits. */
   public int modeBits() {
     return modeBits;

@@ -39,7 +39,8 @@ public sealed interface TrashChange {
   /**
    * One step of an {@link Arrive}.
    *
-   * @param inode the removed inode for {@link Kind#ENTER}; otherwise the directory of the removal
+   * @param inode the inode for {@link Kind#ENTER} and {@link Kind#RECOUNT}; otherwise the directory
+   *     of the removal
    * @param number the inode for {@link Kind#GATHER}; the former cookie of a hard link
    */
   record Step(Kind kind, InodeId inode, long run, long number) {
@@ -52,7 +53,9 @@ public sealed interface TrashChange {
       /** A hard link returns in the tree of its removed directory, or is forgotten. */
       LINK,
       /** A hard link enters the trash, because all other links of its file are there. */
-      LAST_LINK
+      LAST_LINK,
+      /** A file's links in the trash are counted again, because a directory has left it. */
+      RECOUNT
     }
   }
 

@@ -21,7 +21,7 @@ public final class AttributesCodec {
     writer.i32(attributes.nlink());
     writer.i32(attributes.uid());
     writer.i32(attributes.gid());
-    writer.i64(attributes.rdev());
+    writer.i64(Attributes.deviceWord(attributes.rdev(), attributes.trashedLinks()));
     writer.u63("size", attributes.size());
     writer.u63("allocated bytes", attributes.content().allocatedBytes());
     writer.u31("inline bytes", attributes.content().inlineBytes(), Integer.MAX_VALUE);
@@ -40,7 +40,7 @@ public final class AttributesCodec {
     int nlink = reader.i32();
     int uid = reader.i32();
     int gid = reader.i32();
-    long rdev = reader.i64();
+    long deviceWord = reader.i64();
     long size = reader.u63("size");
     Content content = readContent(reader);
     Times times =
@@ -56,13 +56,14 @@ public final class AttributesCodec {
         nlink,
         uid,
         gid,
-        rdev,
+        Attributes.rdevOf(modeWord, deviceWord),
         size,
         content,
         times,
         version,
         Attributes.bareOf(modeWord),
-        Attributes.flagsOf(modeWord));
+        Attributes.flagsOf(modeWord),
+        Attributes.trashedLinksOf(modeWord, deviceWord));
   }
 
   /** Writes a flag, then attributes if there are any. */

@@ -46,6 +46,8 @@ final class TrashRestoreIT {
         distfs() { "$program" "$@"; }
         as() { setpriv --reuid "$1" --regid "$1" --clear-groups env HOME=/nonexistent "${@:2}"; }
         listing() { find "$1" -printf '%%P %%y %%m %%U %%n %%T@ %%s\\n' | sort; }
+        lists_as_before() { diff <(echo "$before") <(listing "$1"); }
+        soon() { for _ in {1..300}; do "$@" >/dev/null && return; sleep 0.1; done; "$@"; }
         %s"""
             .formatted(whole.point(), Checkout.bin("distfs"), script));
   }
@@ -62,9 +64,36 @@ final class TrashRestoreIT {
         cd ..; before=$(listing work)
         rm -rf work
         distfs trash restore work
-        diff <(echo "$before") <(listing work)
+        soon lists_as_before work
         cd work; git fsck --strict; git status -s | diff - ../status; git commit -qm after
         """);
+  }
+
+  @Test
+  void linksInTheTrashDoNotShowInALiveFile() {
+    assertThat(
+            run(
+                """
+                cd home; mkdir linked; echo old >live; ln live linked/a; ln live linked/b
+                rm -r linked
+                arrived() { compgen -G "$m/.trash/*/home/linked/b" && compgen -G "$m/.trash/*/home/linked/a"; }
+                soon arrived; tree=$(echo "$m"/.trash/*/home/linked)
+                python3 - "$tree" <<'EOF'
+                import os, sys
+                held = os.open('live', os.O_RDWR | os.O_APPEND)
+                print(os.stat('live').st_nlink)
+                os.unlink(sys.argv[1] + '/a')
+                os.link('live', 'second')
+                print(os.fstat(held).st_nlink)
+                os.unlink('live')
+                os.unlink('second')
+                os.write(held, b'new')
+                os.fsync(held)
+                print(os.fstat(held).st_nlink)
+                EOF
+                cat "$tree/b"
+                """))
+        .isEqualTo("1\n2\n0\nold\nnew");
   }
 
   /** One process makes and removes the journals, and then removes the tree. */
