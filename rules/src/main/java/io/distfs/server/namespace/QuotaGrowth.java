@@ -79,9 +79,7 @@ final class QuotaGrowth {
     List<SettingsOwner> owners = transition.primaries().furtherQuotas(file, before.owners());
     HeldCharge after =
         owners.isEmpty() ? HeldCharge.NONE : new HeldCharge(false, UsageAmount.of(file), owners);
-    before.owners().forEach(owner -> addIfLimited(owner, before.amount().negated()));
-    owners.forEach(owner -> addIfLimited(owner, after.amount()));
-    recharges.add(new Recharge(file.id, before, after));
+    book(new Recharge(file.id, before, after), false);
   }
 
   /** The quotas that a file has left with one of its hard links have room for what replaces it. */
@@ -98,18 +96,23 @@ final class QuotaGrowth {
     }
   }
 
-  /**
-   * @param addsNothing then a charge that is new, because its quota is, must not refuse the change
-   */
   private void recharge(Inode inode, boolean grows, boolean addsNothing) {
     HeldCharge before = HeldCharge.read(transition.transaction(), inode.id);
     HeldCharge after = before.next(transition, inode, grows || inode.isOpen || before.isOpen());
+    book(new Recharge(inode.id, before, after), addsNothing);
+  }
+
+  /**
+   * @param addsNothing then a charge that is new, because its quota is, must not refuse the change
+   */
+  private void book(Recharge recharge, boolean addsNothing) {
+    HeldCharge before = recharge.before;
     before.owners().forEach(owner -> addIfLimited(owner, before.amount().negated()));
-    for (SettingsOwner owner : after.owners()) {
+    for (SettingsOwner owner : recharge.after.owners()) {
       boolean isNew = !before.owners().contains(owner);
-      addIfLimited(owner, addsNothing && isNew ? UsageAmount.ZERO : after.amount());
+      addIfLimited(owner, addsNothing && isNew ? UsageAmount.ZERO : recharge.after.amount());
     }
-    recharges.add(new Recharge(inode.id, before, after));
+    recharges.add(recharge);
   }
 
   private List<SettingsOwner> covering(InodeChange change, Inode version) {
