@@ -34,13 +34,13 @@ public record QuotaView(Map<QuotaStatus, String> names, long nowSeconds) {
           List<String> cells = new ArrayList<>(List.of(kind(quota), name));
           cells.addAll(
               cells(
-                  quota.bytes(),
+                  used(quota.bytes(), status.removed().bytes(), Units::bytes),
                   quota.bytesLimit(),
                   hasSoft ? status.bytes() : null,
                   Units::bytes));
           cells.addAll(
               cells(
-                  quota.files(),
+                  used(quota.files(), status.removed().files(), Units::count),
                   quota.filesLimit(),
                   hasSoft ? status.files() : null,
                   Units::count));
@@ -49,12 +49,17 @@ public record QuotaView(Map<QuotaStatus, String> names, long nowSeconds) {
     return table.render();
   }
 
+  private static String used(long all, long removed, LongFunction<String> text) {
+    return text.apply(all - removed)
+        + (removed == 0 ? "" : " + " + text.apply(removed) + " removed");
+  }
+
   private List<String> cells(
-      long used, long hard, QuotaStatus.@Nullable Soft soft, LongFunction<String> text) {
+      String used, long hard, QuotaStatus.@Nullable Soft soft, LongFunction<String> text) {
     LongFunction<String> limit = value -> value == Setting.OFF ? "-" : text.apply(value);
     return soft == null
-        ? List.of(text.apply(used), limit.apply(hard))
-        : List.of(text.apply(used), limit.apply(hard), limit.apply(soft.limit()) + grace(soft));
+        ? List.of(used, limit.apply(hard))
+        : List.of(used, limit.apply(hard), limit.apply(soft.limit()) + grace(soft));
   }
 
   private String grace(QuotaStatus.Soft soft) {
@@ -79,10 +84,14 @@ public record QuotaView(Map<QuotaStatus, String> names, long nowSeconds) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("kind", kind(quota));
     json.put("name", names.get(status));
-    json.put("bytes", quota.bytes());
-    json.put("files", quota.files());
+    json.put("bytes", quota.bytes() - status.removed().bytes());
+    json.put("files", quota.files() - status.removed().files());
     json.put("bytesLimit", orNull(quota.bytesLimit()));
     json.put("filesLimit", orNull(quota.filesLimit()));
+    if (status.removed().files() > 0) {
+      json.put("removedBytes", status.removed().bytes());
+      json.put("removedFiles", status.removed().files());
+    }
     if (hasSoft(status)) {
       json.put("bytesSoftLimit", orNull(status.bytes().limit()));
       json.put("filesSoftLimit", orNull(status.files().limit()));

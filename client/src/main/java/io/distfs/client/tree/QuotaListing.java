@@ -36,6 +36,7 @@ public final class QuotaListing {
                                     quota,
                                     QuotaStatus.Soft.NONE,
                                     QuotaStatus.Soft.NONE,
+                                    QuotaStatus.Removed.NONE,
                                     ByteString.EMPTY))
                         .toList())
         .stream()

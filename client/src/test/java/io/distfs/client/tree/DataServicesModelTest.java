@@ -299,9 +299,18 @@ class DataServicesModelTest {
               .distinct()
               .toList();
       long bytes = counted.stream().mapToLong(node -> node.content().allocatedBytes()).sum();
-      assertThat(List.of(quota.bytes() - bytes, quota.bytesLeft(), quota.filesLeft()))
+      assertThat(
+              List.of(
+                  quota.bytes() - status.removed().bytes() - bytes,
+                  quota.bytesLeft(),
+                  quota.filesLeft()))
           .as("uncounted, bytes left and files left of %s after %s", quota, last)
           .allMatch(amount -> amount >= 0);
+      if (!isUser) {
+        assertThat(quota.files() - status.removed().files())
+            .as("named files after %s", last)
+            .isEqualTo(counted.size());
+      }
       if (isSettled) {
         assertThat(quota)
             .extracting(Quota::bytes, Quota::files)

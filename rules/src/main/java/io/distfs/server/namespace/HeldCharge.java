@@ -25,6 +25,9 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
   /** In {@link Table#USAGE}, before an inode: its charge. */
   static final int INODE_TAG = 7;
 
+  /** As {@link #TOTAL_TAG}, of the charges for open files alone. */
+  static final int OPEN_TOTAL_TAG = 8;
+
   private static final int VERSION = 1;
 
   static HeldCharge read(MetaReader reader, InodeId inode) {
@@ -32,9 +35,9 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
     return value == null ? NONE : decode(value);
   }
 
-  /** All that an owner is charged for in this way. */
-  static UsageAmount total(MetaReader reader, SettingsOwner owner) {
-    byte[] value = reader.get(Table.USAGE, UsageRow.key(TOTAL_TAG, owner));
+  /** One of an owner's two totals. */
+  static UsageAmount total(MetaReader reader, int tag, SettingsOwner owner) {
+    byte[] value = reader.get(Table.USAGE, UsageRow.key(tag, owner));
     return value == null ? UsageAmount.ZERO : UsageRow.decode(value).total();
   }
 
@@ -71,7 +74,8 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
     boolean isPending =
         TrashState.read(transition.transaction()) != null
             && TrashTable.pending(transition.transaction(), inode.id, orphan.sequence()) != null;
-    boolean isHeld = isInUse || orphan.holders() > (isPending ? 1 : 0);
+    // Another kernel's cache holds a removed directory for as long as it likes, and none can grow.
+    boolean isHeld = !inode.isDirectory() && (isInUse || orphan.holders() > (isPending ? 1 : 0));
     if (!isHeld && !isPending) {
       return NONE;
     }
@@ -98,14 +102,25 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
     if (equals(old)) {
       return;
     }
-    old.owners.forEach(owner -> transition.usage().hold(owner, old.amount.negated()));
-    owners.forEach(owner -> transition.usage().hold(owner, amount));
+    old.book(transition.usage(), old.amount.negated());
+    book(transition.usage(), amount);
     byte[] key = Keys.tagged(INODE_TAG, inode.value());
     if (owners.isEmpty()) {
       transition.transaction().delete(Table.USAGE, key);
     } else {
       transition.transaction().put(Table.USAGE, key, encode());
     }
+  }
+
+  private void book(UsageLedger usage, UsageAmount change) {
+    for (int tag : totalTags()) {
+      owners.forEach(owner -> usage.hold(tag, owner, change));
+    }
+  }
+
+  /** The totals that it is part of. */
+  List<Integer> totalTags() {
+    return isOpen ? List.of(TOTAL_TAG, OPEN_TOTAL_TAG) : List.of(TOTAL_TAG);
   }
 
   byte[] encode() {

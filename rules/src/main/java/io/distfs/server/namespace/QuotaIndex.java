@@ -50,10 +50,12 @@ final class QuotaIndex {
     Map<Setting, Long> limits = settings(reader, owner);
     GraceRow since = hasSoftLimit(reader, owner) ? GraceRow.read(reader, owner) : GraceRow.NONE;
     long grace = limits.getOrDefault(Setting.QUOTA_GRACE, QuotaStatus.GRACE_SECONDS_DEFAULT);
+    UsageAmount open = HeldCharge.total(reader, HeldCharge.OPEN_TOTAL_TAG, owner);
     return new QuotaStatus(
         quota(reader, owner),
         soft(limits.getOrDefault(Setting.QUOTA_SOFT, Setting.OFF), since.bytesSince(), grace),
         soft(limits.getOrDefault(Setting.QUOTA_FILES_SOFT, Setting.OFF), since.filesSince(), grace),
+        new QuotaStatus.Removed(open.bytes(), open.files()),
         ByteString.EMPTY);
   }
 
@@ -63,7 +65,7 @@ final class QuotaIndex {
 
   /** With what is open and has no name. */
   Quota quota(MetaReader reader, SettingsOwner owner) {
-    return quota(reader, owner, HeldCharge.total(reader, owner));
+    return quota(reader, owner, HeldCharge.total(reader, HeldCharge.TOTAL_TAG, owner));
   }
 
   Quota quota(MetaReader reader, SettingsOwner owner, UsageAmount held) {

@@ -13,7 +13,9 @@ final class UsageCheck {
   private final MetaReader reader;
   private final Map<SettingsOwner, UsageAmount> accounts = new LinkedHashMap<>();
 
-  private final Map<SettingsOwner, UsageAmount> held = new LinkedHashMap<>();
+  private final Map<Total, UsageAmount> held = new LinkedHashMap<>();
+
+  private record Total(int tag, SettingsOwner owner) {}
 
   UsageCheck(Inspection inspection) {
     this.inspection = inspection;
@@ -34,10 +36,13 @@ final class UsageCheck {
     accounts.forEach(this::compare);
     inspection.each(Table.USAGE, heldTotals, Keys.END, this::quotaRow);
     held.forEach(
-        (owner, counted) -> {
-          if (!HeldCharge.total(reader, owner).equals(counted)) {
+        (total, counted) -> {
+          if (!HeldCharge.total(reader, total.tag, total.owner).equals(counted)) {
             inspection.problem(
-                "open removed files and further links of " + owner + " are counted as " + counted);
+                "open removed files and further links of "
+                    + total.owner
+                    + " are counted as "
+                    + counted);
           }
         });
   }
@@ -45,7 +50,8 @@ final class UsageCheck {
   private void quotaRow(byte[] key, byte[] value) {
     byte[] rest = Arrays.copyOfRange(key, 1, key.length);
     switch (key[0]) {
-      case HeldCharge.TOTAL_TAG -> held.putIfAbsent(StoredSettings.owner(rest), UsageAmount.ZERO);
+      case HeldCharge.TOTAL_TAG, HeldCharge.OPEN_TOTAL_TAG ->
+          held.putIfAbsent(new Total(key[0], StoredSettings.owner(rest)), UsageAmount.ZERO);
       case GraceRow.TAG -> {
         GraceRow _ = GraceRow.decode(value);
         if (!new QuotaIndex().hasSoftLimit(reader, StoredSettings.owner(rest))) {
@@ -59,7 +65,12 @@ final class UsageCheck {
           throw new CorruptStateException(
               "the charge is not that of an inode with no name, or several");
         }
-        charge.owners().forEach(owner -> held.merge(owner, charge.amount(), UsageAmount::plus));
+        for (int tag : charge.totalTags()) {
+          charge
+              .owners()
+              .forEach(
+                  owner -> held.merge(new Total(tag, owner), charge.amount(), UsageAmount::plus));
+        }
       }
       default -> throw new CorruptStateException("unknown kind of row " + key[0]);
     }

@@ -80,9 +80,9 @@ final class UsageLedger {
   }
 
   /** Books a {@link HeldCharge}. */
-  void hold(SettingsOwner owner, UsageAmount amount) {
-    new UsageRow(HeldCharge.total(transaction, owner).plus(amount), UsageAmount.ZERO)
-        .write(transaction, UsageRow.key(HeldCharge.TOTAL_TAG, owner));
+  void hold(int tag, SettingsOwner owner, UsageAmount amount) {
+    new UsageRow(HeldCharge.total(transaction, tag, owner).plus(amount), UsageAmount.ZERO)
+        .write(transaction, UsageRow.key(tag, owner));
     changed.add(owner);
   }
 

@@ -155,6 +155,19 @@ class QuotaLoopholeTest {
   }
 
   @Test
+  void openRemovedFilesAreShownApartAndRemovedDirectoriesAreFree() {
+    InodeId directory = fs.mkdir(limited, "logs");
+    InodeId log = fs.create(directory, "log");
+    fs.ok(write(log, 0, 60));
+    fs.ok(fs.unlink(directory, "log"));
+    fs.ok(fs.rmdir(limited, "logs"));
+    hold(log, directory);
+
+    assertThat(status(limited).removed()).isEqualTo(new QuotaStatus.Removed(60, 1));
+    assertThat(status(limited).quota().files()).isOne();
+  }
+
+  @Test
   void unnamedFileCountsFromItsBirthAndLinkingItAddsNothing() {
     InodeId unnamed = fs.unnamed(limited, true);
     fs.ok(write(unnamed, 0, 100));

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * A quota with its soft limits. Internal. Immutable.
  *
+ * @param removed the part of the usage that is removed, but still open
  * @param path of a directory, from the root of the filesystem; empty if it was not asked for
  */
-public record QuotaStatus(Quota quota, Soft bytes, Soft files, ByteString path) {
+public record QuotaStatus(Quota quota, Soft bytes, Soft files, Removed removed, ByteString path) {
   /** How long usage may stay above a soft limit unless {@code quota-grace} is set, as on XFS. */
   public static final long GRACE_SECONDS_DEFAULT = TimeUnit.DAYS.toSeconds(7);
 
@@ -28,6 +29,12 @@ public record QuotaStatus(Quota quota, Soft bytes, Soft files, ByteString path) 
     private long left(long used, long nowSeconds) {
       return graceEndSeconds != 0 && nowSeconds >= graceEndSeconds ? limit - used : Long.MAX_VALUE;
     }
+  }
+
+  /** The usage of files without a name. */
+  public record Removed(long bytes, long files) {
+    /** There are none. */
+    public static final Removed NONE = new Removed(0, 0);
   }
 
   /** What may be added at that time; negative if a limit is exceeded. */
@@ -65,6 +72,6 @@ public record QuotaStatus(Quota quota, Soft bytes, Soft files, ByteString path) 
 
   /** The same with the path of its directory. */
   public QuotaStatus at(ByteString directory) {
-    return new QuotaStatus(quota, bytes, files, directory);
+    return new QuotaStatus(quota, bytes, files, removed, directory);
   }
 }

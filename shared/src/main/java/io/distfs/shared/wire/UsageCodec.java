@@ -51,6 +51,8 @@ final class UsageCodec {
         writer.u63("soft limit", soft.limit());
         writer.i64(soft.graceEndSeconds());
       }
+      writer.u63("removed bytes", status.removed().bytes());
+      writer.u63("removed files", status.removed().files());
       BytesCodec.write(writer, "path", status.path(), WireLimits.ANSWER_BYTES_MAX);
     }
   }
@@ -65,6 +67,7 @@ final class UsageCodec {
                     readQuota(in),
                     readSoft(in),
                     readSoft(in),
+                    new QuotaStatus.Removed(in.u63("removed bytes"), in.u63("removed files")),
                     BytesCodec.read(in, "path", WireLimits.ANSWER_BYTES_MAX))));
   }
 

@@ -137,6 +137,7 @@ final class ReplySamples {
                     quota,
                     new QuotaStatus.Soft(5, 6),
                     QuotaStatus.Soft.NONE,
+                    new QuotaStatus.Removed(1, 1),
                     ByteString.of("/d")))));
     var removed =
         new TrashEntry(
