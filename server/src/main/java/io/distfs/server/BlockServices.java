@@ -10,6 +10,7 @@ import io.distfs.server.replication.ReclaimRecord;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.replication.Sweeper;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -53,13 +54,13 @@ final class BlockServices {
                 blocks,
                 table,
                 pools.blockRequests(),
-                System::nanoTime));
+                Scheduler.current()::nanos));
     reclaimer =
         new Reclaimer(
             table,
             blocks,
             ReclaimRecord.open(core.folder().layout().reclaimed()),
-            System::nanoTime);
+            Scheduler.current()::nanos);
     replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
   }
 

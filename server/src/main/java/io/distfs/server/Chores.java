@@ -1,9 +1,10 @@
 package io.distfs.server;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +29,7 @@ final class Chores implements AutoCloseable {
   /** Chores that begin when something is there; never if it does not come. */
   Chores(String name, CompletableFuture<Void> begin) {
     this.begin = begin;
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().name(name).unstarted(task));
+    thread = Scheduler.current().newTimer(ThreadKind.PLATFORM, name);
   }
 
   /** Runs a chore now and then again so long after each round has ended. */

@@ -1,5 +1,6 @@
 package io.distfs.server;
 
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,13 +29,13 @@ final class Closing implements AutoCloseable {
   public void close() {
     while (!steps.isEmpty()) {
       Step step = steps.pop();
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       try {
         step.resource().close();
       } catch (Exception e) {
         LOG.warn("closing the {} failed", step.name(), e);
       }
-      long tookNanos = System.nanoTime() - began;
+      long tookNanos = Scheduler.current().nanos() - began;
       if (tookNanos > LONG_NANOS) { // whoever waits for the end of a server wants to know for what
         LOG.info(
             "closing the {} took {} s", step.name(), TimeUnit.NANOSECONDS.toSeconds(tookNanos));

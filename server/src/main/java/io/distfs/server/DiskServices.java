@@ -20,6 +20,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
@@ -37,7 +38,8 @@ final class DiskServices {
     this.core = core;
     this.blocks = blocks;
     mover =
-        new DiskMover(blocks, ListedReplicas.of(core.state(), core.id())::row, System::nanoTime);
+        new DiskMover(
+            blocks, ListedReplicas.of(core.state(), core.id())::row, Scheduler.current()::nanos);
     core.exportMaintenance("disk_drain", mover::bytesMoved);
     DiskCommands local = new DiskCommands(blocks.disks());
     commands =

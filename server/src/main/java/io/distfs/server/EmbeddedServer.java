@@ -10,13 +10,13 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -68,7 +68,8 @@ public final class EmbeddedServer implements AutoCloseable {
       Formatter.requireReachable(settings.listen());
       requireFree(settings.listen()); // what is formatted goes on with its address
       LOG.warn("{} holds no filesystem: creating a new, empty one there", settings.data());
-      ClusterMap map = Formatter.newCluster(List.of(settings.listen()), 1, Instant.now());
+      ClusterMap map =
+          Formatter.newCluster(List.of(settings.listen()), 1, Scheduler.current().now());
       Formatter.format(settings.data(), map, new ServerId(1));
     }
     requireAlone(settings.data());
@@ -134,13 +135,13 @@ public final class EmbeddedServer implements AutoCloseable {
 
   private void awaitReady() {
     awaitBlocks();
-    long deadline = System.nanoTime() + READY_MAX.toNanos();
+    long deadline = Scheduler.current().nanos() + READY_MAX.toNanos();
     while (!server.isReady()) {
       Throwable cause = failure.get();
       if (cause != null) {
         throw new FsException(Errno.EIO, "the server stopped while starting: " + cause, cause);
       }
-      if (System.nanoTime() > deadline) {
+      if (Scheduler.current().nanos() > deadline) {
         throw new FsException(
             Errno.ETIMEDOUT,
             "the server at "
@@ -150,7 +151,7 @@ public final class EmbeddedServer implements AutoCloseable {
                 + " s; its data is intact: try again when the disk is less busy");
       }
       try {
-        Thread.sleep(POLL_MILLIS);
+        Scheduler.current().sleep(Duration.ofMillis(POLL_MILLIS));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new FsException(Errno.EINTR, "interrupted while the server started", e);

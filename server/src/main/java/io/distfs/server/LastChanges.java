@@ -3,7 +3,7 @@ package io.distfs.server;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
-import java.util.concurrent.locks.LockSupport;
+import io.distfs.shared.runtime.Scheduler;
 
 /**
  * Gives mounts time to send what they have dirty before a server stops: umount(2) does not wait for
@@ -19,9 +19,9 @@ final class LastChanges {
 
   /** Returns when no session may be changing anything, or when each has had its time. */
   static void await(MetadataState state) {
-    long begun = System.nanoTime();
-    while (areExpected(state) && System.nanoTime() - begun < WAIT_NANOS_MAX) {
-      LockSupport.parkNanos(PAUSE_NANOS);
+    long begun = Scheduler.current().nanos();
+    while (areExpected(state) && Scheduler.current().nanos() - begun < WAIT_NANOS_MAX) {
+      Scheduler.current().parkNanos(PAUSE_NANOS);
     }
   }
 

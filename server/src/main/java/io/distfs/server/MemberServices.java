@@ -22,6 +22,7 @@ import io.distfs.server.security.ServerMoves;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RequestHandler;
@@ -98,7 +99,7 @@ final class MemberServices {
                 parts.commands(),
                 parts.board(),
                 parts.logNotes(),
-                System::nanoTime));
+                Scheduler.current()::nanos));
   }
 
   /** Who waits to come into the cluster. */

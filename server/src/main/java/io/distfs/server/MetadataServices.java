@@ -18,6 +18,7 @@ import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class MetadataServices {
             core.pools().readers(),
             core.pools().keepAlives(),
             ServerAssembly::wallClock,
-            System::nanoTime,
+            Scheduler.current()::nanos,
             core.settings().session());
     metadata = new MetadataService(parts);
     locks = new LockService(parts, metadata);
@@ -60,7 +61,7 @@ final class MetadataServices {
     duties = new LeaderDuties(parts, metadata, core.id());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
     core.maintenance().addActivities(() -> inlineActivities(core.state()));
-    core.maintenance().addActivities(new QuotaWarnings(core.state(), System::nanoTime));
+    core.maintenance().addActivities(new QuotaWarnings(core.state(), Scheduler.current()::nanos));
   }
 
   private static List<Activity> inlineActivities(MetadataState state) {
@@ -131,7 +132,7 @@ final class MetadataServices {
     handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
     handlers.put(MessageKind.INSPECT, inspect::inspect);
     handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
-    handlers.replaceAll(new ReadOnlyThrottle(System::nanoTime)::limit);
+    handlers.replaceAll(new ReadOnlyThrottle(Scheduler.current()::nanos)::limit);
     return handlers;
   }
 }

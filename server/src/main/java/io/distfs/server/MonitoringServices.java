@@ -25,6 +25,7 @@ import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
@@ -81,7 +82,7 @@ final class MonitoringServices {
                 figures,
                 this::ownVitals,
                 core.rpc(),
-                System::nanoTime));
+                Scheduler.current()::nanos));
     cluster.observeWith(state -> health.observations(state, core.peers()::host));
     core.routes().put(HEALTH_PATH, _ -> WebResponse.json(health.report().json()));
     events =
@@ -186,7 +187,8 @@ final class MonitoringServices {
 
   void schedule(Closing closing) {
     Chores monitor = closing.add("monitor", new Chores("distfs-monitor"));
-    monitor.every(PERIOD, "sampling the disk's health", () -> vitals.sample(System.nanoTime()));
+    monitor.every(
+        PERIOD, "sampling the disk's health", () -> vitals.sample(Scheduler.current().nanos()));
     monitor.every(PERIOD, "checking the cluster's health", health::run);
     monitor.every(
         History.PERIOD,

@@ -2,10 +2,11 @@ package io.distfs.server;
 
 import io.distfs.shared.metrics.MeasuredPool;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Bounded pools of platform threads, for what blocks in the kernel or in native code. */
 final class Pools {
@@ -28,13 +29,12 @@ final class Pools {
    * ever.
    */
   static MeasuredPool bounded(String name, int threads, int queued) {
-    AtomicInteger number = new AtomicInteger();
+
     MeasuredPool pool =
         new MeasuredPool(
             threads,
             new ArrayBlockingQueue<>(queued),
-            task ->
-                Thread.ofPlatform().name(name + "-" + number.incrementAndGet()).unstarted(task));
+            Scheduler.current().threads(ThreadKind.PLATFORM, name + "-"));
     try {
       int _ = pool.prestartAllCoreThreads();
       return pool;
@@ -48,7 +48,7 @@ final class Pools {
   static void stop(ExecutorService pool) {
     pool.shutdown();
     try {
-      if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!Scheduler.current().awaitTermination(pool, Duration.ofSeconds(STOP_SECONDS_MAX))) {
         pool.shutdownNow();
       }
     } catch (InterruptedException e) {

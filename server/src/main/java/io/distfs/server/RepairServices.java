@@ -24,6 +24,7 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.StoreReport;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class RepairServices {
                 log,
                 core.parts().copies(messages),
                 step -> repairThread.soon("repair", step),
-                System::nanoTime,
+                Scheduler.current()::nanos,
                 () -> core.live().rebalanceBytesPerSecond()));
     reports = new LostCopiesService(state, log, repair, core.pools().readers());
     monitor =
@@ -80,7 +81,7 @@ final class RepairServices {
                 core.board(),
                 () -> core.live().healAfter(),
                 ServerAssembly::wallClock,
-                System::nanoTime));
+                Scheduler.current()::nanos));
     commands = new RepairCommands(repair, monitor::isDroppingVotes);
     registerJobs(core.maintenance(), repair, commands);
 
@@ -96,7 +97,7 @@ final class RepairServices {
     badReplicas = new ReplicaReports(self, messages::reportBad);
     store.onDamage(badReplicas::report);
     strays = new ReplicaReports(self, messages::reportStrays);
-    inventory = new Inventory(self, state::snapshot, store, messages, System::nanoTime);
+    inventory = new Inventory(self, state::snapshot, store, messages, Scheduler.current()::nanos);
     audit =
         new StoreAudit(
             new StoreAudit.Parts(
@@ -107,7 +108,7 @@ final class RepairServices {
                 blocks.reclaimer(),
                 strays::report,
                 inventory::isTaken,
-                System::nanoTime));
+                Scheduler.current()::nanos));
   }
 
   private static void registerJobs(

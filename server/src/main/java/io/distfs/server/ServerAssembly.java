@@ -41,6 +41,7 @@ import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
@@ -261,7 +262,7 @@ public final class ServerAssembly implements AutoCloseable {
     guard.begin(Math.max(appliedAtStart, raft.logEndAtStart()), DiskServices.progress(state, raft));
 
     // Services.
-    ReportBoard board = new ReportBoard(System::nanoTime);
+    ReportBoard board = new ReportBoard(Scheduler.current()::nanos);
     DiskWatch disk =
         new DiskWatch(
             settings.data(),
@@ -461,7 +462,7 @@ public final class ServerAssembly implements AutoCloseable {
   }
 
   static Timestamp wallClock() {
-    Instant now = Instant.now();
+    Instant now = Scheduler.current().now();
     return new Timestamp(now.getEpochSecond(), now.getNano());
   }
 

@@ -10,6 +10,8 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.Endpoints;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ public final class SupervisedServer implements AutoCloseable {
   private final CompletableFuture<ServerAssembly> ready = new CompletableFuture<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread supervisor =
-      Thread.ofPlatform().daemon().name("distfs-supervisor").unstarted(this::supervise);
+      Scheduler.current().newThread(ThreadKind.DAEMON, "distfs-supervisor", this::supervise);
   private final Map<String, Route> rebuildRoutes =
       Endpoints.of(new Metrics(), () -> "rebuilding the metadata");
 
@@ -215,7 +216,7 @@ public final class SupervisedServer implements AutoCloseable {
 
   private void await(Duration time) {
     try {
-      boolean _ = closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
+      boolean _ = Scheduler.current().await(closed, time);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FsException(Errno.EINTR, "interrupted while rebuilding the metadata", e);

@@ -8,9 +8,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Wires the leader's work for the trash. */
 final class TrashServices {
@@ -53,7 +53,8 @@ final class TrashServices {
 
   private CompletableFuture<Outcome> commit(Mutation command) {
     CompletableFuture<Outcome> outcome =
-        commands.proposeGated(command).orTimeout(COMMIT_SECONDS_MAX, TimeUnit.SECONDS);
+        Scheduler.current()
+            .orTimeout(commands.proposeGated(command), Duration.ofSeconds(COMMIT_SECONDS_MAX));
     inFlight = outcome;
     if (stopped) {
       stop();

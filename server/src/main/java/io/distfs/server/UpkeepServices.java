@@ -27,6 +27,7 @@ import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.CopyCodec;
@@ -34,7 +35,6 @@ import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.RepackCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +99,7 @@ final class UpkeepServices {
                 metadataScrub::run,
                 () -> core.live().scrubPeriod(),
                 () -> services.idleNanos() < BUSY.toNanos(),
-                System::currentTimeMillis,
+                Scheduler.current()::millis,
                 core.folder().layout().scrub()));
     ClusterScrub scrubs =
         new ClusterScrub(state, core.board(), this::pollScrub, core.pools().verifier());
@@ -110,7 +110,10 @@ final class UpkeepServices {
     maintenance.addActivities(() -> usageCount(state));
     schedules =
         new SnapshotScheduler(
-            state, metadata.commands(), () -> !stopped && core.raft().isLeader(), Instant::now);
+            state,
+            metadata.commands(),
+            () -> !stopped && core.raft().isLeader(),
+            Scheduler.current()::now);
     maintenance.addActivities(schedules::activities);
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());

@@ -10,12 +10,15 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +38,12 @@ final class AbandonedBlocks {
 
   private record Abandoned(MetaSession session, BlockId block) {}
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final ServerCalls calls;
   private final ClusterMaps maps;
 
   /** A server has an entry for as long as a thread works on it. */
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private final Map<ServerId, Queue<Abandoned>> undelivered = new HashMap<>();
 
   AbandonedBlocks(ServerCalls calls, ClusterMaps maps) {
@@ -77,15 +81,21 @@ final class AbandonedBlocks {
         && Retry.isWorthwhile(known.errno());
   }
 
-  private synchronized void retryLater(ServerId server, Abandoned abandoned) {
-    Queue<Abandoned> queue = undelivered.get(server);
-    if (queue == null) {
-      queue = new ArrayDeque<>();
-      undelivered.put(server, queue);
-      Thread _ = Thread.ofVirtual().name("distfs-abandon").start(() -> deliver(server));
-    }
-    if (queue.size() < QUEUED_MAX) {
-      queue.add(abandoned);
+  private void retryLater(ServerId server, Abandoned abandoned) {
+    lock.lock();
+    try {
+      Queue<Abandoned> queue = undelivered.get(server);
+      if (queue == null) {
+        queue = new ArrayDeque<>();
+        undelivered.put(server, queue);
+        Thread _ =
+            Scheduler.current().start(ThreadKind.VIRTUAL, "distfs-abandon", () -> deliver(server));
+      }
+      if (queue.size() < QUEUED_MAX) {
+        queue.add(abandoned);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -106,12 +116,17 @@ final class AbandonedBlocks {
     }
   }
 
-  private synchronized @Nullable Abandoned take(ServerId server) {
-    Queue<Abandoned> queue = undelivered.get(server);
-    Abandoned next = queue == null ? null : queue.poll();
-    if (next == null) {
-      undelivered.remove(server);
+  private @Nullable Abandoned take(ServerId server) {
+    lock.lock();
+    try {
+      Queue<Abandoned> queue = undelivered.get(server);
+      Abandoned next = queue == null ? null : queue.poll();
+      if (next == null) {
+        undelivered.remove(server);
+      }
+      return next;
+    } finally {
+      lock.unlock();
     }
-    return next;
   }
 }

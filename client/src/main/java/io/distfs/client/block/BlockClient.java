@@ -16,13 +16,13 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -256,11 +256,11 @@ public final class BlockClient implements AutoCloseable {
     try {
       while (true) {
         try {
-          if (writes.tryAcquire(permits, 0, TimeUnit.NANOSECONDS)) {
+          if (Scheduler.current().tryAcquire(writes, permits, 0)) {
             return writes;
           }
           BeforeWait.waiting();
-          if (writes.tryAcquire(permits, Math.max(1, end.leftNanos()), TimeUnit.NANOSECONDS)) {
+          if (Scheduler.current().tryAcquire(writes, permits, Math.max(1, end.leftNanos()))) {
             return writes;
           }
           if (ended == writesEnded.get()) {

@@ -3,6 +3,7 @@ package io.distfs.client.block;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ final class ReadBuffers {
 
   private final ClientClock clock;
   private final AtomicLong usedBytes = new AtomicLong();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();

@@ -3,6 +3,7 @@ package io.distfs.client.block;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ final class ServerHealth {
   private static final Duration UNFORCED_TIME_FIRST = Duration.ofSeconds(3);
   private static final Duration UNFORCED_TIME_MAX = Duration.ofMinutes(1);
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final ClientClock clock;
   private final ReadTimes readTimes;
 

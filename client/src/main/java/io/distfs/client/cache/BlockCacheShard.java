@@ -3,6 +3,7 @@ package io.distfs.client.cache;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class BlockCacheShard {
   private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
   private static final int UNITS = BlockCache.PAGE_BYTES / UNIT;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final int pagesMax;
 
   @GuardedBy("lock")

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -54,7 +55,7 @@ public final class FollowedDirectories {
   private static final int ROUNDS_MIN = 4;
 
   private final Validity validity;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** The one not used for longest comes first, and goes first. */
   @GuardedBy("lock")

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class NameCache {
 
   private static final int STAMPS = 1 << 12;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Validity validity;
   private final AtomicIntegerArray stamps = new AtomicIntegerArray(STAMPS);
 

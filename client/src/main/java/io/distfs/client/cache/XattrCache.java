@@ -5,6 +5,7 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class XattrCache {
   /** The same for an inode without any. */
   private static final int INODE_BYTES = 256;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final ClientClock clock;
   private final Validity validity;
 

@@ -1,10 +1,12 @@
 package io.distfs.client.call;
 
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,19 +25,16 @@ public final class Background implements Executor, AutoCloseable {
   private static final int RETRY_MILLIS = 100;
 
   private final ExecutorService threads;
-  private final ScheduledThreadPoolExecutor retries;
+  private final ScheduledExecutorService retries;
 
   /** Ready to run tasks. */
   public Background() {
-    this(Thread.ofVirtual().factory());
+    this(Scheduler.current().virtualThreads());
   }
 
   Background(ThreadFactory factory) {
     this.threads = Executors.newThreadPerTaskExecutor(factory);
-    this.retries =
-        new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("distfs-client-retries").factory());
-    int _ = retries.prestartAllCoreThreads(); // it is needed when there is none to be had
+    this.retries = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-retries");
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.EffectiveSettings;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ public final class QueryNegotiation {
 
   private final Function<Query, Answer> leader;
   private volatile boolean hasCompressed;
-  private volatile long oldUntilNanos = System.nanoTime();
+  private volatile long oldUntilNanos = Scheduler.current().nanos();
 
   /** Over a way to the leader that throws refusals. */
   public QueryNegotiation(Function<Query, Answer> leader) {
@@ -52,13 +53,13 @@ public final class QueryNegotiation {
   }
 
   private Answer askRoom(Query.RoomFor query) {
-    if (System.nanoTime() - oldUntilNanos >= 0) {
+    if (Scheduler.current().nanos() - oldUntilNanos >= 0) {
       Answer answer =
           askUnless(Errno.EBADMSG, new Query.RoomFor(query.inode(), query.ranges(), true));
       if (answer != null) {
         return answer;
       }
-      oldUntilNanos = System.nanoTime() + RETRY_NANOS;
+      oldUntilNanos = Scheduler.current().nanos() + RETRY_NANOS;
     }
     return leader.apply(query);
   }

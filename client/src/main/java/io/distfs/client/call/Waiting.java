@@ -3,6 +3,7 @@ package io.distfs.client.call;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,6 @@ public final class Waiting {
 
   private static final ClientClock CLOCK = ClientClock.system();
 
-  static {
-    // Starts the thread that ends pauses: later the system may have none to give.
-    var _ = new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.MILLISECONDS);
-  }
-
   private Waiting() {}
 
   /**
@@ -45,7 +41,7 @@ public final class Waiting {
     try {
       while (true) {
         try {
-          return future.get(Math.max(0, end - CLOCK.runningNanos()), TimeUnit.NANOSECONDS);
+          return Scheduler.current().get(future, Math.max(0, end - CLOCK.runningNanos()));
         } catch (InterruptedException e) {
           interrupted = true;
         } catch (TimeoutException e) {
@@ -91,11 +87,11 @@ public final class Waiting {
     try {
       while (true) {
         try {
-          if (lock.tryLock(0, TimeUnit.NANOSECONDS)) {
+          if (Scheduler.current().tryLock(lock, 0)) {
             return true;
           }
           BeforeWait.waiting();
-          boolean isTaken = lock.tryLock(end - CLOCK.runningNanos(), TimeUnit.NANOSECONDS);
+          boolean isTaken = Scheduler.current().tryLock(lock, end - CLOCK.runningNanos());
           if (isTaken || CLOCK.runningNanos() - end >= 0) {
             return isTaken;
           }
@@ -117,7 +113,7 @@ public final class Waiting {
       BeforeWait.waiting();
     }
     try {
-      return future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      return Scheduler.current().get(future, limit.toNanos());
     } catch (ExecutionException | CancellationException e) {
       throw failure(e);
     } catch (TimeoutException e) {
@@ -130,10 +126,7 @@ public final class Waiting {
   public static void pause(Duration time) {
     CompletableFuture<Void> never = new CompletableFuture<>();
     try {
-      on(
-          never.completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS),
-          time.multipliedBy(4),
-          "pause");
+      on(Scheduler.current().completeOnTimeout(never, null, time), time.multipliedBy(4), "pause");
     } catch (FsException late) {
       // The timer came late: the time has passed all the same.
       if (late.errno() != Errno.ETIMEDOUT) {

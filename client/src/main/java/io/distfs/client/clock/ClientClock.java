@@ -1,7 +1,7 @@
 package io.distfs.client.clock;
 
 import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.libc.BootClock;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Instant;
 
 /**
@@ -32,22 +32,22 @@ public interface ClientClock {
     return new ClientClock() {
       @Override
       public long nanos() {
-        return System.nanoTime();
+        return Scheduler.current().nanos();
       }
 
       @Override
       public long bootNanos() {
-        return BootClock.nanos();
+        return Scheduler.current().bootNanos();
       }
 
       @Override
       public long runningNanos() {
-        return RunningTime.PROCESS.nanos();
+        return Scheduler.current().runningNanos();
       }
 
       @Override
       public Timestamp now() {
-        Instant now = Instant.now();
+        Instant now = Scheduler.current().now();
         return new Timestamp(now.getEpochSecond(), now.getNano());
       }
     };

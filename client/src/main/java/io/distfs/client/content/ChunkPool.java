@@ -7,6 +7,7 @@ import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.runtime.Scheduler;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -26,7 +27,7 @@ public final class ChunkPool {
 
   private static final long WAIT_ROUND_NANOS = 50_000_000L;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition freed = lock.newCondition();
   private final int chunksMax;
 
@@ -120,7 +121,7 @@ public final class ChunkPool {
     try {
       long left = WAIT_ROUND_NANOS;
       while (left > 0 && free.size() + chunksMax - allocated < count) {
-        left = freed.awaitNanos(left);
+        left = Scheduler.current().awaitNanos(freed, left);
       }
     } catch (InterruptedException e) {
       interrupted = true;

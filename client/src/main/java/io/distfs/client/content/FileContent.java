@@ -9,6 +9,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.Deque;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class FileContent {
   private final WriteErrors errors;
   private final ObjLongConsumer<FlushBatch> undeliverable;
   private final LateReservations reservations = new LateReservations();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final DirtyContent dirty;

@@ -5,11 +5,12 @@ import io.distfs.client.call.Waiting;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class LateReservations {
    */
   private static final long GATHERING_MILLIS = 500;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Deque<Pending> waiting = new ArrayDeque<>();
@@ -134,8 +135,9 @@ public final class LateReservations {
   private CompletableFuture<Void> gathering() {
     return awaiting > 0 || waiting.size() > 1
         ? CompletableFuture.completedFuture(null)
-        : new CompletableFuture<Void>()
-            .completeOnTimeout(null, GATHERING_MILLIS, TimeUnit.MILLISECONDS);
+        : Scheduler.current()
+            .completeOnTimeout(
+                new CompletableFuture<Void>(), null, Duration.ofMillis(GATHERING_MILLIS));
   }
 
   /** Bytes have come to the servers. */

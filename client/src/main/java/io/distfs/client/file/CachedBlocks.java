@@ -11,6 +11,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class CachedBlocks implements AutoCloseable {
   private void read(Target target, boolean sequential, Duration spent) {
     int at = target.offset;
     while (target.destination.hasRemaining()) {
-      long began = System.nanoTime() - spent.toNanos();
+      long began = Scheduler.current().nanos() - spent.toNanos();
       int got = copyAhead(target.block, at, target.destination);
       if (got == 0) {
         got = cache.copy(target.block.block(), at, target.destination);
@@ -120,7 +121,7 @@ public final class CachedBlocks implements AutoCloseable {
         missing.stream().collect(Collectors.groupingBy(target -> target.block.block()));
     for (List<SpanPlanner.Range> ranges :
         SpanPlanner.plan(missing.stream().map(Target::slice).toList())) {
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       SpanAhead span = new SpanAhead(ranges);
       boolean isComplete = fetch(span, patienceSince(began - spent.toNanos()));
       for (SpanAhead.Part part : span.parts()) {
@@ -132,7 +133,7 @@ public final class CachedBlocks implements AutoCloseable {
         release(part, !sequential && span.isCacheable());
       }
       if (!isComplete) {
-        return Duration.ofNanos(System.nanoTime() - began);
+        return Duration.ofNanos(Scheduler.current().nanos() - began);
       }
     }
     return Duration.ZERO;
@@ -173,7 +174,7 @@ public final class CachedBlocks implements AutoCloseable {
       }
     }
     for (List<SpanPlanner.Range> ranges : SpanPlanner.plan(missing)) {
-      SpansAhead.Begun begun = ahead.begin(ranges, System.nanoTime());
+      SpansAhead.Begun begun = ahead.begin(ranges, Scheduler.current().nanos());
       if (begun == null) {
         return false;
       }
@@ -183,7 +184,7 @@ public final class CachedBlocks implements AutoCloseable {
   }
 
   boolean canPrefetch() {
-    return ahead.hasRoom(System.nanoTime());
+    return ahead.hasRoom(Scheduler.current().nanos());
   }
 
   /** Returns the first offset of the slice that is neither cached nor prefetched. */
@@ -229,9 +230,9 @@ public final class CachedBlocks implements AutoCloseable {
         displaced.parts().forEach(part -> release(part, displaced.isCacheable()));
       }
     } finally { // readers wait for the span
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       if (fetch(span, patience.get())) {
-        ahead.fetchedIn(Duration.ofNanos(System.nanoTime() - began));
+        ahead.fetchedIn(Duration.ofNanos(Scheduler.current().nanos() - began));
       } else if (span.isEmpty()) {
         ahead.remove(span);
       }
@@ -255,7 +256,7 @@ public final class CachedBlocks implements AutoCloseable {
       LOG.debug("fetching block {} failed: {}", first.block().block(), e.getMessage());
       return false;
     } finally {
-      span.settle(fetched, System.nanoTime());
+      span.settle(fetched, Scheduler.current().nanos());
     }
   }
 
@@ -284,7 +285,7 @@ public final class CachedBlocks implements AutoCloseable {
 
   /** A reader that has waited for a failed prefetch does not wait for a whole deadline again. */
   private Duration patienceSince(long beganNanos) {
-    Duration left = patience.get().minusNanos(System.nanoTime() - beganNanos);
+    Duration left = patience.get().minusNanos(Scheduler.current().nanos() - beganNanos);
     return left.compareTo(PATIENCE_MIN) > 0 ? left : PATIENCE_MIN;
   }
 

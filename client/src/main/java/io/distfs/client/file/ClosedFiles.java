@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.cache.HeapShare;
 import io.distfs.client.content.CommittedContent;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +20,7 @@ final class ClosedFiles {
   /** Heap of a file without its map. */
   private static final int FILE_BYTES = 2048;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<InodeId, Closed> files = new LinkedHashMap<>();

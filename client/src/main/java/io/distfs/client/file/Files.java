@@ -21,11 +21,11 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -212,10 +212,7 @@ public final class Files {
     if (file != null) {
       file.flushSoon();
       Waiting.until(
-          file.content()
-              .flushed()
-              .copy()
-              .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS));
+          Scheduler.current().completeOnTimeout(file.content().flushed().copy(), null, limit));
     }
   }
 

@@ -13,6 +13,8 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.rules.NewContent;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -21,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +103,8 @@ final class InlineRelocator {
       relocation.copy = upload.get();
       relocation.uploadEnded.complete(null);
       Waiting.until(
-          relocation.taken.copy().completeOnTimeout(null, LINGER_MILLIS, TimeUnit.MILLISECONDS));
+          Scheduler.current()
+              .completeOnTimeout(relocation.taken.copy(), null, Duration.ofMillis(LINGER_MILLIS)));
       Waiting.until(file.flushed());
       parts
           .behind()

@@ -2,9 +2,10 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tells a link that is down from a slow one: no upload moves, and a small request gets no response.
@@ -17,6 +18,7 @@ final class LinkProbe {
   /** Longer than a round trip with one retransmission; well below the age that blocks writers. */
   private static final Duration RESPONSE_LIMIT = Duration.ofMillis(600);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final FileParts parts;
   private volatile Probe last =
       new Probe(CompletableFuture.completedFuture(null), CompletableFuture.completedFuture(null));
@@ -43,21 +45,25 @@ final class LinkProbe {
     return isDown();
   }
 
-  private synchronized Probe probe() {
-    if (last.response.isDone()) {
-      last =
-          new Probe(
-              CompletableFuture.supplyAsync(
-                  () -> parts.metadata().queryPatiently(new Query.StatFilesystem()),
-                  parts.background()),
-              after(RESPONSE_LIMIT));
+  private Probe probe() {
+    lock.lock();
+    try {
+      if (last.response.isDone()) {
+        last =
+            new Probe(
+                CompletableFuture.supplyAsync(
+                    () -> parts.metadata().queryPatiently(new Query.StatFilesystem()),
+                    parts.background()),
+                after(RESPONSE_LIMIT));
+      }
+      return last;
+    } finally {
+      lock.unlock();
     }
-    return last;
   }
 
   private static CompletableFuture<Void> after(Duration delay) {
-    return new CompletableFuture<Void>()
-        .completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS);
+    return Scheduler.current().completeOnTimeout(new CompletableFuture<Void>(), null, delay);
   }
 
   private static void awaitEither(CompletableFuture<Void> one, CompletableFuture<Void> other) {

@@ -13,10 +13,10 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +165,8 @@ public final class OpenFiles {
         throw new FsException(Errno.ESTALE, "inode " + inode + " is unlinked");
       }
     } finally {
-      CompletableFuture.delayedExecutor(MOMENT_MILLIS, TimeUnit.MILLISECONDS, parts.background())
+      Scheduler.current()
+          .delayedExecutor(Duration.ofMillis(MOMENT_MILLIS), parts.background())
           .execute(() -> letGo(inode));
     }
   }

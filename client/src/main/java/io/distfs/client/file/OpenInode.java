@@ -22,6 +22,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,7 +45,7 @@ final class OpenInode implements WriteBehind.Gathering {
   private final BatchCommitter committer;
   private final BufferedFiles buffered;
   private final Rescue rescue;
-  private final ReentrantReadWriteLock order = new ReentrantReadWriteLock();
+  private final ReentrantReadWriteLock order = Scheduler.current().newReadWriteLock();
   private final FileContent content;
   private final WriteErrors errors;
 

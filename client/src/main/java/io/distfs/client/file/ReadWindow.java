@@ -10,11 +10,12 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ final class ReadWindow {
   private static final long MAP_WAIT_MILLIS_MAX = 1000;
 
   private final OpenInode file;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Readahead policy;
@@ -102,7 +103,8 @@ final class ReadWindow {
   /** Waits briefly for a map query that is in flight. */
   void awaitMap() {
     Waiting.until(
-        mapFetch.copy().completeOnTimeout(null, MAP_WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS));
+        Scheduler.current()
+            .completeOnTimeout(mapFetch.copy(), null, Duration.ofMillis(MAP_WAIT_MILLIS_MAX)));
   }
 
   private boolean prefetch(CachedBlocks cached, long from, long to) {

@@ -10,6 +10,7 @@ import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class RoomGate {
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final ClientClock clock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private long askedNanos;

@@ -3,6 +3,7 @@ package io.distfs.client.file;
 import io.distfs.client.block.BlockRange;
 import io.distfs.client.block.BlockSlice;
 import io.distfs.client.cache.BlockCache;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SpanAhead {
   private final List<Part> parts = new ArrayList<>();
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final AtomicInteger partsLeft = new AtomicInteger();
   private volatile long settledNanos;
 

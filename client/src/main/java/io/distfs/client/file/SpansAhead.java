@@ -3,6 +3,7 @@ package io.distfs.client.file;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.block.BlockSlice;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ final class SpansAhead {
   static final Duration ABANDONED_TIME = Duration.ofSeconds(2);
 
   private final int spansMax;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** In the order they were begun. */
   @GuardedBy("lock")

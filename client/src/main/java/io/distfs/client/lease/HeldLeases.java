@@ -8,6 +8,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class HeldLeases implements Validity {
 
   private final ClientClock clock;
   private final Validity otherwise;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   private final Map<InodeId, ReadLease> leases = new ConcurrentHashMap<>();
 

@@ -18,12 +18,12 @@ import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.SessionMode;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -63,7 +63,7 @@ public final class LeaseKeeper {
   private final FrontEnd frontEnd;
   private final RecallLoop recalls;
   private final AtomicBoolean cleaning = new AtomicBoolean();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private long nextNanos;
@@ -163,8 +163,7 @@ public final class LeaseKeeper {
   public void begin() {
     held.suspend();
     wanted = true;
-    Waiting.until(
-        firstAnswer.completeOnTimeout(null, ALIVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+    Waiting.until(Scheduler.current().completeOnTimeout(firstAnswer, null, ALIVE_LIMIT));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.distfs.client.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * that this is over. Thread-safe.
  */
 final class RememberedCommands {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final TreeSet<Long> remembered = new TreeSet<>();

@@ -7,6 +7,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -51,7 +52,7 @@ public final class WriteLeases {
   private final HeldLeases reads;
   private final ClientClock clock;
   private final RememberedCommands commands = new RememberedCommands();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<InodeId, Held> held = new HashMap<>();

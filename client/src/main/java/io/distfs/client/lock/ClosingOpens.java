@@ -2,11 +2,11 @@ package io.distfs.client.lock;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Opens with locks whose last close may be over though nobody has said so yet: the kernel flushes a
@@ -47,8 +47,7 @@ final class ClosingOpens {
     CompletableFuture<?>[] releases =
         opens.stream().map(Closing::released).toArray(CompletableFuture<?>[]::new);
     Waiting.until(
-        CompletableFuture.allOf(releases)
-            .completeOnTimeout(null, PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(releases), null, PATIENCE));
     // Those that did not go have other descriptors: nobody waits for them again.
     closing.values().removeAll(opens);
   }

@@ -13,11 +13,13 @@ import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,7 +58,9 @@ public final class Delegations {
     final FileDelegation file;
     final AtomicInteger users = new AtomicInteger();
 
-    /** The latest acquisition or return. Guarded by the entry. */
+    final ReentrantLock sending = Scheduler.current().newLock();
+
+    /** The latest acquisition or return. Guarded by {@link #sending}. */
     CompletableFuture<Outcome> change = CompletableFuture.completedFuture(Outcome.DONE);
 
     Entry(Key key, long nowNanos) {
@@ -173,7 +177,8 @@ public final class Delegations {
   /** Sends the command that {@code begin} gives, if any. Returns the latest one's future. */
   private CompletableFuture<Outcome> change(
       Entry entry, Supplier<@Nullable DelegationChange> begin) {
-    synchronized (entry) {
+    entry.sending.lock();
+    try {
       DelegationChange change = begin.get();
       if (change != null) {
         // Without a deadline: after an unknown outcome neither side could decide locks.
@@ -184,6 +189,8 @@ public final class Delegations {
                 .thenApply(outcome -> completed(entry, change, outcome));
       }
       return entry.change;
+    } finally {
+      entry.sending.unlock();
     }
   }
 

@@ -10,7 +10,9 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.rules.SessionLocks;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class FileDelegation {
     RETURNING
   }
 
+  private final ReentrantLock mutex = Scheduler.current().newLock();
   private final InodeId inode;
   private State state = State.NONE;
   private long id;
@@ -58,21 +61,25 @@ final class FileDelegation {
   }
 
   /** Counts a lock request. Returns the command to send first, if a delegation would pay off. */
-  synchronized @Nullable DelegationChange request(
-      LongSupplier ids, boolean allowed, long nowNanos) {
-    requests = isIdle(nowNanos) ? 1 : Math.min(requests + 1, REQUESTS_MIN);
-    usedNanos = nowNanos;
-    if (!allowed
-        || state != State.NONE
-        || atLeader > 0
-        || requests < REQUESTS_MIN
-        || nowNanos - backoffEndNanos < 0
-        || locks.locks().size() > DelegationChange.LOCKS_MAX / 2) {
-      return null;
+  @Nullable DelegationChange request(LongSupplier ids, boolean allowed, long nowNanos) {
+    mutex.lock();
+    try {
+      requests = isIdle(nowNanos) ? 1 : Math.min(requests + 1, REQUESTS_MIN);
+      usedNanos = nowNanos;
+      if (!allowed
+          || state != State.NONE
+          || atLeader > 0
+          || requests < REQUESTS_MIN
+          || nowNanos - backoffEndNanos < 0
+          || locks.locks().size() > DelegationChange.LOCKS_MAX / 2) {
+        return null;
+      }
+      state = State.ACQUIRING;
+      id = ids.getAsLong();
+      return new DelegationChange.Acquire(inode, id, locks.locks());
+    } finally {
+      mutex.unlock();
     }
-    state = State.ACQUIRING;
-    id = ids.getAsLong();
-    return new DelegationChange.Acquire(inode, id, locks.locks());
   }
 
   /**
@@ -81,97 +88,157 @@ final class FileDelegation {
    * @param leased whether the session's leases are valid. Otherwise the delegation may be revoked,
    *     and an unlock must not hide that a lock was held then
    */
-  synchronized @Nullable Outcome decide(FileLock request, boolean leased) {
-    if (state != State.HELD || !request.hasValidRange()) {
-      return null;
+  @Nullable Outcome decide(FileLock request, boolean leased) {
+    mutex.lock();
+    try {
+      if (state != State.HELD || !request.hasValidRange()) {
+        return null;
+      }
+      HeldLock conflict = locks.conflict(request);
+      SessionLocks after = locks.after(request, conflict == null);
+      boolean releasesNothing = request.mode() == FileLock.Mode.UNLOCK && after.equals(locks);
+      if (!(leased || releasesNothing) || after.locks().size() > DelegationChange.LOCKS_MAX) {
+        return null;
+      }
+      locks = after;
+      return conflict == null
+          ? Outcome.DONE
+          : new Outcome(Errno.EAGAIN, new Result.LockDenied(conflict));
+    } finally {
+      mutex.unlock();
     }
-    HeldLock conflict = locks.conflict(request);
-    SessionLocks after = locks.after(request, conflict == null);
-    boolean releasesNothing = request.mode() == FileLock.Mode.UNLOCK && after.equals(locks);
-    if (!(leased || releasesNothing) || after.locks().size() > DelegationChange.LOCKS_MAX) {
-      return null;
-    }
-    locks = after;
-    return conflict == null
-        ? Outcome.DONE
-        : new Outcome(Errno.EAGAIN, new Result.LockDenied(conflict));
   }
 
   /** F_GETLK in memory; null if the leader has to respond. */
-  synchronized Answer.@Nullable Lock find(FileLock wanted, boolean leased) {
-    return state == State.HELD && leased ? new Answer.Lock(locks.conflict(wanted)) : null;
+  Answer.@Nullable Lock find(FileLock wanted, boolean leased) {
+    mutex.lock();
+    try {
+      return state == State.HELD && leased ? new Answer.Lock(locks.conflict(wanted)) : null;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** No delegation is acquired until {@link #endAtLeader}. */
-  synchronized void beginAtLeader() {
-    atLeader++;
+  void beginAtLeader() {
+    mutex.lock();
+    try {
+      atLeader++;
+    } finally {
+      mutex.unlock();
+    }
   }
 
-  synchronized void endAtLeader() {
-    atLeader--;
+  void endAtLeader() {
+    mutex.lock();
+    try {
+      atLeader--;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** Follows a decision of the leader, unless the locks are too many for a delegation anyway. */
-  synchronized void decided(FileLock request, Outcome outcome) {
-    boolean granted = outcome.errno() == Errno.OK;
-    if (granted || outcome.result() instanceof Result.LockDenied) {
-      SessionLocks after = locks.after(request, granted);
-      if (after.locks().size() <= DelegationChange.LOCKS_MAX) {
-        locks = after;
+  void decided(FileLock request, Outcome outcome) {
+    mutex.lock();
+    try {
+      boolean granted = outcome.errno() == Errno.OK;
+      if (granted || outcome.result() instanceof Result.LockDenied) {
+        SessionLocks after = locks.after(request, granted);
+        if (after.locks().size() <= DelegationChange.LOCKS_MAX) {
+          locks = after;
+        }
       }
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** The file is contended: no delegation is acquired for a while. */
-  synchronized void backOff(long nowNanos) {
-    backoffEndNanos = nowNanos + BACKOFF_NANOS;
+  void backOff(long nowNanos) {
+    mutex.lock();
+    try {
+      backoffEndNanos = nowNanos + BACKOFF_NANOS;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** Stops deciding in memory. Returns the command to send, or null if no delegation is held. */
-  synchronized @Nullable DelegationChange beginReturn() {
-    if (state != State.HELD) {
-      return null;
+  @Nullable DelegationChange beginReturn() {
+    mutex.lock();
+    try {
+      if (state != State.HELD) {
+        return null;
+      }
+      state = State.RETURNING;
+      return new DelegationChange.Return(inode, id, locks.locks());
+    } finally {
+      mutex.unlock();
     }
-    state = State.RETURNING;
-    return new DelegationChange.Return(inode, id, locks.locks());
   }
 
   /** A command of this object was applied, or certainly was not. */
-  synchronized void completed(DelegationChange change, boolean applied, long nowNanos) {
-    if (change instanceof DelegationChange.Acquire acquire && acquire.id() == id) {
-      state = applied ? State.HELD : State.NONE;
-      if (!applied) {
-        backOff(nowNanos);
+  void completed(DelegationChange change, boolean applied, long nowNanos) {
+    mutex.lock();
+    try {
+      if (change instanceof DelegationChange.Acquire acquire && acquire.id() == id) {
+        state = applied ? State.HELD : State.NONE;
+        if (!applied) {
+          backOff(nowNanos);
+        }
+      } else if (change instanceof DelegationChange.Return back && back.id() == id) {
+        state = applied ? State.NONE : State.HELD;
       }
-    } else if (change instanceof DelegationChange.Return back && back.id() == id) {
-      state = applied ? State.NONE : State.HELD;
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** The leader has revoked a delegation. Returns whether locks were lost with it. */
-  synchronized boolean revoked(long revokedId) {
-    if (revokedId != id || state == State.NONE) {
+  boolean revoked(long revokedId) {
+    mutex.lock();
+    try {
+      if (revokedId != id || state == State.NONE) {
+        return false;
+      }
+      if (!locks.locks().isEmpty()) {
+        return true;
+      }
+      state = State.NONE;
+      id = 0; // the outcome of a command in flight must not revive it
       return false;
+    } finally {
+      mutex.unlock();
     }
-    if (!locks.locks().isEmpty()) {
-      return true;
-    }
-    state = State.NONE;
-    id = 0; // the outcome of a command in flight must not revive it
-    return false;
   }
 
   /** Whether the leader may regard this session as the delegate. */
-  synchronized boolean isDelegated() {
-    return state != State.NONE;
+  boolean isDelegated() {
+    mutex.lock();
+    try {
+      return state != State.NONE;
+    } finally {
+      mutex.unlock();
+    }
   }
 
-  synchronized boolean isIdle(long nowNanos) {
-    return nowNanos - usedNanos > IDLE_NANOS;
+  boolean isIdle(long nowNanos) {
+    mutex.lock();
+    try {
+      return nowNanos - usedNanos > IDLE_NANOS;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** Whether nothing but the copy of the leader's locks is worth keeping. */
-  synchronized boolean isDisposable(long nowNanos) {
-    return state == State.NONE && isIdle(nowNanos) && nowNanos - backoffEndNanos >= 0;
+  boolean isDisposable(long nowNanos) {
+    mutex.lock();
+    try {
+      return state == State.NONE && isIdle(nowNanos) && nowNanos - backoffEndNanos >= 0;
+    } finally {
+      mutex.unlock();
+    }
   }
 }

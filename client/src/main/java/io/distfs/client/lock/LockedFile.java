@@ -3,11 +3,13 @@ package io.distfs.client.lock;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ final class LockedFile {
     long begun;
   }
 
+  private final ReentrantLock mutex = Scheduler.current().newLock();
   private final MetaSession session;
   private final Map<Owner, Use> uses = new HashMap<>();
   private boolean inUse;
@@ -49,35 +52,55 @@ final class LockedFile {
   }
 
   /** A lock is about to be asked for. */
-  synchronized void begin(Owner owner, long handle) {
-    Use use = uses.computeIfAbsent(owner, _ -> new Use());
-    use.handles.add(handle);
-    use.busy++;
-    use.begun++;
-    update();
+  void begin(Owner owner, long handle) {
+    mutex.lock();
+    try {
+      Use use = uses.computeIfAbsent(owner, _ -> new Use());
+      use.handles.add(handle);
+      use.busy++;
+      use.begun++;
+      update();
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** A lock was granted. */
-  synchronized void granted(FileLock lock) {
-    Use use = uses.get(Owner.of(lock));
-    if (use != null) {
-      // Shifted down by one: the exclusive end of a lock to the end of the file would overflow.
-      use.held.add(lock.start() - 1, lock.end());
+  void granted(FileLock lock) {
+    mutex.lock();
+    try {
+      Use use = uses.get(Owner.of(lock));
+      if (use != null) {
+        // Shifted down by one: the exclusive end of a lock to the end of the file would overflow.
+        use.held.add(lock.start() - 1, lock.end());
+      }
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** The owner no longer relies on a range, whether or not the servers know that yet. */
-  synchronized void unlocked(Owner owner, long start, long end) {
-    Use use = uses.get(owner);
-    if (use != null) {
-      use.held.remove(start - 1, end);
-      update();
+  void unlocked(Owner owner, long start, long end) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      if (use != null) {
+        use.held.remove(start - 1, end);
+        update();
+      }
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** Whether an owner holds a lock, or is acquiring one. */
-  synchronized boolean isInUse() {
-    return inUse;
+  boolean isInUse() {
+    mutex.lock();
+    try {
+      return inUse;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   private void update() {
@@ -91,57 +114,97 @@ final class LockedFile {
   }
 
   /** What was begun has ended, one way or the other. */
-  synchronized void end(Owner owner) {
-    Use use = uses.get(owner);
-    if (use != null) {
-      use.busy--;
-      update();
+  void end(Owner owner) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      if (use != null) {
+        use.busy--;
+        update();
+      }
+    } finally {
+      mutex.unlock();
     }
   }
 
-  synchronized boolean knows(Owner owner) {
-    return uses.containsKey(owner);
+  boolean knows(Owner owner) {
+    mutex.lock();
+    try {
+      return uses.containsKey(owner);
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** A mark for {@link #forget}; -1 if the owner is not known. */
-  synchronized long begun(Owner owner) {
-    Use use = uses.get(owner);
-    return use == null ? -1 : use.begun;
+  long begun(Owner owner) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      return use == null ? -1 : use.begun;
+    } finally {
+      mutex.unlock();
+    }
   }
 
   /** All of the owner's locks were given up, unless it has begun with others since the mark. */
-  synchronized void forget(Owner owner, long mark) {
-    Use use = uses.get(owner);
-    if (use != null && use.busy == 0 && use.begun == mark) {
-      uses.remove(owner);
-      update();
+  void forget(Owner owner, long mark) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      if (use != null && use.busy == 0 && use.begun == mark) {
+        uses.remove(owner);
+        update();
+      }
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** Locks of the owner were given up: it is known no more if the opens it had are gone. */
-  synchronized void forgetReleased(Owner owner) {
-    Use use = uses.get(owner);
-    if (use != null && use.busy == 0 && use.handles.isEmpty()) {
-      uses.remove(owner);
-      update();
+  void forgetReleased(Owner owner) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      if (use != null && use.busy == 0 && use.handles.isEmpty()) {
+        uses.remove(owner);
+        update();
+      }
+    } finally {
+      mutex.unlock();
     }
   }
 
   /** An open is gone: the owners that locked through it and through no other. */
-  synchronized List<Owner> released(long handle) {
-    return uses.entrySet().stream()
-        .filter(use -> use.getValue().handles.remove(handle) && use.getValue().handles.isEmpty())
-        .map(Map.Entry::getKey)
-        .toList();
+  List<Owner> released(long handle) {
+    mutex.lock();
+    try {
+      return uses.entrySet().stream()
+          .filter(use -> use.getValue().handles.remove(handle) && use.getValue().handles.isEmpty())
+          .map(Map.Entry::getKey)
+          .toList();
+    } finally {
+      mutex.unlock();
+    }
   }
 
-  synchronized boolean isEmpty() {
-    return uses.isEmpty();
+  boolean isEmpty() {
+    mutex.lock();
+    try {
+      return uses.isEmpty();
+    } finally {
+      mutex.unlock();
+    }
   }
 
   @Override
-  public synchronized String toString() {
-    return uses.size() + " owners under session " + session.id();
+  public String toString() {
+    mutex.lock();
+    try {
+      return uses.size() + " owners under session " + session.id();
+    } finally {
+      mutex.unlock();
+    }
   }
 
   static @Nullable LockedFile unlessEmpty(LockedFile file) {

@@ -3,6 +3,7 @@ package io.distfs.client.loss;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +18,7 @@ public final class KeptErrors {
   private static final int FILES_MAX = 1000;
 
   private final AtomicBoolean any = new AtomicBoolean();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<InodeId, WriteErrors> errors = new LinkedHashMap<>();

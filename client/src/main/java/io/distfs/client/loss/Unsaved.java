@@ -2,6 +2,7 @@ package io.distfs.client.loss;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,7 +20,7 @@ public final class Unsaved {
   private static final int LINES_MAX = 1000;
 
   private final LongAdder count = new LongAdder();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final List<String> lines = new ArrayList<>();

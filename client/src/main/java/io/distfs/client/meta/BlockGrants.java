@@ -1,6 +1,7 @@
 package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
@@ -11,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * which they were submitted. Thread-safe.
  */
 final class BlockGrants {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final IdGrants ids;
 
   @GuardedBy("lock")

@@ -2,13 +2,14 @@ package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Ids granted to a session and not used yet, given out in ascending order. Thread-safe. */
 final class IdGrants {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final int lowCount;
 
   @GuardedBy("lock")

@@ -14,6 +14,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -41,12 +42,13 @@ final class LeaderFinder {
   private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
   private static final Duration ROUND_PAUSE = Duration.ofMillis(50);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final ServerCalls calls;
   private final List<HostPort> seeds;
   private final Outage outage;
 
   /** Held by the one call that asks in an outage, for all others. */
-  private final ReentrantLock asking = new ReentrantLock();
+  private final ReentrantLock asking = Scheduler.current().newLock();
 
   /** How often a server has said how it sees the cluster. */
   private final AtomicLong answers = new AtomicLong();
@@ -211,9 +213,14 @@ final class LeaderFinder {
     askAll();
   }
 
-  private synchronized void move(HostPort from, @Nullable HostPort to) {
-    if (leader == null || leader.equals(from)) {
-      leader = to;
+  private void move(HostPort from, @Nullable HostPort to) {
+    lock.lock();
+    try {
+      if (leader == null || leader.equals(from)) {
+        leader = to;
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -309,20 +316,30 @@ final class LeaderFinder {
     successor = how + ": unmount, and mount again";
   }
 
-  private synchronized void settle(@Nullable HostPort found, boolean canElect) {
-    if (found == null) {
-      outage.missed(canElect);
-    } else {
-      leader = found;
-      successor = null; // the lost servers are back, and go on without that one
-      outage.found();
+  private void settle(@Nullable HostPort found, boolean canElect) {
+    lock.lock();
+    try {
+      if (found == null) {
+        outage.missed(canElect);
+      } else {
+        leader = found;
+        successor = null; // the lost servers are back, and go on without that one
+        outage.found();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
-  private synchronized void learn(ClusterMap seen) {
-    ClusterMap known = map;
-    if (known == null || known.epoch() < seen.epoch()) {
-      map = seen;
+  private void learn(ClusterMap seen) {
+    lock.lock();
+    try {
+      ClusterMap known = map;
+      if (known == null || known.epoch() < seen.epoch()) {
+        map = seen;
+      }
+    } finally {
+      lock.unlock();
     }
   }
 

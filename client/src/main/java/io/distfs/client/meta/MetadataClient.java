@@ -22,11 +22,12 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -114,9 +115,7 @@ public final class MetadataClient implements AutoCloseable {
     this.negotiation = new QueryNegotiation(questions::ask);
     this.lockWaiter = new LockWaiter(calls, leaders, clock);
     this.background = new Background();
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("distfs-client-timer").factory());
+    this.timer = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-timer");
     this.orphans = new OrphanReporter(owner, this::queryPatiently, clock, background);
     this.owner = owner;
     this.keeper =
@@ -206,8 +205,8 @@ public final class MetadataClient implements AutoCloseable {
   private void doubted(Mutation mutation, boolean isOver) {
     background.execute(() -> owner.doubted(mutation));
     if (isOver) {
-      CompletableFuture.delayedExecutor(
-              SESSION_END_MAX.toMillis(), TimeUnit.MILLISECONDS, background)
+      Scheduler.current()
+          .delayedExecutor(SESSION_END_MAX, background)
           .execute(() -> owner.doubted(mutation));
     }
   }

@@ -12,6 +12,7 @@ import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ final class MutationPipeline {
   /** The time that is given to what has no deadline. */
   static final long NEVER_NANOS = Long.MAX_VALUE / 4;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition changed = lock.newCondition();
   private final ClientClock clock;
 
@@ -483,7 +484,7 @@ final class MutationPipeline {
       long left = WAIT_ROUND_NANOS;
       long seen = changes;
       while (seen == changes && left > 0) {
-        left = changed.awaitNanos(left);
+        left = Scheduler.current().awaitNanos(changed, left);
       }
     } catch (InterruptedException e) {
       interrupted = true;

@@ -2,6 +2,7 @@ package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,7 +23,7 @@ final class Outage {
 
   private final ClientClock clock;
   private final long deadlineNanos;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private boolean missing;

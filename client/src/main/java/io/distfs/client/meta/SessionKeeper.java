@@ -14,6 +14,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.UUID;
@@ -52,19 +53,19 @@ final class SessionKeeper {
   private final ClientClock clock;
   private final ByteString clientName;
   private final Listener listener;
-  private final ReentrantLock opening = new ReentrantLock();
+  private final ReentrantLock opening = Scheduler.current().newLock();
 
   /**
    * Of the session asked for, until there was an answer: the same again gives the same session.
    * Whoever holds {@link #opening} uses it.
    */
-  private UUID nonce = UUID.randomUUID();
+  private UUID nonce = Scheduler.current().randomUuid();
 
   /** The last session opened, alive or not. */
   private volatile @Nullable MetaSession last;
 
   private final OutageLog outage = new OutageLog();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private @Nullable MetaSession current;
@@ -306,7 +307,7 @@ final class SessionKeeper {
         Duration limit = deadline.leftAtMost(ATTEMPT_LIMIT);
         Outcome outcome =
             Waiting.on(calls.mutate(leader, command, limit), limit.multipliedBy(2), "open session");
-        nonce = UUID.randomUUID();
+        nonce = Scheduler.current().randomUuid();
         if (outcome.result() instanceof Result.SessionOpened opened) {
           return begin(opened, sent);
         }

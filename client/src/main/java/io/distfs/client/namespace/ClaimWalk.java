@@ -12,6 +12,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -88,7 +89,7 @@ final class ClaimWalk {
   void begin(Attributes first, Answer.Listing listing) {
     add(first);
     gathering().isAwaited = true;
-    Thread.startVirtualThread(() -> run(listing));
+    Scheduler.current().virtualThreads().newThread(() -> run(listing)).start();
     await(first.inode());
   }
 

@@ -12,11 +12,13 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class DirtyOutcomes {
   private static final Logger LOG = LoggerFactory.getLogger(DirtyOutcomes.class);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final MetadataClient metadata;
   private final MetadataCache cache;
   private final Files files;
@@ -107,15 +110,20 @@ public final class DirtyOutcomes {
   }
 
   /** Tells the log and the front end what was lost since the last call. */
-  public synchronized void report() {
-    List<Foreseen> all = new ArrayList<>();
-    for (Foreseen next = lost.poll(); next != null; next = lost.poll()) {
-      all.add(next);
+  public void report() {
+    lock.lock();
+    try {
+      List<Foreseen> all = new ArrayList<>();
+      for (Foreseen next = lost.poll(); next != null; next = lost.poll()) {
+        all.add(next);
+      }
+      if (all.isEmpty() && !files.rescue().hasUnsent()) {
+        return;
+      }
+      files.nameLost(files.rescue().report(all, cache.entriesByInode()));
+      background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
+    } finally {
+      lock.unlock();
     }
-    if (all.isEmpty() && !files.rescue().hasUnsent()) {
-      return;
-    }
-    files.nameLost(files.rescue().report(all, cache.entriesByInode()));
-    background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
   }
 }

@@ -3,6 +3,7 @@ package io.distfs.client.namespace;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,7 +38,7 @@ final class PagePolicy {
 
   private static final long NONE = 0;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final LinkedHashMap<InodeId, Integer> foundInRow = new LinkedHashMap<>();

@@ -7,6 +7,7 @@ import io.distfs.client.cache.Validity;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class PrefetchedMaps {
   private final MetadataCache cache;
   private final Validity validity;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final BoundedMap<InodeId, Entry> entries =

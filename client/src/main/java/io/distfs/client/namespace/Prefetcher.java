@@ -20,6 +20,8 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +58,7 @@ public final class Prefetcher implements MapSource {
   private final Executor background;
   private final PrefetchedMaps maps;
   private final Map<InodeId, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final ListingIndex index = new ListingIndex(HeapShare.LISTING_INDEX.bytes());
@@ -229,8 +231,9 @@ public final class Prefetcher implements MapSource {
       return;
     }
     CompletableFuture<Void> request =
-        new CompletableFuture<Void>()
-            .completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        Scheduler.current()
+            .completeOnTimeout(
+                new CompletableFuture<Void>(), null, Duration.ofMillis(WAIT_MILLIS_MAX));
     background.execute(() -> fetch(kind, batch, request));
     requests++;
     batch.forEach(inode -> inFlight.put(inode, request));

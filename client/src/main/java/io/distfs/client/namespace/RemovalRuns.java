@@ -2,9 +2,11 @@ package io.distfs.client.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -26,13 +28,14 @@ public final class RemovalRuns {
   /** A listing within this time may only check that the directory is empty, before its rmdir. */
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private final LinkedHashMap<InodeId, LinkedHashMap<Integer, Run>> directories =
       new LinkedHashMap<>(16, 0.75f, true);
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private long lastNumber;
 
   private static final class Run {
@@ -66,59 +69,91 @@ public final class RemovalRuns {
     }
   }
 
-  private synchronized boolean hasRuns(InodeId directory) {
-    return directories.containsKey(directory);
+  private boolean hasRuns(InodeId directory) {
+    lock.lock();
+    try {
+      return directories.containsKey(directory);
+    } finally {
+      lock.unlock();
+    }
   }
 
-  private synchronized void listed(InodeId directory, int process) {
-    Map<Integer, Run> runs = directories.get(directory);
-    Run run = runs == null ? null : runs.get(process);
-    if (runs == null || run == null) {
-      return;
+  private void listed(InodeId directory, int process) {
+    lock.lock();
+    try {
+      Map<Integer, Run> runs = directories.get(directory);
+      Run run = runs == null ? null : runs.get(process);
+      if (runs == null || run == null) {
+        return;
+      }
+      if (nanoClock.getAsLong() - run.removedNanos > CHECK_NANOS) {
+        runs.remove(process);
+      }
+      run.isOver =
+          run.hasGrown
+              || run.removedSinceListing < BATCH_MIN
+              || run.removedSinceListing > BATCH_MAX;
+      run.removedSinceListing = 0;
+    } finally {
+      lock.unlock();
     }
-    if (nanoClock.getAsLong() - run.removedNanos > CHECK_NANOS) {
-      runs.remove(process);
-    }
-    run.isOver =
-        run.hasGrown || run.removedSinceListing < BATCH_MIN || run.removedSinceListing > BATCH_MAX;
-    run.removedSinceListing = 0;
   }
 
   /** A directory gets an entry, so what is being removed there is no batch of a listing. */
-  public synchronized void added(InodeId directory) {
-    Map<Integer, Run> runs = directories.get(directory);
-    if (runs != null) {
-      runs.values().forEach(run -> run.hasGrown = true);
+  public void added(InodeId directory) {
+    lock.lock();
+    try {
+      Map<Integer, Run> runs = directories.get(directory);
+      if (runs != null) {
+        runs.values().forEach(run -> run.hasGrown = true);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
   /** The run of a removal from this directory. */
-  public synchronized long removing(InodeId directory, int process) {
-    LinkedHashMap<Integer, Run> runs =
-        directories.computeIfAbsent(directory, _ -> new LinkedHashMap<>(2));
-    Run run = runs.remove(process);
-    run = run == null || run.isOver ? new Run(++lastNumber) : run;
-    run.removedSinceListing++;
-    run.removedNanos = nanoClock.getAsLong();
-    runs.put(process, run);
-    if (runs.size() > PROCESSES_PER_DIRECTORY_MAX) {
-      runs.pollFirstEntry();
+  public long removing(InodeId directory, int process) {
+    lock.lock();
+    try {
+      LinkedHashMap<Integer, Run> runs =
+          directories.computeIfAbsent(directory, _ -> new LinkedHashMap<>(2));
+      Run run = runs.remove(process);
+      run = run == null || run.isOver ? new Run(++lastNumber) : run;
+      run.removedSinceListing++;
+      run.removedNanos = nanoClock.getAsLong();
+      runs.put(process, run);
+      if (runs.size() > PROCESSES_PER_DIRECTORY_MAX) {
+        runs.pollFirstEntry();
+      }
+      if (directories.size() > DIRECTORIES_MAX) {
+        directories.pollFirstEntry();
+      }
+      return run.number;
+    } finally {
+      lock.unlock();
     }
-    if (directories.size() > DIRECTORIES_MAX) {
-      directories.pollFirstEntry();
-    }
-    return run.number;
   }
 
   /** The run by which a process has emptied a directory; a new one if it has removed nothing. */
-  public synchronized long emptying(InodeId directory, int process) {
-    Map<Integer, Run> runs = directories.get(directory);
-    Run run = runs == null ? null : runs.get(process);
-    return run == null ? ++lastNumber : run.number;
+  public long emptying(InodeId directory, int process) {
+    lock.lock();
+    try {
+      Map<Integer, Run> runs = directories.get(directory);
+      Run run = runs == null ? null : runs.get(process);
+      return run == null ? ++lastNumber : run.number;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** A directory is gone. */
-  public synchronized void removed(InodeId directory) {
-    directories.remove(directory);
+  public void removed(InodeId directory) {
+    lock.lock();
+    try {
+      directories.remove(directory);
+    } finally {
+      lock.unlock();
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +54,7 @@ final class UpdateClaims {
   private final Set<InodeId> unused = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger usedCount = new AtomicInteger();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Set<InodeId> firstOfRun = new HashSet<>();

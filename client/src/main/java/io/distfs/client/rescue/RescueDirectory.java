@@ -4,6 +4,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.json.JsonText;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -87,7 +87,7 @@ final class RescueDirectory {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     Files.createDirectories(parent, ownerOnly);
     return Files.createTempDirectory(
-        parent, "distfs-rescue-" + TIME.format(Instant.now()) + "-", ownerOnly);
+        parent, "distfs-rescue-" + TIME.format(Scheduler.current().now()) + "-", ownerOnly);
   }
 
   private static Map<InodeId, String> saveFiles(Path directory, Loss loss) throws IOException {

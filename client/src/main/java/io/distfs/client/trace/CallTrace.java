@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.HeldLock;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +22,7 @@ public final class CallTrace {
   private final int operation;
   private final int thread;
   private final long inode;
-  private final long beganNanos = System.nanoTime();
+  private final long beganNanos = Scheduler.current().nanos();
 
   private WaitReason expected = WaitReason.OTHER;
   private @Nullable Map<WaitReason, Long> waitNanos;
@@ -57,7 +58,7 @@ public final class CallTrace {
     CallTrace call = CURRENT.get();
     if (call != null) {
       CURRENT.set(null);
-      long now = System.nanoTime();
+      long now = Scheduler.current().nanos();
       call.closeWait(now);
       call.listener.ended(call, now - call.beganNanos);
     }
@@ -98,7 +99,7 @@ public final class CallTrace {
   public static void waiting() {
     CallTrace call = CURRENT.get();
     if (call != null) {
-      call.closeWait(System.nanoTime());
+      call.closeWait(Scheduler.current().nanos());
       call.waitingFor = call.expected;
       if (call.waitNanos == null) {
         call.waitNanos = new EnumMap<>(WaitReason.class);
@@ -143,7 +144,7 @@ public final class CallTrace {
   }
 
   public long ageNanos() {
-    return System.nanoTime() - beganNanos;
+    return Scheduler.current().nanos() - beganNanos;
   }
 
   /** The reason of its latest wait. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.LinkMonitor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ public final class Uplink {
 
   private final LinkMonitor link;
   private final LongSupplier nanoClock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final UploadWindow window = new UploadWindow();
@@ -46,7 +47,7 @@ public final class Uplink {
 
   /** Nothing is measured yet. */
   public Uplink(LinkMonitor link) {
-    this(link, System::nanoTime);
+    this(link, Scheduler.current()::nanos);
   }
 
   Uplink(LinkMonitor link, LongSupplier nanoClock) {

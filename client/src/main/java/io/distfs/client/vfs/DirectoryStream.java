@@ -11,6 +11,7 @@ import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.Scheduler;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -60,7 +61,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   private final Resolver resolver;
   private final ClientClock clock;
   private final UnaryOperator<Attributes> merge;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** Given up where memory is short: anybody may open folders by the thousand and keep them so. */
   @GuardedBy("lock")

@@ -30,6 +30,7 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.wire.ServiceAttribute;
 import java.nio.ByteBuffer;
@@ -107,7 +108,9 @@ final class DistfsVfs implements Vfs {
             inode -> caches.asksAtOpen() && !leases.isByLease() ? null : cache.known(inode));
     this.opened = new FileCalls(files, locks, access);
     this.listings = new Listings(metadata, resolver, caches.folders(), clock, this::merged);
-    this.runs = new RemovalRuns(new SplittableRandom(), clock::nanos);
+    this.runs =
+        new RemovalRuns(
+            new SplittableRandom(Scheduler.current().random().nextLong()), clock::nanos);
     this.services = new UserServices(metadata, caches.namespace(), caches.invalidate());
     this.statistics = new StatisticsCache(metadata, clock);
   }

@@ -5,6 +5,7 @@ import io.distfs.client.lease.LeaseKeeper;
 import io.distfs.client.namespace.MetadataCache;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -63,7 +63,7 @@ final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   public void forgetContent() {
     Queue<InodeId> left = new ConcurrentLinkedQueue<>(openFiles.get());
     int threads = Math.min(FORGOTTEN_AT_ONCE, left.size());
-    try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService each = Scheduler.current().newThreadPerTaskExecutor()) {
       Waiting.until(
           CompletableFuture.allOf(
               IntStream.range(0, threads)

@@ -7,9 +7,11 @@ import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.InodeNumbers;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Gives inodes their {@link InodeNumbers}. It learns each snapshot's name as a path or a listing
@@ -18,8 +20,10 @@ import java.util.UUID;
 final class SnapshotNumbers {
   private static final int SNAPSHOTS_MAX = 2 * SnapshotInfo.COUNT_MAX;
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
+
   /** By slot. A number must not change while a kernel caches it, so the first hash stays. */
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private final LinkedHashMap<Integer, Long> hashes = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Whether a directory is a {@code .snapshots}. */
@@ -57,20 +61,25 @@ final class SnapshotNumbers {
         : InodeNumbers.ofFile(inode, attributes.version());
   }
 
-  private synchronized long hash(int slot, long place, byte[] name) {
-    long hash =
-        hashes.computeIfAbsent(
-            slot,
-            _ ->
-                UUID.nameUUIDFromBytes(
-                        ByteBuffer.allocate(Long.BYTES + name.length)
-                            .putLong(place)
-                            .put(name)
-                            .array())
-                    .getLeastSignificantBits());
-    if (hashes.size() > SNAPSHOTS_MAX) {
-      hashes.pollFirstEntry();
+  private long hash(int slot, long place, byte[] name) {
+    lock.lock();
+    try {
+      long hash =
+          hashes.computeIfAbsent(
+              slot,
+              _ ->
+                  UUID.nameUUIDFromBytes(
+                          ByteBuffer.allocate(Long.BYTES + name.length)
+                              .putLong(place)
+                              .put(name)
+                              .array())
+                      .getLeastSignificantBits());
+      if (hashes.size() > SNAPSHOTS_MAX) {
+        hashes.pollFirstEntry();
+      }
+      return hash;
+    } finally {
+      lock.unlock();
     }
-    return hash;
   }
 }

@@ -14,6 +14,7 @@ import io.distfs.server.block.medium.DataRange;
 import io.distfs.server.block.space.UnitAllocator;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ final class BlockFile {
   private final GroupCommit group;
   private final Pins pins = new Pins();
   private final AtomicReference<@Nullable String> sealedWhy = new AtomicReference<>();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final UnitAllocator allocator;

@@ -1,6 +1,8 @@
 package io.distfs.server.block;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,7 +34,7 @@ final class BlockFileClosing {
   BlockFileClosing(Collection<BlockFile> files, long nextSequence, long nanosMax) {
     this.files = new ConcurrentLinkedQueue<>(files);
     this.nextSequence = nextSequence;
-    this.deadline = System.nanoTime() + nanosMax;
+    this.deadline = Scheduler.current().nanos() + nanosMax;
   }
 
   /**
@@ -44,7 +46,8 @@ final class BlockFileClosing {
     int wanted = Math.min(THREADS, files.size()) - 1;
     try {
       for (int i = 0; i < wanted; i++) {
-        helpers.add(Thread.ofPlatform().name("block-close-" + i).start(this::closeAll));
+        helpers.add(
+            Scheduler.current().start(ThreadKind.PLATFORM, "block-close-" + i, this::closeAll));
       }
     } catch (OutOfMemoryError e) { // "unable to create native thread": then with fewer
       LOG.warn("{} threads close the block files, {} wanted", helpers.size() + 1, wanted + 1, e);
@@ -61,7 +64,7 @@ final class BlockFileClosing {
 
   private void close(BlockFile file) {
     try {
-      if (!file.pins().awaitEmpty(deadline - System.nanoTime())) {
+      if (!file.pins().awaitEmpty(deadline - Scheduler.current().nanos())) {
         LOG.warn("{}: blocks still in use; left as after a crash", file.name());
       } else {
         if (!file.isSealed()) {

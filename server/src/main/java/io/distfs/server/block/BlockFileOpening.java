@@ -12,6 +12,7 @@ import io.distfs.server.block.medium.BlockFileMedium;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -31,7 +32,7 @@ final class BlockFileOpening {
   private final StoreContext context;
 
   /** Held while blocks are indexed: two files may have copies of the same. */
-  private final ReentrantLock indexing = new ReentrantLock();
+  private final ReentrantLock indexing = Scheduler.current().newLock();
 
   BlockFileOpening(StoreContext context) {
     this.context = context;
@@ -46,7 +47,7 @@ final class BlockFileOpening {
     BlockFileMedium medium = context.directory().create(number, fileBytes);
     try {
       Superblock superblock =
-          new Superblock(context.store(), number, geometry, System.currentTimeMillis());
+          new Superblock(context.store(), number, geometry, Scheduler.current().millis());
       BlockFile file = new BlockFile(context, number, geometry, medium);
       zeroTables(medium, geometry);
       writeSuperblock(medium, superblock);

@@ -5,6 +5,7 @@ import io.distfs.server.block.space.BlockLocation;
 import io.distfs.server.block.space.UnitAllocator;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -355,7 +356,7 @@ final class BlockFiles {
   /** What a future brings, within {@link #WAIT_SECONDS_MAX}. */
   static <T extends @Nullable Object> T await(CompletableFuture<T> future, String what) {
     try {
-      return future.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+      return Scheduler.current().get(future, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
     } catch (ExecutionException e) {
       if (e.getCause() instanceof FsException failure) {
         throw new FsException(failure.errno(), what, failure);

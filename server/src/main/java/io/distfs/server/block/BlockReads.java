@@ -10,6 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiFunction;
@@ -113,7 +114,7 @@ final class BlockReads {
     boolean kept = false;
     try {
       requireRange(held, offset, length);
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       PinnedBlock pinned = slice(held, offset, length, verified);
       counters.reads.recordSince(began);
       counters.bytesRead.add(length);

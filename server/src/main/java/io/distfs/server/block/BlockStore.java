@@ -14,6 +14,8 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -136,7 +138,8 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
       Executor forces,
       Runnable stopForces) {
     BlockStore store = new BlockStore(context(directory, id, forces), settings, stopForces);
-    Thread _ = Thread.ofPlatform().name("distfs-block-open").start(store::openFilesOrTell);
+    Thread _ =
+        Scheduler.current().start(ThreadKind.PLATFORM, "distfs-block-open", store::openFilesOrTell);
     return store;
   }
 
@@ -584,7 +587,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
 
   private boolean hasEndedOpening() {
     try {
-      opened.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+      Scheduler.current().get(opened, TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX));
       return true;
     } catch (ExecutionException | CancellationException e) {
       return true;

@@ -8,6 +8,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
@@ -78,7 +79,7 @@ public final class BlockWriter implements AutoCloseable {
       requireNext(offset, piece.remaining());
       ByteBuffer data = piece.slice();
       addChecksums(data, expected);
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       run.file().store(dataOffset + offset, data);
       store.counters().writes.recordSince(began);
       store.counters().bytesWritten.add(data.limit());

@@ -1,6 +1,8 @@
 package io.distfs.server.block;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,7 @@ final class FileOpenings {
   private final IntConsumer opening;
   private final BooleanSupplier isStopped;
   private final AtomicInteger done = new AtomicInteger();
-  private final AtomicLong toldNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong toldNanos = new AtomicLong(Scheduler.current().nanos());
   private volatile boolean failed;
 
   /**
@@ -50,7 +52,7 @@ final class FileOpenings {
     int threads = Math.clamp(numbers.size(), 1, THREADS);
     try (ExecutorService pool =
         Executors.newFixedThreadPool(
-            threads, Thread.ofPlatform().name("distfs-block-open-", 1).factory())) {
+            threads, Scheduler.current().threads(ThreadKind.PLATFORM, "distfs-block-open-"))) {
       List<CompletableFuture<Void>> openings = new ArrayList<>();
       for (int number : numbers) {
         openings.add(CompletableFuture.runAsync(() -> open(number, numbers.size()), pool));
@@ -72,8 +74,8 @@ final class FileOpenings {
     }
     int now = done.incrementAndGet();
     long told = toldNanos.get();
-    if (System.nanoTime() - told > PROGRESS_NANOS
-        && toldNanos.compareAndSet(told, System.nanoTime())) {
+    if (Scheduler.current().nanos() - told > PROGRESS_NANOS
+        && toldNanos.compareAndSet(told, Scheduler.current().nanos())) {
       LOG.info("opened {} of {} block files", now, count);
     }
   }

@@ -3,10 +3,11 @@ package io.distfs.server.block;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.metrics.MeasuredPool;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +23,11 @@ final class ForcePool implements Executor, AutoCloseable {
 
   private static final long STOP_SECONDS_MAX = 5;
 
-  private final AtomicInteger threads = new AtomicInteger();
   private final MeasuredPool pool =
       new MeasuredPool(
-          THREADS, new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1), this::thread);
+          THREADS,
+          new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1),
+          Scheduler.current().threads(ThreadKind.DAEMON, "block-force-"));
 
   /** Starts its threads: later the system may have none to give, and nobody else would force. */
   ForcePool() {
@@ -34,13 +36,6 @@ final class ForcePool implements Executor, AutoCloseable {
 
   void export(Metrics metrics, String suffix) {
     pool.export(metrics, "block-fsync" + suffix);
-  }
-
-  private Thread thread(Runnable work) {
-    return Thread.ofPlatform()
-        .name("block-force-" + threads.incrementAndGet())
-        .daemon()
-        .unstarted(work);
   }
 
   @Override
@@ -53,7 +48,7 @@ final class ForcePool implements Executor, AutoCloseable {
   public void close() {
     pool.shutdown();
     try {
-      if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+      if (!Scheduler.current().awaitTermination(pool, Duration.ofSeconds(STOP_SECONDS_MAX))) {
         LOG.warn("an fsync is still running at close");
       }
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.distfs.server.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * pinned its space is not given back and the file stays mapped. Bounded by the readers and writers.
  */
 final class Pins {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition empty = lock.newCondition();
 
   @GuardedBy("lock")
@@ -88,7 +89,7 @@ final class Pins {
         if (nanos <= 0) {
           return false;
         }
-        nanos = empty.awaitNanos(nanos);
+        nanos = Scheduler.current().awaitNanos(empty, nanos);
       }
       return true;
     } finally {

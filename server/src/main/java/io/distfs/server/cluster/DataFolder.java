@@ -9,6 +9,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.json.JsonFile;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * cluster began with. Held until closed. Immutable.
  */
 public final class DataFolder implements AutoCloseable {
+  private static final ReentrantLock NOTING = Scheduler.current().newLock();
+
   /** Marks the one reason in {@code ended} that is not final. Released versions wrote it too. */
   private static final String OUTDATED = "the data directory is an older copy";
 
@@ -320,11 +324,14 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /** Several connections may find the same reason at once, and would share the temporary file. */
-  private static synchronized void note(Path file, String sentence) {
+  private static void note(Path file, String sentence) {
+    NOTING.lock();
     try {
       DurableFile.replace(file, (sentence + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw IoErrors.mapped("writing " + file, e);
+    } finally {
+      NOTING.unlock();
     }
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.cluster;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -57,13 +58,13 @@ final class FolderLock implements AutoCloseable {
   }
 
   private static boolean lock(FileChannel channel) throws IOException {
-    long end = System.nanoTime() + ENDING_MAX.toNanos();
+    long end = Scheduler.current().nanos() + ENDING_MAX.toNanos();
     try {
       while (channel.tryLock() == null) {
-        if (System.nanoTime() - end >= 0) {
+        if (Scheduler.current().nanos() - end >= 0) {
           return false;
         }
-        Thread.sleep(POLL_MILLIS);
+        Scheduler.current().sleep(Duration.ofMillis(POLL_MILLIS));
       }
       return true;
     } catch (OverlappingFileLockException e) {

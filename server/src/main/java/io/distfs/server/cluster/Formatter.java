@@ -12,6 +12,7 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.message.MemberChange;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Gives an empty data folder its identity, once. Stateless. */
@@ -61,10 +61,11 @@ public final class Formatter {
     List<ServerInfo> servers = new ArrayList<>();
     for (HostPort address : addresses) {
       ServerId id = new ServerId(servers.size() + 1);
-      servers.add(new ServerInfo(id, UUID.randomUUID(), address, WEIGHT_USUAL, ""));
+      servers.add(new ServerInfo(id, Scheduler.current().randomUuid(), address, WEIGHT_USUAL, ""));
     }
     Timestamp created = new Timestamp(now.getEpochSecond(), now.getNano());
-    return new ClusterMap(new ClusterId(UUID.randomUUID()), 1, created, wanted, servers);
+    return new ClusterMap(
+        new ClusterId(Scheduler.current().randomUuid()), 1, created, wanted, servers);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReportBoard {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final LongSupplier nanoClock;
 
   @GuardedBy("lock")

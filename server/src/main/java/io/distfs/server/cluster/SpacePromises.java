@@ -3,6 +3,7 @@ package io.distfs.server.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.namespace.Space;
 import io.distfs.server.namespace.SpaceNeed;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -18,7 +19,7 @@ public final class SpacePromises {
   private static final long BEGUN_NANOS = 2_000_000_000L;
   private static final long TOGETHER_NANOS = 20_000_000L;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final ArrayDeque<Promise> open = new ArrayDeque<>();

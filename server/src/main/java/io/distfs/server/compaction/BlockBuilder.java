@@ -13,6 +13,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.RepackCodec;
 import java.nio.ByteBuffer;
@@ -51,7 +52,7 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
     }
     BlockPiece.Hint hint =
         new BlockPiece.Hint(
-            order.inode(), order.sources().getFirst().offset(), System.currentTimeMillis());
+            order.inode(), order.sources().getFirst().offset(), Scheduler.current().millis());
     BlockCompressor.Encoded encoded = BlockCompressor.encode(order.codec(), gather(order));
     ByteBuffer data = joined(encoded.buffers());
     try {

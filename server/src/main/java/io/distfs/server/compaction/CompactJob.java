@@ -6,6 +6,7 @@ import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -77,15 +78,15 @@ final class CompactJob implements Job {
   }
 
   private boolean compactPatiently() {
-    long since = System.nanoTime();
+    long since = Scheduler.current().nanos();
     while (true) {
       try {
         return compact();
       } catch (FsException e) {
-        since = pass.hasWritten() ? System.nanoTime() : since;
+        since = pass.hasWritten() ? Scheduler.current().nanos() : since;
         if (e.errno() == Errno.ENOSPC
             || e.errno() == Errno.EIO
-            || System.nanoTime() - since > PATIENCE_NANOS) {
+            || Scheduler.current().nanos() - since > PATIENCE_NANOS) {
           throw e;
         }
         phase = "retrying: " + e.detail();

@@ -15,11 +15,11 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -75,7 +75,7 @@ public record CompactionContext(
   void rest(long nanos) {
     for (long left = nanos; left > 0; left -= CHECK_NANOS) {
       requireActive();
-      LockSupport.parkNanos(Math.min(left, CHECK_NANOS));
+      Scheduler.current().parkNanos(Math.min(left, CHECK_NANOS));
     }
   }
 
@@ -99,7 +99,7 @@ public record CompactionContext(
   private static <T> T await(CompletableFuture<T> future, Runnable check) {
     while (true) {
       try {
-        return future.get(CHECK_NANOS, TimeUnit.NANOSECONDS);
+        return Scheduler.current().get(future, CHECK_NANOS);
       } catch (TimeoutException e) {
         check.run();
       } catch (ExecutionException e) {
@@ -115,7 +115,7 @@ public record CompactionContext(
 
   /** Returns when the servers in service report that all blocks freed so far are deleted. */
   void awaitDeletions() {
-    long began = System.nanoTime();
+    long began = Scheduler.current().nanos();
     for (ServerReport report : capacity().usable()) {
       long newest = facts(facts -> facts.newestReclaim(report.server()));
       while (board.members().stream()
@@ -130,7 +130,8 @@ public record CompactionContext(
 
   private static boolean isBehind(ClusterState.Member member, long deletion, long sinceNanos) {
     boolean stale =
-        TimeUnit.MILLISECONDS.toNanos(member.ageMillis()) > System.nanoTime() - sinceNanos;
+        TimeUnit.MILLISECONDS.toNanos(member.ageMillis())
+            > Scheduler.current().nanos() - sinceNanos;
     return member.alive() && (stale || member.report().reclaimedUpTo() < deletion);
   }
 }

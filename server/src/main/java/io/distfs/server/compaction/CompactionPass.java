@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -192,12 +193,12 @@ final class CompactionPass {
           && bytes + extents.get(next).length() <= Extent.BLOCK_BYTES_MAX) {
         bytes += extents.get(next++).length();
       }
-      long began = System.nanoTime();
+      long began = Scheduler.current().nanos();
       writeBlock(inode, extents.subList(first, next));
       long left = bytesLeft;
       bytesLeft = Math.max(0, left - bytes);
       if (throttled && !context.capacity().isLow()) {
-        context.rest(System.nanoTime() - began);
+        context.rest(Scheduler.current().nanos() - began);
       }
     }
   }
@@ -250,11 +251,11 @@ final class CompactionPass {
   }
 
   private <T> T scan(Function<StoredExtents, T> reading) {
-    long began = System.nanoTime();
+    long began = Scheduler.current().nanos();
     try {
       return context.extents(reading);
     } finally {
-      scanNanos += System.nanoTime() - began;
+      scanNanos += Scheduler.current().nanos() - began;
     }
   }
 }

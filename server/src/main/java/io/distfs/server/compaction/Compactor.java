@@ -8,8 +8,8 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.TimeToGo;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,7 +125,7 @@ public final class Compactor {
 
   /** Samples the progress for the time to go; about once a second, on one thread. */
   public void sample() {
-    secondsLeft = timeToGo.seconds(bytesLeft(), System.nanoTime());
+    secondsLeft = timeToGo.seconds(bytesLeft(), Scheduler.current().nanos());
   }
 
   private long bytesLeft() {
@@ -177,7 +177,7 @@ public final class Compactor {
     var situation =
         new SurveySchedule.Situation(
             context.raft().term(), changes.get(), capacity.isLow(), capacity.usable().size());
-    if (!schedule.isDue(situation, System.nanoTime())) {
+    if (!schedule.isDue(situation, Scheduler.current().nanos())) {
       return;
     }
     CompactionPass pass = new CompactionPass(context, repacker, true);
@@ -191,7 +191,7 @@ public final class Compactor {
         obstacle = null;
       }
     } finally {
-      schedule.ended(situation, System.nanoTime(), pass.scanNanos(), repeat);
+      schedule.ended(situation, Scheduler.current().nanos(), pass.scanNanos(), repeat);
     }
   }
 
@@ -217,7 +217,7 @@ public final class Compactor {
   }
 
   private boolean isIdle(InodeId inode) {
-    long now = Instant.now().getEpochSecond();
+    long now = Scheduler.current().now().getEpochSecond();
     return attributes(inode)
         .filter(known -> Math.abs(now - known.times().ctime().seconds()) >= IDLE.toSeconds())
         .isPresent();

@@ -15,6 +15,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.ring.Ring;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,10 +48,10 @@ final class Repacker {
 
   private final CompactionContext context;
   private final AtomicLong freedBytes = new AtomicLong();
-  private volatile long freeingUntilNanos = System.nanoTime();
+  private volatile long freeingUntilNanos = Scheduler.current().nanos();
 
   /** Held from drawing an ID to its commit, since IDs must reach the log in ascending order. */
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final ReentrantLock turn = Scheduler.current().newFairLock();
 
   @GuardedBy("turn")
   private long nextBlock;
@@ -82,7 +83,7 @@ final class Repacker {
 
   /** Whether blocks were freed so recently that their space is still to come. */
   boolean isFreeing() {
-    return System.nanoTime() - freeingUntilNanos < 0;
+    return Scheduler.current().nanos() - freeingUntilNanos < 0;
   }
 
   /**
@@ -198,7 +199,7 @@ final class Repacker {
             .sum();
     freedBytes.addAndGet(freed - SparsePlanner.allocated(built.length()));
     if (freed > 0) {
-      freeingUntilNanos = System.nanoTime() + FREEING_NANOS;
+      freeingUntilNanos = Scheduler.current().nanos() + FREEING_NANOS;
     }
     return true;
   }

@@ -16,18 +16,17 @@ import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +69,8 @@ public final class Dashboard {
     this.summary = cached(() -> reader.summary(health));
     this.mounts = cached(() -> reader.inspector().mounts());
     this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
-    this.quotas = new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, System::nanoTime);
+    this.quotas =
+        new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, Scheduler.current()::nanos);
     this.disks =
         cached(
             () ->
@@ -85,7 +85,7 @@ public final class Dashboard {
             "savings",
             cached(reader::savings),
             "snapshots",
-            new Cached<>(reader::snapshots, SCAN_LIFETIME, System::nanoTime),
+            new Cached<>(reader::snapshots, SCAN_LIFETIME, Scheduler.current()::nanos),
             "history",
             cached(() -> HistoryCodec.json(reader.history())));
   }
@@ -93,14 +93,17 @@ public final class Dashboard {
   /** The leader's state names the slow disks, but the survey does not wait long for it. */
   private static ClusterState withSlowDisks(
       ClusterState own, CompletableFuture<ClusterSummary> leaders) {
-    return leaders
-        .thenApply(summary -> own.withObservations(summary.state().local().observations()))
-        .completeOnTimeout(own, DISKS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+    return Scheduler.current()
+        .completeOnTimeout(
+            leaders.thenApply(
+                summary -> own.withObservations(summary.state().local().observations())),
+            own,
+            DISKS_LIMIT)
         .join();
   }
 
   private static <T> Cached<T> cached(Supplier<T> loader) {
-    return new Cached<>(loader, Duration.ofSeconds(1), System::nanoTime);
+    return new Cached<>(loader, Duration.ofSeconds(1), Scheduler.current()::nanos);
   }
 
   /** The handler of each path. */
@@ -183,7 +186,7 @@ public final class Dashboard {
       LeaderFigures now = space.get();
       RepairStatus repair = state.local().repair();
       history.add(
-          Instant.now().getEpochSecond(),
+          Scheduler.current().now().getEpochSecond(),
           totals,
           now.totalBytes() == 0 ? -1 : now.totalBytes() - now.freeBytes(),
           repair == null ? -1 : repair.bytesToCopy(),

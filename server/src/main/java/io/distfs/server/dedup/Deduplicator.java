@@ -9,6 +9,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ public final class Deduplicator {
       CompactionContext context,
       ReplicaReader replicas,
       BiFunction<ServerId, BlockCopy, CompletableFuture<?>> copies) {
-    this(new ClusterPorts(context, replicas, copies), System::nanoTime);
+    this(new ClusterPorts(context, replicas, copies), Scheduler.current()::nanos);
   }
 
   Deduplicator(DedupPorts ports, LongSupplier nanoClock) {

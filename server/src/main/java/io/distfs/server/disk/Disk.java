@@ -10,6 +10,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +57,7 @@ final class Disk {
   private final WriteProbe writeProbe = new WriteProbe();
   private final IoWatch watch = new IoWatch();
   private final Thread thread =
-      Thread.ofPlatform().daemon().name("distfs-disk-probe").unstarted(this::run);
+      Scheduler.current().newThread(ThreadKind.DAEMON, "distfs-disk-probe", this::run);
   private volatile @Nullable OpenDisk open;
   private volatile String absence = "";
   private volatile boolean settled;
@@ -292,7 +294,7 @@ final class Disk {
       open = null;
       disk.withdraw();
       while (disk.isInUse() || (disk.store().isPinned() && !context.workers.isShutdown())) {
-        LockSupport.parkNanos(IDLE_POLL.toNanos());
+        Scheduler.current().parkNanos(IDLE_POLL.toNanos());
       }
       disk.close();
     }
@@ -300,7 +302,7 @@ final class Disk {
 
   private void pause(Duration time) {
     if (!stopped) {
-      LockSupport.parkNanos(time.toNanos());
+      Scheduler.current().parkNanos(time.toNanos());
     }
   }
 
@@ -316,7 +318,7 @@ final class Disk {
 
   /** Waits until it is closed, unless it hangs. */
   void awaitStop() throws InterruptedException {
-    while (!thread.join(Disks.TICK)) {
+    while (!Scheduler.current().join(thread, Disks.TICK)) {
       if (watch.tick() >= (context.list.exists() ? STOP_TICKS : HUNG_TICKS)) {
         LOG.warn("disk {} does not respond, and is left as after a crash", context.absolute(path));
         return;

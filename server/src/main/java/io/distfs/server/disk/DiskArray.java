@@ -15,6 +15,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -182,7 +182,7 @@ public final class DiskArray implements BlockStorage {
             Errno.EEXIST, "block " + block + " is here already, or being written");
       }
     }
-    return DiskChoice.among(open, ThreadLocalRandom.current());
+    return DiskChoice.among(open, Scheduler.current().random());
   }
 
   /** Has a new block written and committed, maybe on another thread, and returns the result. */
@@ -226,7 +226,7 @@ public final class DiskArray implements BlockStorage {
    */
   void rewrite(BlockId block, Consumer<BlockStore> writing) {
     OpenDisk target =
-        DiskChoice.among(open(), ThreadLocalRandom.current())
+        DiskChoice.among(open(), Scheduler.current().random())
             .first(
                 FULL,
                 disk ->

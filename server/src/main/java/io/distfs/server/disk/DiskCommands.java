@@ -8,12 +8,15 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.runtime.Scheduler;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Carries out {@code distfs disks drain} and {@code forget} on the server that has the disk.
  * Thread-safe.
  */
 public final class DiskCommands {
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Disks disks;
   private final DiskContext context;
 
@@ -24,32 +27,37 @@ public final class DiskCommands {
   }
 
   /** A refusal is a failed job. ENOENT for an unknown disk, EAGAIN while the server starts. */
-  public synchronized JobProgress execute(DiskRequest request) {
-    if (!disks.opened().isDone()) {
-      throw new FsException(
-          Errno.EAGAIN, "server " + request.server() + " is still opening its disks");
-    }
-    Disk disk = find(request);
-    String name = "disk " + request.path() + " of server " + request.server();
-    if (!context.list.exists()) {
-      return JobProgress.failed(
-          name
-              + " is its only one; add another with 'disks' in server.yaml (feature level "
-              + FeatureLevel.DISKS
-              + ")");
-    }
-    if (!context.list.expects(disk.path())) {
-      return JobProgress.failed(name + " is not in use; remove it from 'disks' in server.yaml");
-    }
-    return switch (request.action()) {
-      case DRAIN -> drain(disk, name);
-      case POLL_DRAIN -> progress(disk, name);
-      case CANCEL_DRAIN -> {
-        context.list.set(disk.path(), DiskList.Use.ACTIVE);
-        yield JobProgress.done(name + " is not draining");
+  public JobProgress execute(DiskRequest request) {
+    lock.lock();
+    try {
+      if (!disks.opened().isDone()) {
+        throw new FsException(
+            Errno.EAGAIN, "server " + request.server() + " is still opening its disks");
       }
-      case FORGET -> forget(disk, name);
-    };
+      Disk disk = find(request);
+      String name = "disk " + request.path() + " of server " + request.server();
+      if (!context.list.exists()) {
+        return JobProgress.failed(
+            name
+                + " is its only one; add another with 'disks' in server.yaml (feature level "
+                + FeatureLevel.DISKS
+                + ")");
+      }
+      if (!context.list.expects(disk.path())) {
+        return JobProgress.failed(name + " is not in use; remove it from 'disks' in server.yaml");
+      }
+      return switch (request.action()) {
+        case DRAIN -> drain(disk, name);
+        case POLL_DRAIN -> progress(disk, name);
+        case CANCEL_DRAIN -> {
+          context.list.set(disk.path(), DiskList.Use.ACTIVE);
+          yield JobProgress.done(name + " is not draining");
+        }
+        case FORGET -> forget(disk, name);
+      };
+    } finally {
+      lock.unlock();
+    }
   }
 
   private Disk find(DiskRequest request) {

@@ -2,11 +2,10 @@ package io.distfs.server.disk;
 
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -26,13 +25,7 @@ final class DiskContext {
 
   /** Runs I/O for threads that serve all disks, and so must not hang with one. */
   final ExecutorService workers =
-      new ThreadPoolExecutor(
-          0,
-          WORKERS_MAX,
-          10,
-          TimeUnit.MINUTES,
-          new SynchronousQueue<>(),
-          Thread.ofPlatform().daemon().name("distfs-disk-io-", 1).factory());
+      Scheduler.current().newCachedPool("distfs-disk-io-", WORKERS_MAX, Duration.ofMinutes(10));
 
   /** Raised after a disk has entered or left service. */
   final AtomicLong generation = new AtomicLong();

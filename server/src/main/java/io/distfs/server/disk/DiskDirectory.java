@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.json.JsonFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -98,7 +99,7 @@ record DiskDirectory(Path root) {
   Label format(UUID server) throws IOException {
     requireWritable();
     requireEmpty();
-    Label label = new Label(FORMAT_VERSION, server, UUID.randomUUID());
+    Label label = new Label(FORMAT_VERSION, server, Scheduler.current().randomUuid());
     JsonFile.write(labelFile(), label);
     return label;
   }

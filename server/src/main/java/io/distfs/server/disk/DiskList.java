@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.json.JsonFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class DiskList {
   private static final int FORMAT_VERSION = 1;
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Path file;
   private volatile Map<Path, Entry> entries = Map.of();
   private volatile boolean exists;
@@ -110,18 +113,23 @@ final class DiskList {
     change(next -> next.keySet().removeIf(path -> is(path, Use.FORGOTTEN) && !kept.contains(path)));
   }
 
-  private synchronized void change(Consumer<Map<Path, Entry>> edit) {
-    Map<Path, Entry> next = new LinkedHashMap<>(entries);
-    edit.accept(next);
-    if (next.equals(entries)) {
-      return;
-    }
+  private void change(Consumer<Map<Path, Entry>> edit) {
+    lock.lock();
     try {
-      JsonFile.write(file, new Contents(FORMAT_VERSION, List.copyOf(next.values())));
-    } catch (IOException e) {
-      throw new FsException(Errno.EIO, "cannot write " + file + ": " + Reasons.of(e), e);
+      Map<Path, Entry> next = new LinkedHashMap<>(entries);
+      edit.accept(next);
+      if (next.equals(entries)) {
+        return;
+      }
+      try {
+        JsonFile.write(file, new Contents(FORMAT_VERSION, List.copyOf(next.values())));
+      } catch (IOException e) {
+        throw new FsException(Errno.EIO, "cannot write " + file + ": " + Reasons.of(e), e);
+      }
+      entries = next;
+      exists = true;
+    } finally {
+      lock.unlock();
     }
-    entries = next;
-    exists = true;
   }
 }

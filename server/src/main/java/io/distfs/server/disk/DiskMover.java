@@ -6,12 +6,12 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -107,7 +107,7 @@ public final class DiskMover {
       pass.ahead.addAll(disk.use(store -> store.blocksFrom(pass.position, PAGE)));
       pass.lastPage = pass.ahead.size() < PAGE;
     }
-    try (ExecutorService batch = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService batch = Scheduler.current().newThreadPerTaskExecutor()) {
       for (int blocks = 0, bytes = 0;
           blocks < BATCH_BLOCKS_MAX && bytes < BATCH_BYTES_MAX && !pass.ahead.isEmpty(); ) {
         StoredBlock next = pass.ahead.remove();

@@ -13,6 +13,7 @@ import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -46,12 +48,13 @@ public final class Disks implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final DiskContext context;
   private final DiskList list;
   private final List<Disk> disks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> opened = new CompletableFuture<>();
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private boolean toldOfLevel;
 
   /** Chooses the sizes of a block store. */
@@ -142,24 +145,29 @@ public final class Disks implements AutoCloseable {
   /**
    * Follows the configuration and looks for hung I/O. Waits for no disk but the data directory's.
    */
-  public synchronized void tick() {
-    disks.forEach(Disk::tick);
-    if (!list.exists()) {
-      OpenDisk only = disks.getFirst().open();
-      if (only == null) {
-        return;
+  public void tick() {
+    lock.lock();
+    try {
+      disks.forEach(Disk::tick);
+      if (!list.exists()) {
+        OpenDisk only = disks.getFirst().open();
+        if (only == null) {
+          return;
+        }
+        if (!context.parts.configured().get().isEmpty()) {
+          createList(only);
+        }
       }
-      if (!context.parts.configured().get().isEmpty()) {
-        createList(only);
+      if (list.exists()) {
+        followConfiguration();
       }
-    }
-    if (list.exists()) {
-      followConfiguration();
-    }
-    boolean isSettled = disks.stream().allMatch(Disk::isSettled);
-    shareFilesystems();
-    if (isSettled) {
-      opened.complete(null);
+      boolean isSettled = disks.stream().allMatch(Disk::isSettled);
+      shareFilesystems();
+      if (isSettled) {
+        opened.complete(null);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -180,7 +188,7 @@ public final class Disks implements AutoCloseable {
   }
 
   /** {@code DATA/blocks} stays a disk only if it holds blocks, or files that could not be read. */
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private void createList(OpenDisk builtIn) {
     if (!context.parts.isEnabled().getAsBoolean()) {
       if (!toldOfLevel) {
@@ -216,10 +224,15 @@ public final class Disks implements AutoCloseable {
     }
   }
 
-  synchronized void forget(Disk disk) {
-    list.set(disk.path(), DiskList.Use.FORGOTTEN);
-    remove(disk);
-    LOG.info("disk {} is no longer used", context.absolute(disk.path()));
+  void forget(Disk disk) {
+    lock.lock();
+    try {
+      list.set(disk.path(), DiskList.Use.FORGOTTEN);
+      remove(disk);
+      LOG.info("disk {} is no longer used", context.absolute(disk.path()));
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void remove(Disk disk) {

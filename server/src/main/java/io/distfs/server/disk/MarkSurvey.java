@@ -3,6 +3,8 @@ package io.distfs.server.disk;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,7 +14,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,7 @@ final class MarkSurvey {
     for (Path disk : new DiskSetup(layout.root(), configured).paths()) {
       reads.put(disk, begin(new DiskDirectory(disk).blocks()));
     }
-    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    long deadline = Scheduler.current().nanos() + WAIT_MAX.toNanos();
     Map<Path, ProgressMark> marks = new LinkedHashMap<>();
     reads.forEach(
         (disk, read) ->
@@ -46,14 +47,14 @@ final class MarkSurvey {
   private static FutureTask<Optional<ProgressMark>> begin(Path blocks) {
     FutureTask<Optional<ProgressMark>> read =
         new FutureTask<>(() -> Optional.ofNullable(ProgressMark.read(blocks)));
-    Thread _ = Thread.ofPlatform().daemon().name("distfs-disk-survey").start(read);
+    Thread _ = Scheduler.current().start(ThreadKind.DAEMON, "distfs-disk-survey", read);
     return read;
   }
 
   private static Optional<ProgressMark> await(
       Path disk, FutureTask<Optional<ProgressMark>> read, long deadline) {
     try {
-      return read.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return Scheduler.current().get(read, deadline - Scheduler.current().nanos());
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("disk {} is checked when it is opened: {}", disk, e.toString());
       return Optional.empty();

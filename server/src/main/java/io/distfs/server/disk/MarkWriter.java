@@ -4,11 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.block.medium.IoWatch;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +27,13 @@ final class MarkWriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(MarkWriter.class);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Path blocks;
   private final RollbackGuard guard;
   private final IoWatch watch;
   private volatile @Nullable ProgressMark mark;
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private boolean hasWarned;
 
   /** ENXIO if the disk is ahead of the metadata. */
@@ -55,22 +58,27 @@ final class MarkWriter {
   }
 
   /** The lock is held across the fsync, since the other writers need the same mark. */
-  private synchronized void replace(@Nullable ProgressMark outdated) {
+  private void replace(@Nullable ProgressMark outdated) {
+    lock.lock();
     try {
-      ProgressMark next = guard.successor(mark);
-      if (next != null && (Objects.equals(mark, outdated) || guard.hasGrantedSince(mark))) {
-        watch.run(() -> next.write(blocks));
-        mark = next;
-        hasWarned = false;
+      try {
+        ProgressMark next = guard.successor(mark);
+        if (next != null && (Objects.equals(mark, outdated) || guard.hasGrantedSince(mark))) {
+          watch.run(() -> next.write(blocks));
+          mark = next;
+          hasWarned = false;
+        }
+      } catch (IOException | FsException e) {
+        if (!hasWarned) {
+          LOG.warn(
+              "{} is not updated, so a rollback of the metadata may go unnoticed: {}",
+              ProgressMark.file(blocks),
+              e.getMessage());
+        }
+        hasWarned = true;
       }
-    } catch (IOException | FsException e) {
-      if (!hasWarned) {
-        LOG.warn(
-            "{} is not updated, so a rollback of the metadata may go unnoticed: {}",
-            ProgressMark.file(blocks),
-            e.getMessage());
-      }
-      hasWarned = true;
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -9,6 +9,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.metrics.MeasuredPool;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -84,7 +86,7 @@ final class OpenDisk {
         new MeasuredPool(
             THREADS,
             new ArrayBlockingQueue<>(queued),
-            Thread.ofPlatform().daemon().name(name, 1).factory());
+            Scheduler.current().threads(ThreadKind.DAEMON, name));
     int _ = pool.prestartAllCoreThreads();
     return pool;
   }

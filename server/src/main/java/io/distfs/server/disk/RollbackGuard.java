@@ -7,6 +7,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.json.JsonFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class RollbackGuard {
   private static final Logger LOG = LoggerFactory.getLogger(RollbackGuard.class);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final FolderLayout layout;
   private final UUID server;
   private final Map<Path, ProgressMark> marks;
@@ -127,9 +129,14 @@ public final class RollbackGuard {
    *
    * @param target the data directory, or the draft that is about to replace its contents
    */
-  public synchronized void accept(FolderLayout target) {
-    if (!marks.isEmpty() || !history.equals(RunHistory.EMPTY)) {
-      store(target, history.accepting(marks.values()));
+  public void accept(FolderLayout target) {
+    lock.lock();
+    try {
+      if (!marks.isEmpty() || !history.equals(RunHistory.EMPTY)) {
+        store(target, history.accepting(marks.values()));
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -165,14 +172,19 @@ public final class RollbackGuard {
   }
 
   /** Durable before any mark names it. */
-  private synchronized RunHistory.RunId currentRun() {
-    RunHistory.RunId current = run;
-    if (current == null) {
-      store(layout, history.begin(ThreadLocalRandom.current().nextLong(), logEnd));
-      current = history.runs().getLast().id();
-      run = current;
+  private RunHistory.RunId currentRun() {
+    lock.lock();
+    try {
+      RunHistory.RunId current = run;
+      if (current == null) {
+        store(layout, history.begin(Scheduler.current().random().nextLong(), logEnd));
+        current = history.runs().getLast().id();
+        run = current;
+      }
+      return current;
+    } finally {
+      lock.unlock();
     }
-    return current;
   }
 
   /**
@@ -212,6 +224,6 @@ public final class RollbackGuard {
       }
       index = Math.max(index, mark.index());
     }
-    return new ProgressMark(server, currentRun(), index, nextBlock, System.currentTimeMillis());
+    return new ProgressMark(server, currentRun(), index, nextBlock, Scheduler.current().millis());
   }
 }

@@ -2,12 +2,12 @@ package io.distfs.server.disk;
 
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -32,7 +32,7 @@ final class WriteProbe {
   private boolean hasFailed;
 
   static void touch(Path directory) throws IOException {
-    Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
+    Files.setLastModifiedTime(directory, FileTime.from(Scheduler.current().now()));
     DurableFile.force(directory);
   }
 

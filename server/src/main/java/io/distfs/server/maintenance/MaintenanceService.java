@@ -9,6 +9,7 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.MaintenanceCodec;
@@ -34,7 +35,7 @@ public final class MaintenanceService {
   private final Map<Operation, LongFunction<Job>> starters = new ConcurrentHashMap<>();
   private final List<Supplier<List<Activity>>> activities = new CopyOnWriteArrayList<>();
   private volatile LongSupplier reclaimableBytes = MaintenanceStatus.UNKNOWN::reclaimableBytes;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final LinkedHashMap<Key, Job> jobs = new LinkedHashMap<>();

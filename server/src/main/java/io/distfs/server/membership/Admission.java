@@ -20,6 +20,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.NettyRpcClient;
@@ -138,7 +139,8 @@ public final class Admission {
     long applied = parts.state().appliedIndex();
     var _ =
         responding(toGreet(waiting))
-            .thenComposeAsync(greeted -> takeNext(waiting, greeted, applied))
+            .thenComposeAsync(
+                greeted -> takeNext(waiting, greeted, applied), Scheduler.current().commonPool())
             .whenComplete(
                 (_, error) -> {
                   underWay.set(false);
@@ -253,7 +255,7 @@ public final class Admission {
             parts.board().members(),
             appliedIndex);
     return new GroupPlanner.Contacts(
-        responsive, backoff.due(ready, System.nanoTime()), heard, caughtUp);
+        responsive, backoff.due(ready, Scheduler.current().nanos()), heard, caughtUp);
   }
 
   /** Those behind the one that failed last, then from the front on. */
@@ -296,7 +298,7 @@ public final class Admission {
           if (error == null) {
             LOG.info("done: {}", step);
           } else {
-            backoff.failed(step, System.nanoTime());
+            backoff.failed(step, Scheduler.current().nanos());
             LOG.info("membership step {} is pending: {}", step, error.getMessage());
           }
         });

@@ -10,6 +10,8 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
@@ -73,11 +75,11 @@ public final class FirstContact implements AutoCloseable {
 
   private final DataFolder folder;
   private final NettyRpcClient rpc;
-  private final UUID uuid = UUID.randomUUID();
+  private final UUID uuid = Scheduler.current().randomUuid();
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean agreed;
   private Thread thread = Thread.currentThread(); // until it begins
-  private long tellAtNanos = System.nanoTime() + TELL_FIRST_NANOS;
+  private long tellAtNanos = Scheduler.current().nanos() + TELL_FIRST_NANOS;
 
   /** Contact for a folder, by way of a client that stays the caller's. */
   public FirstContact(DataFolder folder, NettyRpcClient rpc) {
@@ -130,9 +132,10 @@ public final class FirstContact implements AutoCloseable {
    */
   public void begin(Consumer<DataFolder> known) {
     thread =
-        Thread.ofPlatform()
-            .name("distfs-first-contact")
+        Scheduler.current()
             .start(
+                ThreadKind.PLATFORM,
+                "distfs-first-contact",
                 () -> {
                   try {
                     findOut().ifPresent(known);
@@ -168,7 +171,7 @@ public final class FirstContact implements AutoCloseable {
           }
         }
       }
-    } while (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+    } while (!Scheduler.current().await(closed, Duration.ofMillis(PAUSE_MILLIS)));
     return Optional.empty();
   }
 
@@ -180,8 +183,8 @@ public final class FirstContact implements AutoCloseable {
   }
 
   private void tell(String what) {
-    if (System.nanoTime() - tellAtNanos >= 0) {
-      tellAtNanos = System.nanoTime() + TELL_NANOS;
+    if (Scheduler.current().nanos() - tellAtNanos >= 0) {
+      tellAtNanos = Scheduler.current().nanos() + TELL_NANOS;
       LOG.warn("{}", what);
     }
   }

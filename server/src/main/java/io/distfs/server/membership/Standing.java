@@ -13,13 +13,13 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.wire.ClusterCodec;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +44,8 @@ public final class Standing {
 
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);
 
-  private final long incarnation = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+  private final long incarnation =
+      Math.max(1, Scheduler.current().randomUuid().getLeastSignificantBits() & Long.MAX_VALUE);
   private final RecoveryConflict conflict;
   private final DataFolder folder;
   private final Supplier<Set<HostPort>> others;

@@ -8,6 +8,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -51,7 +52,7 @@ final class Batcher {
   private final RaftEngine raft;
   private final Supplier<Timestamp> nextTime;
   private final LongSupplier nanoClock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final ArrayDeque<Item> queue = new ArrayDeque<>();

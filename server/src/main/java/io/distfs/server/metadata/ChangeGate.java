@@ -14,6 +14,7 @@ import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
@@ -66,7 +67,7 @@ final class ChangeGate {
   /** Has what is held up looked at again, on another thread. */
   private final Runnable lookSoon;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<SessionId, Queue<Arrival>> held = new HashMap<>();

@@ -2,6 +2,7 @@ package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class KeyRate {
   private final long keyTokenNanos;
   private final long totalTokenNanos;
   private final long burstNanos;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<KeyId, Long> keyFullNanos = new HashMap<>();

@@ -5,6 +5,7 @@ import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leases {
   private final LongSupplier appliedIndex;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private @Nullable LeaseTable table;

@@ -19,6 +19,7 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
@@ -55,7 +56,7 @@ public final class LockService {
   private final DelegationRecalls delegations;
   private final Executor readers;
   private final LongSupplier nanoClock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final LockQueue<Responder> queue = new LockQueue<>();

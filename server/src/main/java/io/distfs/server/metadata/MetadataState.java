@@ -28,6 +28,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,7 +58,7 @@ public final class MetadataState implements ReplicatedState {
   private final RocksDbMetaStore store;
   private final int levelHighest;
   private final StateChecks checks = new StateChecks();
-  private final ReentrantLock leading = new ReentrantLock();
+  private final ReentrantLock leading = Scheduler.current().newLock();
 
   @GuardedBy("leading")
   private final List<Leadership> leaderships = new ArrayList<>();

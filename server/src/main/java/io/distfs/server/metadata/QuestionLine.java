@@ -5,6 +5,7 @@ import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ final class QuestionLine {
 
   private final Leases leases;
   private final Runnable lookSoon;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private List<Asker> held = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Responder;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class ReadGate {
   private final Supplier<MetaStore.Snapshot> store;
   private final Executor pool;
   private final LongSupplier nanoClock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private List<Item> queue = new ArrayList<>();

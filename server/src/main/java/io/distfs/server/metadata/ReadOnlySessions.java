@@ -9,6 +9,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ final class ReadOnlySessions {
   private final KeyRate openRate;
 
   private final Supplier<MetaStore.Snapshot> store;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final List<Opening> openings = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.RecallCodec;
@@ -36,7 +37,7 @@ final class RecallLine {
   private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(AwaitLease.MILLIS_MAX);
 
   private final Leases leases;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<SessionId, Queue<Listener>> listeners = new HashMap<>();

@@ -2,6 +2,7 @@ package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * flight.
  */
 final class SessionWatch {
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final Map<SessionId, Long> heardNanos = new HashMap<>();

@@ -7,6 +7,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.StateSum;
 import io.distfs.shared.message.VerifyReport;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,7 +28,7 @@ final class StateChecks {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateChecks.class);
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** By the entry's index. */
   @GuardedBy("lock")
@@ -77,7 +79,7 @@ final class StateChecks {
   /** On a thread of its own, since marks are days apart: an idle one would only take memory. */
   private void start() {
     try {
-      Thread _ = Thread.ofPlatform().daemon().name("distfs-state-check").start(this::runAll);
+      Thread _ = Scheduler.current().start(ThreadKind.DAEMON, "distfs-state-check", this::runAll);
     } catch (OutOfMemoryError e) { // "unable to create native thread"
       LOG.warn("no thread to check the state now: {}", e.toString());
       Check left = take();

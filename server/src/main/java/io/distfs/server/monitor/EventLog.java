@@ -2,12 +2,14 @@ package io.distfs.server.monitor;
 
 import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.ClusterEvent.Kind;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.EventCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -19,6 +21,7 @@ final class EventLog {
   private static final Comparator<ClusterEvent> ORDER =
       Comparator.comparingLong(ClusterEvent::millis).thenComparing(ClusterEvent::toString);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private volatile List<ClusterEvent> events = List.of();
   private volatile long digest = digestOf(List.of());
 
@@ -32,21 +35,26 @@ final class EventLog {
     return digest;
   }
 
-  synchronized void merge(List<ClusterEvent> more) {
-    if (more.isEmpty()) {
-      return;
-    }
-    Set<String> seen = new HashSet<>();
-    List<ClusterEvent> all = new ArrayList<>();
-    for (ClusterEvent event :
-        Stream.concat(events.stream(), more.stream()).sorted(ORDER).toList()) {
-      if (seen.add(identity(event))) {
-        all.add(event);
+  void merge(List<ClusterEvent> more) {
+    lock.lock();
+    try {
+      if (more.isEmpty()) {
+        return;
       }
+      Set<String> seen = new HashSet<>();
+      List<ClusterEvent> all = new ArrayList<>();
+      for (ClusterEvent event :
+          Stream.concat(events.stream(), more.stream()).sorted(ORDER).toList()) {
+        if (seen.add(identity(event))) {
+          all.add(event);
+        }
+      }
+      events =
+          List.copyOf(all.subList(Math.max(0, all.size() - ClusterEvent.EVENTS_MAX), all.size()));
+      digest = digestOf(events);
+    } finally {
+      lock.unlock();
     }
-    events =
-        List.copyOf(all.subList(Math.max(0, all.size() - ClusterEvent.EVENTS_MAX), all.size()));
-    digest = digestOf(events);
   }
 
   /** Several servers notice what happens only once; the first counts. */

@@ -9,6 +9,7 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.EventCodec;
@@ -90,7 +91,7 @@ public final class EventService {
     long term = parts.raft().term();
     boolean stillLeads = state.hasLeader() && parts.raft().isLeader();
     return new EventDetector.Round(
-        System.currentTimeMillis(),
+        Scheduler.current().millis(),
         state,
         stillLeads ? term : 0,
         state.leader() != null && parts.raft().isCaughtUp(),

@@ -24,6 +24,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,15 +67,16 @@ public final class HealthMonitor {
   private static final int DISK_LINES_MAX = 8;
   private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Parts parts;
   private final SlowPeers slowPeers = new SlowPeers();
   private long repairBusyNanos;
   private volatile @Nullable Sample last;
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private @Nullable CompletableFuture<HealthReport> relayed;
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private long relayedNanos;
 
   /**
@@ -230,7 +233,7 @@ public final class HealthMonitor {
 
   private CompletableFuture<Observations.Polled> poll(
       ServerInfo server, boolean isSelf, Duration limit) {
-    long asked = System.currentTimeMillis();
+    long asked = Scheduler.current().millis();
     CompletableFuture<Vitals> vitals =
         isSelf
             ? CompletableFuture.completedFuture(parts.own().get())
@@ -240,7 +243,7 @@ public final class HealthMonitor {
                     server.address(), MessageKind.VITALS, HealthCodec.encodeVitalsRequest(), limit)
                 .thenApply(HealthCodec::decodeVitals);
     return vitals.thenApply(
-        told -> new Observations.Polled(server.id(), told, asked, System.currentTimeMillis()));
+        told -> new Observations.Polled(server.id(), told, asked, Scheduler.current().millis()));
   }
 
   /** A line for each disk that was not ok in the last round. */
@@ -358,23 +361,28 @@ public final class HealthMonitor {
     }
   }
 
-  private synchronized CompletableFuture<HealthReport> relay(HostPort leader) {
-    long now = parts.nanoClock().getAsLong();
-    if (relayed == null || now - relayedNanos >= RELAY_NANOS) {
-      relayedNanos = now;
-      relayed =
-          parts
-              .rpc()
-              .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
-              .thenApply(HealthCodec::decodeReport)
-              .exceptionallyCompose(
-                  failure ->
-                      failure.getCause() instanceof FsException known
-                              && known.errno() == Errno.EOPNOTSUPP
-                          ? ofOlderLeader(leader)
-                          : CompletableFuture.failedFuture(failure));
+  private CompletableFuture<HealthReport> relay(HostPort leader) {
+    lock.lock();
+    try {
+      long now = parts.nanoClock().getAsLong();
+      if (relayed == null || now - relayedNanos >= RELAY_NANOS) {
+        relayedNanos = now;
+        relayed =
+            parts
+                .rpc()
+                .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
+                .thenApply(HealthCodec::decodeReport)
+                .exceptionallyCompose(
+                    failure ->
+                        failure.getCause() instanceof FsException known
+                                && known.errno() == Errno.EOPNOTSUPP
+                            ? ofOlderLeader(leader)
+                            : CompletableFuture.failedFuture(failure));
+      }
+      return relayed;
+    } finally {
+      lock.unlock();
     }
-    return relayed;
   }
 
   private CompletableFuture<HealthReport> ofOlderLeader(HostPort leader) {

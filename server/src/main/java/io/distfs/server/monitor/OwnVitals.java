@@ -2,6 +2,7 @@ package io.distfs.server.monitor;
 
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,6 @@ public final class OwnVitals {
   /** As of the last sample, with the current time. */
   public Vitals get() {
     return new Vitals(
-        System.currentTimeMillis(), recentErrors, isSlow, isScrubOverdue.getAsBoolean());
+        Scheduler.current().millis(), recentErrors, isSlow, isScrubOverdue.getAsBoolean());
   }
 }

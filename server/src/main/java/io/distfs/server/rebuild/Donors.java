@@ -9,6 +9,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,9 +73,7 @@ final class Donors {
     Map<HostPort, CompletableFuture<ClusterState>> calls = new HashMap<>();
     servers.forEach(
         server ->
-            calls.put(
-                server,
-                client.state(server).orTimeout(REQUEST_LIMIT.toMillis(), TimeUnit.MILLISECONDS)));
+            calls.put(server, Scheduler.current().orTimeout(client.state(server), REQUEST_LIMIT)));
     Map<HostPort, ClusterState> responses = new HashMap<>();
     calls.forEach(
         (server, call) -> {

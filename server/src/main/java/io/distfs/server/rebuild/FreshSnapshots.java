@@ -9,11 +9,11 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Takes Raft snapshots on demand. Calls block; thread-safe. */
@@ -53,7 +53,7 @@ public record FreshSnapshots(JRaftEngine raft, MetadataState state, SystemComman
 
   private static void await(CompletableFuture<?> result, Duration limit) {
     try {
-      Object _ = result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      Object _ = Scheduler.current().get(result, limit.toNanos());
     } catch (ExecutionException | TimeoutException e) {
       throw e.getCause() instanceof FsException known
           ? known

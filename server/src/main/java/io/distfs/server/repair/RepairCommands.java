@@ -9,10 +9,11 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.ServerRequestCodec;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -147,10 +148,10 @@ public final class RepairCommands {
     Errno result;
     try {
       result =
-          parts
-              .commands()
-              .propose(new Mutation.Heal(change))
-              .orTimeout(COMMIT_SECONDS_MAX, TimeUnit.SECONDS)
+          Scheduler.current()
+              .orTimeout(
+                  parts.commands().propose(new Mutation.Heal(change)),
+                  Duration.ofSeconds(COMMIT_SECONDS_MAX))
               .join()
               .errno();
     } catch (CompletionException e) {

@@ -3,6 +3,7 @@ package io.distfs.server.replication;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.BlockCopy;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,10 +66,10 @@ public final class CopyService {
   }
 
   private void answer(BlockCopy order, Responder responder) {
-    long begun = System.nanoTime();
+    long begun = Scheduler.current().nanos();
     try {
       reclaimer.requireDone(order.deletedBefore());
-      begun = System.nanoTime(); // that wait is no load to rest from
+      begun = Scheduler.current().nanos(); // that wait is no load to rest from
       keeper.ensure(order.block());
       bytes.add(order.block().length());
       responder.reply(ByteBuffer.allocate(0), Payload.empty());
@@ -81,7 +81,8 @@ public final class CopyService {
       LOG.error("copying block {} failed on a broken invariant", order.block().block(), e);
       responder.fail(Errno.EIO, "the server failed on this request: " + e);
     }
-    long took = System.nanoTime() - begun;
-    LockSupport.parkNanos(CopyPace.rest(took, sinceClientNanos.getAsLong(), order.urgent()));
+    long took = Scheduler.current().nanos() - begun;
+    Scheduler.current()
+        .parkNanos(CopyPace.rest(took, sinceClientNanos.getAsLong(), order.urgent()));
   }
 }

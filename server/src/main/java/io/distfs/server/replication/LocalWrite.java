@@ -8,12 +8,13 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +76,8 @@ final class LocalWrite {
    * written any more: its writer has been told, and sends it anew.
    */
   CompletableFuture<CommittedBlock> doneWithin(long millis) {
-    return done.orTimeout(millis, TimeUnit.MILLISECONDS)
+    return Scheduler.current()
+        .orTimeout(done, Duration.ofMillis(millis))
         .whenComplete(
             (_, error) -> {
               if (error instanceof TimeoutException) {

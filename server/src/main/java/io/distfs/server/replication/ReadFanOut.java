@@ -4,6 +4,8 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
@@ -55,7 +56,8 @@ final class ReadFanOut {
                   .toArray(CompletableFuture<?>[]::new));
       return byDisk.size() < 2
           ? all
-          : all.orTimeout(nanosMax, TimeUnit.NANOSECONDS)
+          : Scheduler.current()
+              .orTimeout(all, Duration.ofNanos(nanosMax))
               .exceptionallyCompose(
                   error ->
                       CompletableFuture.failedFuture(

@@ -3,11 +3,13 @@ package io.distfs.server.replication;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The file that says up to where this server has carried out its queue of deletions, for ever: a
@@ -15,6 +17,7 @@ import java.nio.file.Path;
  * delete a block that has come back to it since. Thread-safe.
  */
 public final class ReclaimRecord {
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Path file;
   private long sequence;
 
@@ -39,20 +42,30 @@ public final class ReclaimRecord {
   }
 
   /** Nothing up to this row is carried out again. */
-  public synchronized long sequence() {
-    return sequence;
+  public long sequence() {
+    lock.lock();
+    try {
+      return sequence;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Makes durable that all rows up to this one are done. */
-  synchronized void reach(long done) {
-    if (done <= sequence) {
-      return;
-    }
+  void reach(long done) {
+    lock.lock();
     try {
-      DurableFile.replace(file, (done + "\n").getBytes(StandardCharsets.US_ASCII));
-      sequence = done;
-    } catch (IOException e) {
-      throw new FsException(Errno.EIO, file + " cannot be written: " + e, e);
+      if (done <= sequence) {
+        return;
+      }
+      try {
+        DurableFile.replace(file, (done + "\n").getBytes(StandardCharsets.US_ASCII));
+        sequence = done;
+      } catch (IOException e) {
+        throw new FsException(Errno.EIO, file + " cannot be written: " + e, e);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -5,10 +5,10 @@ import io.distfs.server.block.BlockStorage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class Reclaimer {
   private final LongSupplier nanoClock;
 
   /** Held across a whole step: two at once could carry out a row after it was reported done. */
-  private final ReentrantLock stepping = new ReentrantLock();
+  private final ReentrantLock stepping = Scheduler.current().newLock();
 
   /** Blocks in their grace period, oldest first; fewer than two pages. */
   @GuardedBy("stepping")
@@ -87,7 +87,7 @@ public final class Reclaimer {
             Errno.EAGAIN, "deletions are done up to " + takenUpTo + ", wanted up to " + sequence);
       }
       if (!step() && takenUpTo < sequence) {
-        LockSupport.parkNanos(CATCH_UP_PAUSE_NANOS);
+        Scheduler.current().parkNanos(CATCH_UP_PAUSE_NANOS);
       }
     }
     record.reach(sequence);

@@ -1,6 +1,7 @@
 package io.distfs.server.replication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +19,7 @@ final class SerialQueue {
   private static final Logger LOG = LoggerFactory.getLogger(SerialQueue.class);
 
   private final Executor pool;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();

@@ -7,6 +7,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.VectorReadCodec;
@@ -15,18 +16,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Collects the response to a {@link VectorRead} from the threads of several disks. Thread-safe. */
 final class VectorResponse implements AutoCloseable {
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final DiskArray store;
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private final Map<Integer, PinnedBlock> unsent = new HashMap<>();
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private final Map<Integer, VectorRead.Part> parts = new HashMap<>();
 
-  @GuardedBy("this")
+  @GuardedBy("lock")
   private boolean closed;
 
   VectorResponse(DiskArray store) {
@@ -42,44 +45,64 @@ final class VectorResponse implements AutoCloseable {
     }
   }
 
-  synchronized void fail(FsException cause, int index) {
-    parts.put(index, VectorRead.Part.failed(cause.errno()));
+  void fail(FsException cause, int index) {
+    lock.lock();
+    try {
+      parts.put(index, VectorRead.Part.failed(cause.errno()));
+    } finally {
+      lock.unlock();
+    }
   }
 
-  private synchronized void keep(int index, PinnedBlock pinned) {
-    if (closed) {
-      pinned.close();
-      return;
+  private void keep(int index, PinnedBlock pinned) {
+    lock.lock();
+    try {
+      if (closed) {
+        pinned.close();
+        return;
+      }
+      unsent.put(index, pinned);
+      parts.put(
+          index,
+          new VectorRead.Part(
+              Errno.OK, pinned.length(), new BlockRead.Reply(pinned.offset(), pinned.checksums())));
+    } finally {
+      lock.unlock();
     }
-    unsent.put(index, pinned);
-    parts.put(
-        index,
-        new VectorRead.Part(
-            Errno.OK, pinned.length(), new BlockRead.Reply(pinned.offset(), pinned.checksums())));
   }
 
   /**
    * Sends the ranges up to the first that was left out. They stay pinned until the transport has
    * written them.
    */
-  synchronized void send(Responder responder) {
-    List<VectorRead.Part> prefix = new ArrayList<>();
-    List<PinnedBlock> sent = new ArrayList<>();
-    for (int index = 0; parts.containsKey(index); index++) {
-      prefix.add(parts.get(index));
-      PinnedBlock pinned = unsent.remove(index);
-      if (pinned != null) {
-        sent.add(pinned);
+  void send(Responder responder) {
+    lock.lock();
+    try {
+      List<VectorRead.Part> prefix = new ArrayList<>();
+      List<PinnedBlock> sent = new ArrayList<>();
+      for (int index = 0; parts.containsKey(index); index++) {
+        prefix.add(parts.get(index));
+        PinnedBlock pinned = unsent.remove(index);
+        if (pinned != null) {
+          sent.add(pinned);
+        }
       }
+      ByteBuffer header = VectorReadCodec.encodeReply(new VectorRead.Reply(prefix));
+      ByteBuffer[] buffers = sent.stream().map(PinnedBlock::buffer).toArray(ByteBuffer[]::new);
+      responder.reply(header, Payload.of(() -> sent.forEach(PinnedBlock::close), buffers));
+    } finally {
+      lock.unlock();
     }
-    ByteBuffer header = VectorReadCodec.encodeReply(new VectorRead.Reply(prefix));
-    ByteBuffer[] buffers = sent.stream().map(PinnedBlock::buffer).toArray(ByteBuffer[]::new);
-    responder.reply(header, Payload.of(() -> sent.forEach(PinnedBlock::close), buffers));
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    unsent.values().forEach(PinnedBlock::close);
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      unsent.values().forEach(PinnedBlock::close);
+    } finally {
+      lock.unlock();
+    }
   }
 }

@@ -16,6 +16,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.setting.SnapshotSchedule;
@@ -188,7 +189,7 @@ public final class SnapshotScheduler {
   private <T> T await(CompletableFuture<T> future) {
     while (isLeader.getAsBoolean()) {
       try {
-        return future.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        return Scheduler.current().get(future, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
       } catch (TimeoutException _) {
         // a recall takes its time; look again whether this server is stopping
       } catch (ExecutionException e) {

@@ -21,6 +21,8 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,9 +105,9 @@ public record ClusterScrub(
         server ->
             calls.put(
                 server,
-                scrubbers
-                    .apply(server, request)
-                    .orTimeout(POLL_MILLIS_MAX, TimeUnit.MILLISECONDS)));
+                Scheduler.current()
+                    .orTimeout(
+                        scrubbers.apply(server, request), Duration.ofMillis(POLL_MILLIS_MAX))));
     Map<ServerId, ScrubReport> reports = new HashMap<>();
     calls.forEach(
         (server, call) -> {

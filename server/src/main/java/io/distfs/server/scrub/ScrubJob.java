@@ -7,6 +7,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
@@ -28,8 +28,8 @@ final class ScrubJob implements Job {
 
   private final ClusterScrub cluster;
   private final List<ServerId> servers;
-  private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-  private final long beganNanos = System.nanoTime();
+  private final long id = Scheduler.current().random().nextLong(1, Long.MAX_VALUE);
+  private final long beganNanos = Scheduler.current().nanos();
   private final long appliedIndex;
   private final Map<ServerId, Heard> heard = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable CompletableFuture<List<String>>> lostFiles =
@@ -47,7 +47,8 @@ final class ScrubJob implements Job {
   public JobProgress progress() {
     cluster
         .poll(unfinished(), new ScrubRequest(id, appliedIndex))
-        .forEach((server, report) -> heard.put(server, new Heard(report, System.nanoTime())));
+        .forEach(
+            (server, report) -> heard.put(server, new Heard(report, Scheduler.current().nanos())));
     return state()
         .with("bytesRead", sum(ScrubReport::bytesRead))
         .with("damaged", sum(ScrubReport::damaged))
@@ -63,7 +64,8 @@ final class ScrubJob implements Job {
                 sum(ScrubReport::repaired));
     List<ServerId> unfinished = unfinished();
     if (unfinished.stream()
-        .anyMatch(server -> System.nanoTime() - last(server).nanos() < ABSENCE_NANOS_MAX)) {
+        .anyMatch(
+            server -> Scheduler.current().nanos() - last(server).nanos() < ABSENCE_NANOS_MAX)) {
       return JobProgress.running(
           summary + "; servers " + unfinished + " are not done", sum(ScrubReport::bytesLeft));
     }

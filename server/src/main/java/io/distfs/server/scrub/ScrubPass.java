@@ -8,12 +8,12 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.ScrubReport;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +140,7 @@ final class ScrubPass {
             && failure.isEmpty()
             && attempt < ATTEMPTS_MAX;
         attempt++) {
-      LockSupport.parkNanos(RETRY_NANOS);
+      Scheduler.current().parkNanos(RETRY_NANOS);
       error = tryRestore(block);
     }
     if (error == null || parts.listed().row(block) == null) {

@@ -10,6 +10,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import io.distfs.shared.maintenance.TimeToGo;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public final class Scrubber {
   private static final int REQUESTS_MAX = 32;
 
   private final Parts parts;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
   private final LinkedHashMap<ScrubRequest, ScrubReport> requests = new LinkedHashMap<>();

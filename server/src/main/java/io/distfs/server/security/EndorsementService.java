@@ -9,10 +9,12 @@ import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.EndorsementCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public record EndorsementService(
     KnownKeys keys, ClusterId cluster, NodeKey own, BooleanSupplier hasLeader) {
   private static final Logger LOG = LoggerFactory.getLogger(EndorsementService.class);
+  private static final ReentrantLock ACCEPTING = Scheduler.current().newLock();
 
   /** {@code ENDORSE}. The statement is true whoever asks, and only the key's holder can use it. */
   public ByteBuffer endorse(ByteBuffer request) {
@@ -45,22 +48,29 @@ public record EndorsementService(
    * @param key of the connection; null on loopback, where none is needed
    * @throws FsException EACCES if it is not trusted
    */
-  public synchronized void accept(@Nullable KeyId key, ByteBuffer request) {
-    EndorsementCodec.Presentation shown = EndorsementCodec.decodePresentation(request);
-    if (key == null || keys.holder(key) != null) {
-      return;
+  public void accept(@Nullable KeyId key, ByteBuffer request) {
+    ACCEPTING.lock();
+    try {
+      EndorsementCodec.Presentation shown = EndorsementCodec.decodePresentation(request);
+      if (key == null || keys.holder(key) != null) {
+        return;
+      }
+      // A leader would send the key itself, and a known server's key is replaced only by the log.
+      boolean isNeeded =
+          !hasLeader.getAsBoolean()
+              && keys.servers().stream().noneMatch(known -> known.server().equals(shown.server()));
+      if (!isNeeded || !isEndorsed(new Endorsement.Claim(cluster, shown.server(), key), shown)) {
+        throw new FsException(
+            Errno.EACCES, "this key is not accepted for server " + shown.server());
+      }
+      List<KeyedServer> servers = new ArrayList<>(keys.servers());
+      servers.add(new KeyedServer(shown.server(), shown.address(), key));
+      keys.heard(servers);
+      LOG.info(
+          "server {} at {} has shown that it joined meanwhile", shown.server(), shown.address());
+    } finally {
+      ACCEPTING.unlock();
     }
-    // A leader would send the key itself, and a known server's key is replaced only by the log.
-    boolean isNeeded =
-        !hasLeader.getAsBoolean()
-            && keys.servers().stream().noneMatch(known -> known.server().equals(shown.server()));
-    if (!isNeeded || !isEndorsed(new Endorsement.Claim(cluster, shown.server(), key), shown)) {
-      throw new FsException(Errno.EACCES, "this key is not accepted for server " + shown.server());
-    }
-    List<KeyedServer> servers = new ArrayList<>(keys.servers());
-    servers.add(new KeyedServer(shown.server(), shown.address(), key));
-    keys.heard(servers);
-    LOG.info("server {} at {} has shown that it joined meanwhile", shown.server(), shown.address());
   }
 
   /** Verifies one signature at most, since anybody may send this. */

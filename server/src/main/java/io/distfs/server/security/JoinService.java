@@ -16,10 +16,11 @@ import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerWish;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,10 +95,9 @@ public final class JoinService {
   /** Back to where it says it will be: who finds a closed port there would find it closed later. */
   private CompletableFuture<Void> requireReached(Newcomer newcomer) {
     HostPort address = newcomer.wish().address();
-    return parts
-        .rpc()
-        .greet(address, newcomer.key())
-        .orTimeout(GREETING_MILLIS_MAX, TimeUnit.MILLISECONDS)
+    return Scheduler.current()
+        .orTimeout(
+            parts.rpc().greet(address, newcomer.key()), Duration.ofMillis(GREETING_MILLIS_MAX))
         .handle(
             (greeting, error) -> {
               if (error != null) {
@@ -169,10 +169,8 @@ public final class JoinService {
     if (replaced == null || address == null) {
       return CompletableFuture.completedFuture(null);
     }
-    return parts
-        .rpc()
-        .greet(address)
-        .orTimeout(GREETING_MILLIS_MAX, TimeUnit.MILLISECONDS)
+    return Scheduler.current()
+        .orTimeout(parts.rpc().greet(address), Duration.ofMillis(GREETING_MILLIS_MAX))
         .handle(
             (greeting, error) -> {
               if (error == null && !isFolder(greeting, newcomer)) {

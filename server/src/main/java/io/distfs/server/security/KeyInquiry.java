@@ -4,6 +4,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.ClusterCodec;
@@ -54,7 +55,9 @@ public final class KeyInquiry {
         whereabouts.others().stream().map(this::ask).toList();
     last =
         CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-            .thenRunAsync(() -> learn(asked.stream().flatMap(one -> one.join().stream()).toList()))
+            .thenRunAsync(
+                () -> learn(asked.stream().flatMap(one -> one.join().stream()).toList()),
+                Scheduler.current().commonPool())
             .whenComplete(
                 (_, error) -> {
                   if (error != null) {

@@ -7,11 +7,13 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Neighbours {
   private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
+  private final ReentrantLock lock = Scheduler.current().newLock();
   private final Path file;
   private volatile List<KeyedServer> servers;
 
@@ -82,29 +85,44 @@ public final class Neighbours {
    * @return whether that was something else
    * @throws FsException EIO if it cannot be written
    */
-  public synchronized boolean learn(List<KeyedServer> said) {
-    if (said.equals(servers)) {
-      return false;
+  public boolean learn(List<KeyedServer> said) {
+    lock.lock();
+    try {
+      if (said.equals(servers)) {
+        return false;
+      }
+      write(file, said);
+      servers = List.copyOf(said);
+      return true;
+    } finally {
+      lock.unlock();
     }
-    write(file, said);
-    servers = List.copyOf(said);
-    return true;
   }
 
   /**
    * Of these the state tells from now on. What was heard of them may be older, such as a key that
    * was stolen and replaced.
    */
-  synchronized void forget(Set<ServerId> known) {
-    servers = servers.stream().filter(server -> !known.contains(server.server())).toList();
+  void forget(Set<ServerId> known) {
+    lock.lock();
+    try {
+      servers = servers.stream().filter(server -> !known.contains(server.server())).toList();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** What the state tells of all of them now. */
-  synchronized void keep(List<KeyedServer> told) {
+  void keep(List<KeyedServer> told) {
+    lock.lock();
     try {
-      boolean _ = learn(told);
-    } catch (FsException e) { // a full disk stops no server
-      LOG.warn("cannot save the changed list of servers: {}", e.detail());
+      try {
+        boolean _ = learn(told);
+      } catch (FsException e) { // a full disk stops no server
+        LOG.warn("cannot save the changed list of servers: {}", e.detail());
+      }
+    } finally {
+      lock.unlock();
     }
   }
 

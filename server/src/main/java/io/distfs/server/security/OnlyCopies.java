@@ -9,11 +9,13 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -42,10 +44,10 @@ final class OnlyCopies {
             _ ->
                 CompletableFuture.supplyAsync(
                     () -> look(server),
-                    look -> Thread.ofPlatform().daemon().name("distfs-only-copies").start(look)));
-    return counted
-        .copy()
-        .orTimeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    look ->
+                        Scheduler.current().start(ThreadKind.DAEMON, "distfs-only-copies", look)));
+    return Scheduler.current()
+        .orTimeout(counted.copy(), Duration.ofMillis(ANSWER_MILLIS_MAX))
         .handle(
             (blocks, error) -> {
               if (error instanceof TimeoutException) {

@@ -16,9 +16,9 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.NettyRpcClient;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ public final class ServerMoves {
   private final AtomicBoolean underWay = new AtomicBoolean();
 
   /** Where servers could not be reached last: that is said once. */
-  private final Map<ServerId, HostPort> unreached = new HashMap<>();
+  private final Map<ServerId, HostPort> unreached = new ConcurrentHashMap<>();
 
   /** Over what the servers report. */
   public ServerMoves(AccessParts parts, NettyRpcClient rpc, ReportBoard board) {
@@ -115,17 +115,16 @@ public final class ServerMoves {
     if (error == null) {
       LOG.info("server {} is at {} now", server, move.place());
     }
-    synchronized (unreached) {
-      HostPort before =
-          error == null ? unreached.remove(server) : unreached.put(server, move.place());
-      if (error != null && !move.place().equals(before)) {
-        LOG.warn(
-            "server {} advertises {}, which is unreachable: open TCP port {} there ({})",
-            server,
-            move.place(),
-            move.place().port(),
-            error.toString());
-      }
+
+    HostPort before =
+        error == null ? unreached.remove(server) : unreached.put(server, move.place());
+    if (error != null && !move.place().equals(before)) {
+      LOG.warn(
+          "server {} advertises {}, which is unreachable: open TCP port {} there ({})",
+          server,
+          move.place(),
+          move.place().port(),
+          error.toString());
     }
     underWay.set(false);
   }

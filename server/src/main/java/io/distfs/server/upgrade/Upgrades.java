@@ -12,6 +12,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
@@ -50,7 +51,7 @@ public final class Upgrades {
   private final Path file;
 
   /** Held while the file is written, a few times in its life. */
-  private final ReentrantLock keeping = new ReentrantLock();
+  private final ReentrantLock keeping = Scheduler.current().newLock();
 
   private volatile @Nullable LevelPlan plan;
 

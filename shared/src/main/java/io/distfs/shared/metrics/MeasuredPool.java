@@ -1,5 +1,6 @@
 package io.distfs.shared.metrics;
 
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +23,7 @@ public final class MeasuredPool extends ThreadPoolExecutor {
 
   @Override
   public void execute(Runnable task) {
-    long queuedNanos = System.nanoTime();
+    long queuedNanos = Scheduler.current().nanos();
     try {
       super.execute(
           () -> {

@@ -1,5 +1,6 @@
 package io.distfs.shared.metrics;
 
+import io.distfs.shared.runtime.Scheduler;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -42,13 +43,13 @@ public final class Timer {
 
   /** Counts the time since a reading of {@link System#nanoTime}. */
   public void recordSince(long beganNanos) {
-    record(System.nanoTime() - beganNanos);
+    record(Scheduler.current().nanos() - beganNanos);
   }
 
   /** Begins an operation that may hang; pass the result to {@link #end}. */
   public long begin() {
     running.incrementAndGet();
-    return System.nanoTime();
+    return Scheduler.current().nanos();
   }
 
   /** Ends and records what {@link #begin} began. */

@@ -1,6 +1,7 @@
 package io.distfs.server.block.space;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 
@@ -78,7 +79,7 @@ public final class BlockIndex {
   }
 
   private static final class Shard {
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = Scheduler.current().newLock();
 
     @GuardedBy("lock")
     private final LongMap map = new LongMap();

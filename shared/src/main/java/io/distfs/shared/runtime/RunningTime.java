@@ -1,6 +1,5 @@
-package io.distfs.client.clock;
+package io.distfs.shared.runtime;
 
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,22 +9,11 @@ import java.util.function.LongSupplier;
  * Monotonic time less the pauses of this process (SIGSTOP, a frozen container). A pause shows as a
  * gap between two readings, whichever thread wakes first. Thread-safe.
  */
-final class RunningTime {
+public final class RunningTime {
   /** Shorter gaps count in full: they fit into any deadline, and may only be load. */
   private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
   private static final long BEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Read at least once a second for as long as the process runs. */
-  static final RunningTime PROCESS = new RunningTime(System::nanoTime);
-
-  static {
-    ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("distfs-running-time").factory());
-    var _ =
-        timer.scheduleWithFixedDelay(PROCESS::nanos, BEAT_NANOS, BEAT_NANOS, TimeUnit.NANOSECONDS);
-  }
 
   private final LongSupplier monotonic;
   private final AtomicReference<Beat> last;
@@ -37,7 +25,14 @@ final class RunningTime {
     this.last = new AtomicReference<>(new Beat(monotonic.getAsLong(), 0));
   }
 
-  long nanos() {
+  /** Has the timer read it once a second, for as long as the process runs. */
+  public static RunningTime start(LongSupplier monotonic, ScheduledExecutorService timer) {
+    RunningTime time = new RunningTime(monotonic);
+    var _ = timer.scheduleWithFixedDelay(time::nanos, BEAT_NANOS, BEAT_NANOS, TimeUnit.NANOSECONDS);
+    return time;
+  }
+
+  public long nanos() {
     while (true) {
       Beat before = last.get();
       long now = monotonic.getAsLong();

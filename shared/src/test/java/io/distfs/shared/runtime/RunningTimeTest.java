@@ -1,18 +1,18 @@
-package io.distfs.client.clock;
+package io.distfs.shared.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.fake.FakeClock;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RunningTimeTest {
-  private final FakeClock machine = new FakeClock();
-  private final RunningTime time = new RunningTime(machine::nanos);
+  private final AtomicLong machine = new AtomicLong();
+  private final RunningTime time = new RunningTime(machine::get);
 
   private Duration counted(Duration gap) {
     long before = time.nanos();
-    machine.advance(gap);
+    machine.addAndGet(gap.toNanos());
     return Duration.ofNanos(time.nanos() - before);
   }
 
