@@ -1,5 +1,6 @@
 package io.distfs.server;
 
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.shared.cluster.ClusterMap;

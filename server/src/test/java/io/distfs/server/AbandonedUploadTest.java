@@ -3,6 +3,7 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.assembly.LiveSettings;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.repair.CopyClient;

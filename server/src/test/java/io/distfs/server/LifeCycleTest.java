@@ -3,6 +3,7 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

@@ -2,6 +2,7 @@ package io.distfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

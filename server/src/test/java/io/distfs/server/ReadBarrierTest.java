@@ -2,6 +2,8 @@ package io.distfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.store.StoreSettings;

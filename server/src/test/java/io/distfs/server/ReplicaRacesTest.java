@@ -3,6 +3,8 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.RewrittenLog;

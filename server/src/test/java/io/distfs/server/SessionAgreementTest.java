@@ -1,5 +1,7 @@
 package io.distfs.server;
 
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.ReplicatedState;

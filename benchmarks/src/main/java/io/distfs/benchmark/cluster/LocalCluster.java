@@ -2,7 +2,7 @@ package io.distfs.benchmark.cluster;
 
 import io.distfs.client.DistfsFilesystem;
 import io.distfs.server.ServerAssembly;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;

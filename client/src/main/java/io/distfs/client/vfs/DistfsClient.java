@@ -46,6 +46,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.ServerTrust;
 import java.time.Duration;
 import java.util.Collection;
@@ -106,12 +107,25 @@ public final class DistfsClient {
 
   private static Monitored connectMonitored(
       ClientSettings settings, List<HostPort> seeds, Duration silenceMax, Consumer<String> onWait) {
-    NettyRpcClient rpc = transport(settings);
+    return connectOver(
+        transport(settings), settings, seeds, metadata -> metadata.connect(silenceMax, onWait));
+  }
+
+  /** Internal: as {@link #connect(ClientSettings)} over a given transport, which it takes over. */
+  public static Monitored connectOver(PeerRpc rpc, ClientSettings settings) {
+    return connectOver(rpc, settings, seeds(settings), MetadataClient::connect);
+  }
+
+  private static Monitored connectOver(
+      PeerRpc rpc,
+      ClientSettings settings,
+      List<HostPort> seeds,
+      Consumer<MetadataClient> connect) {
     DistfsVfs vfs =
         connect(
             settings,
             new Outside(calls(settings, rpc), new RingPlacement(), ClientClock.system(), seeds),
-            metadata -> metadata.connect(silenceMax, onWait));
+            connect);
     return new Monitored(vfs, vfs.probe(rpc));
   }
 
@@ -131,7 +145,7 @@ public final class DistfsClient {
     return rpc;
   }
 
-  private static ServerCalls calls(ClientSettings settings, NettyRpcClient rpc) {
+  private static ServerCalls calls(ClientSettings settings, PeerRpc rpc) {
     Machine machine = settings.machine();
     return machine == null ? new RpcServerCalls(rpc) : new RpcServerCalls(rpc, machine::heard);
   }

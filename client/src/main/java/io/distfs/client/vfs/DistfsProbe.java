@@ -12,7 +12,7 @@ import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.RpcMetrics;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** The {@link ClientProbe} of a client that talks to real servers. */
-record DistfsProbe(NettyRpcClient rpc, MetadataClient metadata, Files files, LongSupplier openFiles)
+record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSupplier openFiles)
     implements ClientProbe {
   @Override
   public void exportTo(Metrics metrics) {

@@ -31,7 +31,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.wire.ServiceAttribute;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -127,7 +127,7 @@ final class DistfsVfs implements Vfs {
   /** What is needed to end. */
   record ClosingParts(ClientClock clock, Duration deadline, Runnable onClosed) {}
 
-  ClientProbe probe(NettyRpcClient rpc) {
+  ClientProbe probe(PeerRpc rpc) {
     return new DistfsProbe(rpc, metadata, files, limit::count);
   }
 

@@ -5,8 +5,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.MetadataDisk;
 import java.io.IOException;
 import java.nio.file.FileStore;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,16 +64,12 @@ public final class DiskWatch {
   }
 
   /**
-   * Watches the filesystem of a folder.
+   * Watches the filesystem of the data directory.
    *
    * @param reserveBytes what block files leave free
    */
-  public DiskWatch(Path folder, long reserveBytes, Room room) {
-    try {
-      this.disk = Files.getFileStore(folder);
-    } catch (IOException e) {
-      throw new FsException(Errno.EIO, "finding the disk under " + folder, e);
-    }
+  public DiskWatch(FileStore disk, long reserveBytes, Room room) {
+    this.disk = disk;
     this.reserveBytes = reserveBytes;
     this.room = room;
   }

@@ -1,6 +1,6 @@
 package io.distfs.server.command;
 
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.namespace.Level;

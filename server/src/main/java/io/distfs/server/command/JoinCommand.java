@@ -1,6 +1,6 @@
 package io.distfs.server.command;
 
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.setup.Entry;
 import io.distfs.server.setup.Joining;
 import io.distfs.server.setup.ServerBeside;

@@ -1,7 +1,7 @@
 package io.distfs.server.command;
 
-import io.distfs.server.LiveSettings;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.LiveSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;

@@ -1,7 +1,7 @@
 package io.distfs.server.command;
 
-import io.distfs.server.LiveSettings;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.LiveSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.disk.DiskSetup;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;

@@ -1,9 +1,9 @@
 package io.distfs.server.command;
 
 import io.distfs.server.ServerAssembly;
-import io.distfs.server.ServerParts;
-import io.distfs.server.ServerSettings;
-import io.distfs.server.SupervisedServer;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
+import io.distfs.server.assembly.SupervisedServer;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

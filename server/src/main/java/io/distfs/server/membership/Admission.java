@@ -23,7 +23,7 @@ import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.LaterReply;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.MemberCodec;
@@ -73,7 +73,7 @@ public final class Admission {
       MetadataState state,
       SystemCommands commands,
       Peers peers,
-      NettyRpcClient rpc,
+      PeerRpc rpc,
       ReportBoard board) {}
 
   /** Over these parts, which stay the caller's. */

@@ -16,9 +16,9 @@ import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.ClusterCodec;
@@ -74,7 +74,7 @@ public final class FirstContact implements AutoCloseable {
   private static final long TELL_FIRST_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final DataFolder folder;
-  private final NettyRpcClient rpc;
+  private final PeerRpc rpc;
   private final UUID uuid = Scheduler.current().randomUuid();
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean agreed;
@@ -82,7 +82,7 @@ public final class FirstContact implements AutoCloseable {
   private long tellAtNanos = Scheduler.current().nanos() + TELL_FIRST_NANOS;
 
   /** Contact for a folder, by way of a client that stays the caller's. */
-  public FirstContact(DataFolder folder, NettyRpcClient rpc) {
+  public FirstContact(DataFolder folder, PeerRpc rpc) {
     this.folder = folder;
     this.rpc = rpc;
     this.agreed = folder.hasAgreed();

@@ -7,7 +7,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.transport.Greeting;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * ends before what the state remembers of it. Such a server has forgotten how it voted and what it
  * helped to keep: it stops until its metadata is rebuilt, and nobody talks to it. Thread-safe.
  */
-public final class OldCopies implements NettyRpcClient.Company {
+public final class OldCopies implements PeerRpc.Company {
   private static final long NOT_READ = -1;
 
   private final DataFolder folder;

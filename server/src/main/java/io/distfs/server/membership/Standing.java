@@ -17,7 +17,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.wire.ClusterCodec;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class Standing {
   private final DataFolder folder;
   private final Supplier<Set<HostPort>> others;
   private final OldCopies copies;
-  private final NettyRpcClient rpc;
+  private final PeerRpc rpc;
   private final Consumer<Throwable> onFailure;
 
   /** Confined to the caller of {@link #run}. */
@@ -69,7 +69,7 @@ public final class Standing {
       DataFolder folder,
       Supplier<Set<HostPort>> others,
       OldCopies copies,
-      NettyRpcClient rpc,
+      PeerRpc rpc,
       Consumer<Throwable> onFailure) {
     this.folder = folder;
     this.conflict = new RecoveryConflict(folder.hasSurvivedRecovery());

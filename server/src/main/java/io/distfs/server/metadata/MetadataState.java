@@ -15,8 +15,7 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.server.namespace.Written;
 import io.distfs.server.raft.ReplicatedState;
-import io.distfs.server.store.Checkpoints;
-import io.distfs.server.store.RocksDbMetaStore;
+import io.distfs.server.store.DurableMetaStore;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataState implements ReplicatedState {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataState.class);
 
-  private final RocksDbMetaStore store;
+  private final DurableMetaStore store;
   private final int levelHighest;
   private final StateChecks checks = new StateChecks();
   private final ReentrantLock leading = Scheduler.current().newLock();
@@ -92,7 +91,7 @@ public final class MetadataState implements ReplicatedState {
    */
   record ToFree(long index, long orphan) {}
 
-  private MetadataState(RocksDbMetaStore store, int levelHighest) {
+  private MetadataState(DurableMetaStore store, int levelHighest) {
     this.store = store;
     this.levelHighest = levelHighest;
     this.position = Position.of(new Namespace(store));
@@ -105,13 +104,13 @@ public final class MetadataState implements ReplicatedState {
    * @throws FsException EINVAL if the state is another cluster's, EPROTO if it is at a level that
    *     this program does not know
    */
-  public static MetadataState open(RocksDbMetaStore store, ClusterMap born, int level) {
+  public static MetadataState open(DurableMetaStore store, ClusterMap born, int level) {
     return open(store, born, level, Level.HIGHEST);
   }
 
-  /** As {@link #open(RocksDbMetaStore, ClusterMap, int)} for a program that knows fewer levels. */
+  /** As {@link #open(DurableMetaStore, ClusterMap, int)} for a program that knows fewer levels. */
   public static MetadataState open(
-      RocksDbMetaStore store, ClusterMap born, int level, int levelHighest) {
+      DurableMetaStore store, ClusterMap born, int level, int levelHighest) {
     if (!Genesis.isFormatted(store)) {
       Genesis.format(store, born, level);
     }
@@ -126,7 +125,7 @@ public final class MetadataState implements ReplicatedState {
     return BatchCodec.decode(entry).time();
   }
 
-  private static void requireKnown(RocksDbMetaStore store, int levelHighest) {
+  private static void requireKnown(DurableMetaStore store, int levelHighest) {
     requireKnown(Level.of(store), levelHighest);
   }
 
@@ -334,7 +333,7 @@ public final class MetadataState implements ReplicatedState {
 
   @Override
   public void verifySnapshot(Path folder, BooleanSupplier isCancelled) {
-    Checkpoints.verify(folder, isCancelled);
+    store.verifyCheckpoint(folder, isCancelled);
   }
 
   @Override

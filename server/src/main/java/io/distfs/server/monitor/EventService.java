@@ -1,7 +1,7 @@
 package io.distfs.server.monitor;
 
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.raft.JRaftEngine;
+import io.distfs.server.raft.RaftMember;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.Observations;
@@ -44,7 +44,7 @@ public final class EventService {
   /** What it works with; all of it stays the caller's. */
   public record Parts(
       HealthMonitor monitor,
-      JRaftEngine raft,
+      RaftMember raft,
       ReportBoard board,
       RpcClient rpc,
       Path file,

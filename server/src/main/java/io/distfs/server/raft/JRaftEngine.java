@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * server's transport. Proposals complete on the apply thread, where the next entry waits: what they
  * set off must be short.
  */
-public final class JRaftEngine implements RaftEngine, Voters {
+public final class JRaftEngine implements RaftMember {
   private static final Logger LOG = LoggerFactory.getLogger(JRaftEngine.class);
   private static final long HAND_OVER_LOOK_NANOS = 5_000_000;
 
@@ -173,12 +173,12 @@ public final class JRaftEngine implements RaftEngine, Voters {
     LOG.info("Raft member {} of {} in {}", self, group, settings.folder());
   }
 
-  /** Up to which entry there was a log when this member started. */
+  @Override
   public long logEndAtStart() {
     return logEndAtStart;
   }
 
-  /** The log is fsynced at least up to this entry; 0 until this member has written to it. */
+  @Override
   public long durableIndex() {
     return disk.durableIndex();
   }
@@ -257,12 +257,12 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return cause;
   }
 
-  /** This server's snapshots, as others copy them. */
-  public OwnSnapshots snapshots() {
+  @Override
+  public MemberSnapshots snapshots() {
     return snapshots;
   }
 
-  /** Reads the committed log from the disk, and returns the first damage in it, or null. */
+  @Override
   public @Nullable MetadataDamage verifyLog(BooleanSupplier isCancelled) {
     return stores.log().verify(committedIndex(), isCancelled);
   }
@@ -272,7 +272,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     adapter.fail(found);
   }
 
-  /** Takes the Raft messages of the other servers. */
+  @Override
   public RequestHandler requests() {
     return requests;
   }
@@ -316,10 +316,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return pass(new ReadBarrier(() -> leadingTerm() == term));
   }
 
-  /**
-   * Completes when this server, leader or not, has applied all that was committed before the call.
-   * Fails within two seconds if no leader confirms how much that is.
-   */
+  @Override
   public CompletableFuture<Void> catchUp() {
     return disk.hangs()
         ? CompletableFuture.failedFuture(new NotLeaderException(null))
@@ -368,36 +365,34 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return self.equals(id) && !isLeader() ? null : id;
   }
 
-  /** Whether this server leads, or has applied nearly all that its leader has committed. */
+  @Override
   public boolean isCaughtUp() {
     return isLeader()
         || requests.leaderCommitted() - node.getLastAppliedLogIndex() <= LAG_ENTRIES_MAX;
   }
 
-  /** From proposal to application, of the entries that this server has led. */
+  @Override
   public Timer commits() {
     return commits;
   }
 
-  /** The durations of appends to the log, fsync included. */
+  @Override
   public Timer logWrites() {
     return disk.writes();
   }
 
-  long committedIndex() {
+  @Override
+  public long committedIndex() {
     return node.getLastCommittedIndex();
   }
 
-  /**
-   * Gives up leadership by sending nothing for a while. A transfer would wait for a follower to
-   * catch up, which is just what fails; and with the longest log this server would win again.
-   */
-  void stepDown() {
+  @Override
+  public void stepDown() {
     abstainsUntilNanos = System.nanoTime() + ABSTENTION.toNanos();
   }
 
-  /** Index of the newest entry in this server's log. */
-  long logEnd() {
+  @Override
+  public long logEnd() {
     return node.getLastLogIndex();
   }
 
@@ -423,12 +418,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     return taken;
   }
 
-  /**
-   * Has a snapshot taken, if anything was applied since the last one, and does not wait for it.
-   *
-   * <p>Asked for on the apply thread, and never by it: the request goes into the ring that this
-   * thread empties, and where that is full it would wait for itself.
-   */
+  @Override
   public void snapshotInBackground() {
     Thread _ =
         Thread.ofPlatform()
@@ -505,13 +495,7 @@ public final class JRaftEngine implements RaftEngine, Voters {
     trigger.hold(isNeeded);
   }
 
-  /**
-   * Hands leadership to the member that lags least, so that nobody has to notice first that this
-   * one is gone, and waits until another leads. Does nothing where this one does not lead, or is
-   * alone.
-   *
-   * @param max how long to wait; this one may then still lead
-   */
+  @Override
   public void handOver(Duration max) {
     if (!isLeader() || groupSize == 1) {
       return;

@@ -38,7 +38,7 @@ public final class LeaderWatchdog implements Runnable {
 
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(4);
 
-  private final JRaftEngine raft;
+  private final RaftMember raft;
   private final RpcClient rpc;
   private final Supplier<Map<ServerId, HostPort>> followers;
   private final StallDetector detector = new StallDetector();
@@ -50,7 +50,7 @@ public final class LeaderWatchdog implements Runnable {
    * @param followers the other servers that report to this one
    */
   public LeaderWatchdog(
-      JRaftEngine raft, RpcClient rpc, Supplier<Map<ServerId, HostPort>> followers) {
+      RaftMember raft, RpcClient rpc, Supplier<Map<ServerId, HostPort>> followers) {
     this.raft = raft;
     this.rpc = rpc;
     this.followers = followers;

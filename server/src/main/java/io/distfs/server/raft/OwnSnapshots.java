@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * This server's newest snapshot as others copy it: verifies it first, and keeps it while a server
  * that rebuilds its metadata downloads it. Thread-safe.
  */
-public final class OwnSnapshots implements AutoCloseable {
+final class OwnSnapshots implements MemberSnapshots, AutoCloseable {
   /** The attempts of one download, and several downloads at once, share a verification. */
   private static final long VERIFIED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -43,9 +43,6 @@ public final class OwnSnapshots implements AutoCloseable {
   private volatile long verifiedIndex;
   private volatile long verifiedNanos;
 
-  /** A snapshot that failed its verification, by the index of its last entry. */
-  public record Damaged(long index, MetadataDamage damage) {}
-
   OwnSnapshots(ReplicatedState state, SnapshotFiles files) {
     this.state = state;
     this.files = files;
@@ -60,23 +57,18 @@ public final class OwnSnapshots implements AutoCloseable {
     return made;
   }
 
-  /** The last entry of the newest snapshot; 0 if there is none. */
+  @Override
   public long index() {
     return storage instanceof LocalSnapshotStorage local ? local.getLastSnapshotIndex() : 0;
   }
 
-  /** The newest snapshot, if it is known to be damaged. */
+  @Override
   public @Nullable Damaged damaged() {
     Damaged last = damaged;
     return last != null && last.index() == index() ? last : null;
   }
 
-  /**
-   * Reads the newest snapshot, if there is one; {@link #damaged} then has the result. May take
-   * minutes.
-   *
-   * @throws FsException if that failed for another reason than damage; EINTR if cancelled
-   */
+  @Override
   public void verify(BooleanSupplier isCancelled) {
     long index = index();
     if (index == 0) {
@@ -144,11 +136,7 @@ public final class OwnSnapshots implements AutoCloseable {
     requestedNanos = System.nanoTime();
   }
 
-  /**
-   * Keeps the newest snapshot for a server, in place of an earlier one, until downloads are idle.
-   *
-   * @return see {@link RemoteSnapshot#reader}
-   */
+  @Override
   public long offer(ServerId to) {
     requested();
     SnapshotReader reader = open();
@@ -160,7 +148,7 @@ public final class OwnSnapshots implements AutoCloseable {
     return Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
   }
 
-  /** Lets old snapshots be deleted once their downloads have ended; every few seconds. */
+  @Override
   public void expireOffers() {
     if (System.nanoTime() - requestedNanos > OFFER_IDLE_NANOS && !isVerifying()) {
       withdrawAll();

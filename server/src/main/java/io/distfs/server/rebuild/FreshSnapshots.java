@@ -3,7 +3,7 @@ package io.distfs.server.rebuild;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.namespace.Level;
-import io.distfs.server.raft.JRaftEngine;
+import io.distfs.server.raft.RaftMember;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /** Takes Raft snapshots on demand. Calls block; thread-safe. */
-public record FreshSnapshots(JRaftEngine raft, MetadataState state, SystemCommands commands) {
+public record FreshSnapshots(RaftMember raft, MetadataState state, SystemCommands commands) {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(10);
 
   /** A snapshot reads the files that are new since the last one, after a restart all of them. */

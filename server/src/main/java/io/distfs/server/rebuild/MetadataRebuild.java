@@ -5,9 +5,7 @@ import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.raft.RemoteSnapshot;
-import io.distfs.server.raft.Reseeding;
 import io.distfs.server.security.PeerClient;
-import io.distfs.server.store.Checkpoints;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -53,7 +51,7 @@ public final class MetadataRebuild implements AutoCloseable {
   private final Set<HostPort> peers;
   private final List<Path> disks;
   private final PeerClient client;
-  private final Reseeding reseeding;
+  private final MetadataInstaller reseeding;
   private volatile boolean closed;
 
   /** The last entry of the complete download. */
@@ -63,14 +61,19 @@ public final class MetadataRebuild implements AutoCloseable {
    * @param disks the value of {@code disks}
    * @param peers where to ask; see {@link #peers}
    */
-  public MetadataRebuild(Path data, List<Path> disks, Set<HostPort> peers) {
+  public MetadataRebuild(
+      Path data,
+      List<Path> disks,
+      Set<HostPort> peers,
+      PeerClient.Dialer dialer,
+      MetadataInstaller installer) {
     this.disks = disks;
     Identity identity = DataFolder.identity(data);
     this.layout = new FolderLayout(data);
     this.self = Objects.requireNonNull(identity.server());
     this.peers = peers;
-    this.client = new PeerClient(layout, identity.cluster());
-    this.reseeding = new Reseeding(layout.raft(), Checkpoints::verify);
+    this.client = new PeerClient(layout, identity.cluster(), dialer);
+    this.reseeding = installer;
   }
 
   /** The other servers as the state knew them, or else as the data directory records them. */
@@ -124,11 +127,7 @@ public final class MetadataRebuild implements AutoCloseable {
         throw new FsException(Errno.EAGAIN, "the peer's metadata is older than this server's");
       }
       downloaded = NONE;
-      reseeding.install(
-          folder.map().cluster(),
-          self,
-          oldest.isPresent(),
-          checkpoint -> Checkpoints.install(checkpoint, layout.meta()));
+      reseeding.install(folder.map().cluster(), self, oldest.isPresent());
       if (oldest.isEmpty()) { // the metadata is newer than every disk, whatever runs.json lacks
         new RollbackGuard(layout, folder.self().uuid(), disks).accept(layout);
         folder.rebuilt();

@@ -1,8 +1,8 @@
 package io.distfs.server.rebuild;
 
 import io.distfs.server.damage.MetadataDamage;
-import io.distfs.server.raft.OwnSnapshots;
-import io.distfs.server.store.RocksDbMetaStore;
+import io.distfs.server.raft.MemberSnapshots;
+import io.distfs.server.store.DurableMetaStore;
 import io.distfs.shared.error.FsException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataScrub {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataScrub.class);
 
-  private final RocksDbMetaStore store;
+  private final DurableMetaStore store;
   private final FreshSnapshots snapshots;
   private final DamageWatch watch;
   private final BooleanSupplier isStopped;
@@ -26,7 +26,7 @@ public final class MetadataScrub {
 
   /** Over these parts, which stay the caller's. */
   public MetadataScrub(
-      RocksDbMetaStore store,
+      DurableMetaStore store,
       FreshSnapshots snapshots,
       DamageWatch watch,
       BooleanSupplier isStopped) {
@@ -63,8 +63,8 @@ public final class MetadataScrub {
 
   /** About once a second; does nothing unless the snapshot is known to be damaged. */
   public void renewSnapshot() {
-    OwnSnapshots own = snapshots.raft().snapshots();
-    OwnSnapshots.Damaged damaged = own.damaged();
+    MemberSnapshots own = snapshots.raft().snapshots();
+    MemberSnapshots.Damaged damaged = own.damaged();
     if (damaged == null || watch.damage() != null) {
       return;
     }
@@ -83,7 +83,7 @@ public final class MetadataScrub {
     if (snapshots.state().appliedIndex() > damaged.index()) {
       snapshots.take();
       own.verify(isStopped);
-      OwnSnapshots.Damaged again = own.damaged();
+      MemberSnapshots.Damaged again = own.damaged();
       if (again != null) { // so the damage is in a file that only a start reads, such as MANIFEST
         FsException _ = watch.found(again.damage());
       }

@@ -17,8 +17,8 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.PeerRpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ public record AccessParts(
     SystemCommands commands,
     KnownKeys keys,
     Whereabouts whereabouts,
-    NettyRpcClient rpc,
+    PeerRpc rpc,
     Supplier<Timestamp> clock) {
   /** The leader may have to connect back first, and who asks is cut off after ten. */
   private static final Duration PASSING_ON_MAX = Duration.ofSeconds(8);

@@ -12,7 +12,7 @@ import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.ClusterCodec;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,15 +37,26 @@ public final class PeerClient implements AutoCloseable {
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
 
   private final Map<ServerId, KeyedServer> known = new ConcurrentHashMap<>();
-  private final NettyRpcClient rpc;
+  private final PeerRpc rpc;
+
+  /** Makes the connections. */
+  @FunctionalInterface
+  public interface Dialer {
+    PeerRpc connect(Identity identity, ServerTrust trust, Supplier<ClientTls> tls);
+  }
 
   /**
    * @param cluster the only one to talk to; null for that of the first server reached
    */
   public PeerClient(FolderLayout layout, @Nullable ClusterId cluster) {
+    this(layout, cluster, PeerRpc::connect);
+  }
+
+  /** As {@link #PeerClient(FolderLayout, ClusterId)}, over another network. */
+  public PeerClient(FolderLayout layout, @Nullable ClusterId cluster, Dialer dialer) {
     learn(Neighbours.load(layout.neighbours()).servers());
     rpc =
-        new NettyRpcClient(
+        dialer.connect(
             new Identity(Identity.Role.TOOL, cluster, null),
             ServerTrust.user(SERVER_USER),
             () -> new ClientTls(NodeKey.load(layout.key()), this::isServer));

@@ -15,7 +15,7 @@ import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.transport.Greeting;
-import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.PeerRpc;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +32,7 @@ public final class ServerMoves {
   private static final Logger LOG = LoggerFactory.getLogger(ServerMoves.class);
 
   private final AccessParts parts;
-  private final NettyRpcClient rpc;
+  private final PeerRpc rpc;
   private final ReportBoard board;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
@@ -40,7 +40,7 @@ public final class ServerMoves {
   private final Map<ServerId, HostPort> unreached = new ConcurrentHashMap<>();
 
   /** Over what the servers report. */
-  public ServerMoves(AccessParts parts, NettyRpcClient rpc, ReportBoard board) {
+  public ServerMoves(AccessParts parts, PeerRpc rpc, ReportBoard board) {
     this.parts = parts;
     this.rpc = rpc;
     this.board = board;

@@ -1,7 +1,6 @@
 package io.distfs.server.store;
 
 import io.distfs.server.damage.MetadataDamage;
-import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -33,7 +32,7 @@ import org.rocksdb.WriteOptions;
  * <p>Memory outside the heap: the cache, the memtables (twice while a flush runs), and about 16 MiB
  * of RocksDB's own for open files and compactions.
  */
-public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
+public final class RocksDbMetaStore implements DurableMetaStore {
   /** A third of what is free for data that is written anew, one for keys, one for the log. */
   private static final int TIDYING_SHARE = 3;
 
@@ -130,7 +129,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     return new RocksSnapshot(acquire());
   }
 
-  /** Makes everything written so far durable. */
+  @Override
   public void flush() {
     Generation generation = acquire();
     try {
@@ -140,17 +139,14 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
   }
 
-  /** As {@link #flush} if that is in nobody's way. About once a second, always by one thread. */
+  @Override
   public void flushInPause() {
     if (pace.isDue(unwrittenBytes())) {
       flush();
     }
   }
 
-  /**
-   * Keeps what compactions write, before they give anything back, within a part of the free space.
-   * Cheap; on any thread.
-   */
+  @Override
   public void tidyWithin(long freeBytes) {
     Generation generation = acquire();
     try {
@@ -160,11 +156,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
   }
 
-  /**
-   * Gives back the room of small files' data that was removed, which RocksDB does by itself only
-   * when about as much new data has come. Does nothing where the files' keys alone, which it writes
-   * anew, might not fit. Takes a while; on any thread.
-   */
+  @Override
   public void dropRemovedData(long freeBytes) {
     Generation generation = acquire();
     try {
@@ -181,11 +173,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
   }
 
-  /**
-   * About how much of the disk the state takes, less the table of small files' data: without what
-   * is removed and not dropped yet, nor what is in memory only. RocksDB would count removed inline
-   * data until it happens to compact it, and the state knows the exact amount.
-   */
+  @Override
   public long liveBytesWithoutInline() {
     Generation generation = acquire();
     try {
@@ -207,7 +195,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
   }
 
-  /** What is in memory only, and takes the disk's room once it is written. Cheap. */
+  @Override
   public long unwrittenBytes() {
     Generation generation = acquire();
     try {
@@ -219,10 +207,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     }
   }
 
-  /**
-   * Writes the whole state into an empty folder, as files without sub-folders. Tables on disk are
-   * linked, not copied, where the filesystem allows it.
-   */
+  @Override
   public void checkpoint(Path folder) throws IOException {
     Generation generation = acquire();
     // RocksDB wants to make the folder itself, and on the same filesystem as the state to link.
@@ -242,10 +227,7 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     DurableFile.force(folder);
   }
 
-  /**
-   * Replaces the whole state by that of a checkpoint, durably. Snapshots and cursors taken before
-   * go on reading the old state until they are closed.
-   */
+  @Override
   public void load(Path checkpoint) throws IOException {
     Generation old = current;
     Path folder = folders.next();
@@ -256,16 +238,12 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     old.retire();
   }
 
-  /** Reports each damage that is met from now on; the listener returns the error to throw. */
+  @Override
   public void onDamage(Function<MetadataDamage, FsException> listener) {
     errors.onDamage(listener);
   }
 
-  /**
-   * Reads the whole state and verifies its checksums. May take minutes; on any thread.
-   *
-   * @throws FsException caused by a {@link MetadataDamage} if it is damaged; EINTR if cancelled
-   */
+  @Override
   public void verify(BooleanSupplier isCancelled) {
     Generation generation = acquire();
     try {
@@ -273,6 +251,11 @@ public final class RocksDbMetaStore implements MetaStore, AutoCloseable {
     } finally {
       generation.release();
     }
+  }
+
+  @Override
+  public void verifyCheckpoint(Path checkpoint, BooleanSupplier isCancelled) {
+    Checkpoints.verify(checkpoint, isCancelled);
   }
 
   /** Flushes and closes, waiting some seconds for readers. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,17 +56,17 @@ class DiskWatchTest {
   }
 
   @Test
-  void logIsCutAlsoWhereRemovedDataCannotBeDropped() {
+  void logIsCutAlsoWhereRemovedDataCannotBeDropped() throws IOException {
     FullRoom room = new FullRoom();
-    DiskWatch watch = new DiskWatch(folder, Long.MAX_VALUE, room);
+    DiskWatch watch = new DiskWatch(Files.getFileStore(folder), Long.MAX_VALUE, room);
     assertThatThrownBy(watch::makeRoom).isInstanceOf(FsException.class);
     assertThat(room.asked).containsExactly("drop", "snapshot");
   }
 
   @Test
-  void nothingIsDoneWhereThereIsRoom() {
+  void nothingIsDoneWhereThereIsRoom() throws IOException {
     FullRoom room = new FullRoom();
-    DiskWatch watch = new DiskWatch(folder, 2, room);
+    DiskWatch watch = new DiskWatch(Files.getFileStore(folder), 2, room);
     watch.makeRoom();
     assertThat(watch.look()).isFalse();
     assertThat(room.asked).isEmpty();
@@ -72,10 +74,12 @@ class DiskWatchTest {
   }
 
   @Test
-  void whatIsNotWrittenYetHasItsPlaceAlready() {
+  void whatIsNotWrittenYetHasItsPlaceAlready() throws IOException {
     FullRoom room = new FullRoom();
     long free = folder.toFile().getUsableSpace();
-    DiskWatch watch = new DiskWatch(folder, 2 * free, room); // a quarter of that would be full
+    DiskWatch watch =
+        new DiskWatch(
+            Files.getFileStore(folder), 2 * free, room); // a quarter of that would be full
     assertThat(watch.look()).isFalse();
     room.unwritten = Long.MAX_VALUE;
     assertThat(watch.look()).isTrue();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.server.ServerAssembly;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;

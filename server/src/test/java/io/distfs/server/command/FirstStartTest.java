@@ -3,7 +3,7 @@ package io.distfs.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

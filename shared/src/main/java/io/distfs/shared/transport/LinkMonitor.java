@@ -1,6 +1,7 @@
 package io.distfs.shared.transport;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -9,7 +10,7 @@ public final class LinkMonitor {
   private final Set<HostPort> localPeers = ConcurrentHashMap.newKeySet();
   private final Set<HostPort> acceptingPeers = ConcurrentHashMap.newKeySet();
   private volatile boolean remote;
-  private volatile long backlogNanos = System.nanoTime();
+  private volatile long backlogNanos = Scheduler.current().nanos();
 
   /** Whether any connection has gone to another machine. */
   public boolean isRemote() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * doubling to half a second). A server of another cluster or without a common version is EPROTO,
  * with what it wants and has. Futures complete on an event loop: dependents must not block.
  */
-public final class NettyRpcClient implements RpcClient {
+public final class NettyRpcClient implements PeerRpc {
   /** By how much a deadline may be late: each tick wakes a thread, also where nobody calls. */
   private static final long TICK_MILLIS = 50;
 
@@ -156,7 +156,7 @@ public final class NettyRpcClient implements RpcClient {
     return call.future().thenAccept(reply -> {});
   }
 
-  /** Measures all requests from now on. */
+  @Override
   public void measureWith(RpcMetrics chosen) {
     chosen.watch(rejected);
     metrics = chosen;
@@ -195,17 +195,12 @@ public final class NettyRpcClient implements RpcClient {
         its, rejected, this::identity, agreement, trust, from, whom, policy);
   }
 
-  /**
-   * Connects only to hear who answers there now, and what it says of itself. Ends within 5 s on
-   * this machine, 9 s on others, exceptionally as {@link #call}.
-   */
+  @Override
   public CompletableFuture<Greeting> greet(HostPort to) {
     return greet(to, remote::get);
   }
 
-  /**
-   * As {@link #greet(HostPort)}, but on another machine only who holds that key, whoever's it is.
-   */
+  @Override
   public CompletableFuture<Greeting> greet(HostPort to, KeyId key) {
     return greet(to, () -> new Connector.Remote(remote.get().tls(), key::equals));
   }
@@ -216,14 +211,7 @@ public final class NettyRpcClient implements RpcClient {
     return greet.told;
   }
 
-  /** Refuses servers that this side must not talk to, whatever their rights. */
-  @FunctionalInterface
-  public interface Company {
-    /** Why not to that one; null if it may. On an event loop: must not block. */
-    @Nullable String refusal(Greeting server);
-  }
-
-  /** From now on each server that is connected to is judged so, too. */
+  @Override
   public void keepTo(Company chosen) {
     company = chosen;
   }

@@ -8,6 +8,7 @@ import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Family;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class RpcMetrics {
   }
 
   /** Exports the connections of a listener. */
-  public void watch(TransportServer server) {
+  public void watch(Listener server) {
     metrics.gauge("connections", "Open incoming connections.", server::connections);
     watch(server.rejectedFrames());
   }
@@ -93,7 +94,7 @@ public final class RpcMetrics {
   }
 
   private final class Measured implements Responder {
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos = Scheduler.current().nanos();
     private final MessageKind kind;
     private final Timer timer;
     private final Responder inner;

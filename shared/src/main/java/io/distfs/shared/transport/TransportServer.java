@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * fast enough, or whose payloads are not released, is not read from until they are; see {@link
  * ServerConnection}.
  */
-public final class TransportServer implements AutoCloseable {
+public final class TransportServer implements Listener {
   /** Connections at a time; further ones are closed at once. */
   public static final int CONNECTIONS_MAX = 8192;
 
@@ -155,10 +155,7 @@ public final class TransportServer implements AutoCloseable {
     return new TransportServer(settings, reception, policy);
   }
 
-  /**
-   * Receives in another way from now on. Who is connected is to connect anew, and finds the address
-   * taken all the time.
-   */
+  @Override
   public void receive(Reception next) {
     reception = next;
     open.disconnect().awaitUninterruptibly(); // unlike close(), it lets others in afterwards
@@ -273,17 +270,16 @@ public final class TransportServer implements AutoCloseable {
     return address;
   }
 
-  /** Connections closed for what came over them. */
+  @Override
   public RejectedFrames rejectedFrames() {
     return rejected;
   }
 
-  /** Connections now. */
+  @Override
   public int connections() {
     return connections.get();
   }
 
-  /** Stops listening and closes all connections; waits a bounded time. */
   @Override
   public void close() {
     listeners.close().awaitUninterruptibly();

@@ -13,7 +13,7 @@ import io.distfs.client.vfs.WiredClient;
 import io.distfs.integration.harness.EmbeddedSystem;
 import io.distfs.integration.harness.Ports;
 import io.distfs.server.EmbeddedServer;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

@@ -1,7 +1,7 @@
 package io.distfs.integration.coherence;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;

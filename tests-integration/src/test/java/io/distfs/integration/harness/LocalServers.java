@@ -3,10 +3,10 @@ package io.distfs.integration.harness;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.cli.command.DistfsMain;
-import io.distfs.server.LiveSettings;
 import io.distfs.server.ServerAssembly;
-import io.distfs.server.ServerParts;
-import io.distfs.server.ServerSettings;
+import io.distfs.server.assembly.LiveSettings;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;

@@ -2,7 +2,7 @@ package io.distfs.integration.nemesis;
 
 import com.google.errorprone.annotations.Immutable;
 import io.distfs.integration.harness.SourceEdit;
-import io.distfs.server.ServerParts;
+import io.distfs.server.assembly.ServerParts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -97,7 +97,7 @@ enum PlantedBug {
           new SourceEdit("server", "server/repair/StoreAudit", "last == null ||", "true ||"),
           new SourceEdit(
               "server",
-              "server/RepairServices",
+              "server/assembly/RepairServices",
               ".every(AUDIT_PERIOD,",
               ".every(Duration.ofMillis(5),"));
     }

@@ -1,6 +1,6 @@
 package io.distfs.integration.nemesis;
 
-import io.distfs.server.ServerParts;
+import io.distfs.server.assembly.ServerParts;
 import io.distfs.server.metadata.RewrittenLog;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftSettings;

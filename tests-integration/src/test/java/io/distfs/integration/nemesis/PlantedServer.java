@@ -1,10 +1,10 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.integration.harness.ServerProcess;
-import io.distfs.server.LiveSettings;
-import io.distfs.server.ServerParts;
-import io.distfs.server.ServerSettings;
-import io.distfs.server.SupervisedServer;
+import io.distfs.server.assembly.LiveSettings;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.server.assembly.ServerSettings;
+import io.distfs.server.assembly.SupervisedServer;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;

@@ -1,0 +1,128 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.block.BlockUsage;
+import io.distfs.server.disk.DiskArray;
+import io.distfs.server.metadata.LocalBlockTable;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.replication.BlockService;
+import io.distfs.server.replication.BlockTable;
+import io.distfs.server.replication.ReclaimRecord;
+import io.distfs.server.replication.Reclaimer;
+import io.distfs.server.replication.ReplicaReader;
+import io.distfs.server.replication.Sweeper;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Wires the services for blocks: transfers and deletion. */
+final class BlockServices {
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
+
+  private static final Duration RECLAIM_PERIOD = Duration.ofSeconds(1);
+
+  /** Overwriting goes no faster than what is overwritten gives its space back. */
+  private static final Duration RECLAIM_PERIOD_SCARCE = Duration.ofMillis(100);
+
+  /** Space is scarce where less than an eighth is free and less than this. */
+  private static final int SCARCE_PART = 8;
+
+  private static final long SCARCE_BYTES_MAX = 2L << 30;
+
+  private final ServerCore core;
+  private final DiskArray blocks;
+  private final BlockTable table;
+  private final BlockService transfers;
+  private final Reclaimer reclaimer;
+  private final ReplicaReader replicas;
+
+  BlockServices(ServerCore core, DiskArray blocks) {
+    this.core = core;
+    this.blocks = blocks;
+    MetadataState state = core.state();
+    ServerPools pools = core.pools();
+    table = new LocalBlockTable(state, core.id());
+    transfers =
+        new BlockService(
+            new BlockService.Parts(
+                core.id(),
+                core.peers(),
+                core.rpc(),
+                blocks,
+                table,
+                pools.blockRequests(),
+                Scheduler.current()::nanos));
+    reclaimer =
+        new Reclaimer(
+            table,
+            blocks,
+            ReclaimRecord.open(core.folder().layout().reclaimed()),
+            Scheduler.current()::nanos);
+    replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
+  }
+
+  BlockService transfers() {
+    return transfers;
+  }
+
+  Sweeper sweeper() {
+    return new Sweeper(table, blocks);
+  }
+
+  ReplicaReader replicas() {
+    return replicas;
+  }
+
+  Reclaimer reclaimer() {
+    return reclaimer;
+  }
+
+  /** How long ago a client last read or wrote a block on this server. */
+  long idleNanos() {
+    return transfers.idleNanos();
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
+    handlers.put(MessageKind.BLOCK_PIECE, transfers::piece);
+    handlers.put(MessageKind.BLOCK_READ, transfers::read);
+    handlers.put(MessageKind.BLOCK_READV, transfers::readVector);
+    handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
+    handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
+
+    handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockRequests()));
+    return handlers;
+  }
+
+  /** Starts the background tasks; those that need the block store wait until it is open. */
+  void schedule(Closing closing, Chores chores) {
+    chores.every(IDLE_PERIOD, "abandoning idle blocks", transfers::giveUpIdle);
+
+    CompletableFuture<Void> opened = blocks.opened();
+    Chores deletions = closing.add("deletions", new Chores("distfs-deletions", opened));
+    deletions.every(RECLAIM_PERIOD, "deleting blocks", this::drain);
+    deletions.every(
+        RECLAIM_PERIOD_SCARCE, "deleting blocks under space pressure", this::drainInNeed);
+    deletions.every(
+        RECLAIM_PERIOD,
+        "releasing empty block files",
+        () -> blocks.giveBackEmptyFiles(table.reservedBytes()));
+  }
+
+  private void drain() {
+    boolean more = true;
+    while (more) {
+      more = reclaimer.step();
+    }
+  }
+
+  private void drainInNeed() {
+    BlockUsage usage = blocks.usage();
+    if (usage.freeBytes() < Math.min(usage.totalBytes() / SCARCE_PART, SCARCE_BYTES_MAX)) {
+      drain();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.disk.BlockSpace;
+import io.distfs.server.disk.DiskArray;
+import io.distfs.server.disk.DiskCommands;
+import io.distfs.server.disk.DiskMover;
+import io.distfs.server.disk.Disks;
+import io.distfs.server.disk.RollbackGuard;
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.raft.RaftMember;
+import io.distfs.server.scrub.ListedReplicas;
+import io.distfs.server.security.LeaderRelay;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.KeyHolder;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.MaintenanceCodec;
+
+/** Wires a server's disks: their supervision, moves between them, and their commands. */
+final class DiskServices {
+  private final ServerCore core;
+  private final DiskArray blocks;
+  private final DiskMover mover;
+  private final RequestHandler commands;
+  private volatile boolean stopped;
+
+  DiskServices(ServerCore core, DiskArray blocks) {
+    this.core = core;
+    this.blocks = blocks;
+    mover =
+        new DiskMover(
+            blocks, ListedReplicas.of(core.state(), core.id())::row, Scheduler.current()::nanos);
+    core.exportMaintenance("disk_drain", mover::bytesMoved);
+    DiskCommands local = new DiskCommands(blocks.disks());
+    commands =
+        PooledHandler.ofHeaders(
+            core.pools().maintenance(),
+            header ->
+                MaintenanceCodec.encodeProgress(
+                    local.execute(MaintenanceCodec.decodeDiskRequest(header))));
+  }
+
+  /**
+   * Begins to open the disks. Their supervision ends last, since it frees threads that wait for a
+   * hung one.
+   */
+  static DiskArray open(
+      ServerWiring.Parts server, DataFolder folder, MetadataState state, RollbackGuard guard) {
+    ServerSettings settings = server.settings();
+    Platform platform = server.parts().platform();
+    Closing closing = server.closing();
+    BlockSpace space = new BlockSpace(settings.capacityBytes(), settings.blockFileBytes());
+    Disks disks =
+        closing.add(
+            "block store",
+            new Disks(
+                new Disks.Parts(
+                    folder.layout(),
+                    folder.self().uuid(),
+                    guard,
+                    () -> settings.live().get().disks(),
+                    () -> state.level() >= Level.DISKS,
+                    (directory, holdsMetadata) ->
+                        space.of(platform.filesystem(directory), holdsMetadata),
+                    platform::openBlocks,
+                    server.metrics())));
+    closing
+        .add("disk supervision", new Chores("distfs-disks"))
+        .every(Disks.TICK, "supervising the disks", disks::tick);
+    return new DiskArray(disks);
+  }
+
+  /** What the disks record of a running server's metadata. */
+  static RollbackGuard.Progress progress(MetadataState state, RaftMember raft) {
+    return new RollbackGuard.Progress(
+        () -> state.level() >= Level.RESILIENCE,
+        // With other servers, an entry can be applied before this server has fsynced it.
+        () -> Math.min(state.appliedIndex(), raft.durableIndex()),
+        () -> {
+          try (MetaStore.Snapshot snapshot = state.snapshot()) {
+            return new StateFacts(snapshot).nextBlock();
+          }
+        });
+  }
+
+  void schedule(Closing closing) {
+    closing
+        .add("disk moves", new Chores("distfs-disk-moves", blocks.opened()))
+        .every(Disks.TICK, "moving blocks between disks", this::move);
+    closing.add("disk services", () -> stopped = true);
+  }
+
+  private void move() {
+    boolean more = true;
+    while (more && !stopped) {
+      more = mover.step();
+    }
+  }
+
+  RequestHandler adminHandler(LeaderRelay relay) {
+    return (request, responder) ->
+        (target(request).equals(core.id()) ? commands : relay.toServer(target(request)))
+            .handle(request, responder);
+  }
+
+  /** For what another server has taken over its admin socket. */
+  void serveRelayed(Request request, Responder responder) {
+    if (!(request.holder() instanceof KeyHolder.Server) || !target(request).equals(core.id())) {
+      request.payload().close();
+      throw new FsException(Errno.EPERM, "disks are changed over the admin socket only");
+    }
+    commands.handle(request, responder);
+  }
+
+  private static ServerId target(Request request) {
+    return MaintenanceCodec.decodeDiskRequest(request.header().duplicate()).server();
+  }
+}

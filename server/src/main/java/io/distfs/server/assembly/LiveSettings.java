@@ -1,0 +1,36 @@
+package io.distfs.server.assembly;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings that SIGHUP reloads while a server runs. Immutable.
+ *
+ * @param healAfter how long another server may be unresponsive before this one, as the leader,
+ *     marks it out
+ * @param domain this server's failure domain; empty for none
+ * @param scrubPeriod in which every stored byte is verified once; zero for on command only
+ * @param disks directories for blocks; empty for the data directory alone
+ * @param rebalanceBytesPerSecond how fast this server, as the leader, rebalances; 0 for no limit
+ */
+public record LiveSettings(
+    Duration healAfter,
+    String domain,
+    Duration scrubPeriod,
+    List<Path> disks,
+    long rebalanceBytesPerSecond) {
+  /** Without a configuration. */
+  public static final LiveSettings DEFAULT =
+      new LiveSettings(Duration.ofMinutes(10), "", Duration.ofDays(7));
+
+  /** Without a limit for rebalancing. */
+  public LiveSettings(Duration healAfter, String domain, Duration scrubPeriod, List<Path> disks) {
+    this(healAfter, domain, scrubPeriod, disks, 0);
+  }
+
+  /** Without further disks. */
+  public LiveSettings(Duration healAfter, String domain, Duration scrubPeriod) {
+    this(healAfter, domain, scrubPeriod, List.of());
+  }
+}

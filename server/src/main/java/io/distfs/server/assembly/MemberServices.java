@@ -1,0 +1,159 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.maintenance.MaintenanceService;
+import io.distfs.server.membership.Admission;
+import io.distfs.server.membership.LogNotes;
+import io.distfs.server.membership.SessionAgreement;
+import io.distfs.server.membership.Standing;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.raft.RaftMember;
+import io.distfs.server.security.AccessParts;
+import io.distfs.server.security.AdminService;
+import io.distfs.server.security.EnrolService;
+import io.distfs.server.security.JoinService;
+import io.distfs.server.security.KeyInquiry;
+import io.distfs.server.security.KnownKeys;
+import io.distfs.server.security.LeaderRelay;
+import io.distfs.server.security.ServerKeys;
+import io.distfs.server.security.ServerMoves;
+import io.distfs.server.security.Whereabouts;
+import io.distfs.server.upgrade.Upgrades;
+import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.PeerRpc;
+import io.distfs.shared.transport.RequestHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** What a server does about who belongs to the cluster: servers, and keys of machines. */
+final class MemberServices {
+  private static final Duration DUTY_PERIOD = Duration.ofMillis(500);
+  private static final Duration STANDING_PERIOD = Duration.ofSeconds(1);
+
+  private final Parts parts;
+  private final AccessParts access;
+  private final Admission admission;
+  private final EnrolService enrolment;
+  private final AdminService administration;
+  private final LeaderRelay relay;
+  private final ServerKeys serverKeys;
+  private final ServerMoves moves;
+  private final KeyInquiry inquiry;
+  private final LogNotes logNotes;
+  private final SessionAgreement sessions;
+
+  /** What it is made of; all of it stays the caller's. */
+  record Parts(
+      DataFolder folder,
+      RaftMember raft,
+      MetadataState state,
+      SystemCommands commands,
+      KnownKeys keys,
+      Whereabouts whereabouts,
+      PeerRpc rpc,
+      ReportBoard board,
+      Standing standing,
+      Duration logNotes) {}
+
+  MemberServices(Parts parts) {
+    this.parts = parts;
+    RaftMember raft = parts.raft();
+    admission =
+        new Admission(
+            new Admission.Parts(
+                raft,
+                raft,
+                parts.state(),
+                parts.commands(),
+                parts.whereabouts(),
+                parts.rpc(),
+                parts.board()));
+    access =
+        new AccessParts(
+            raft,
+            parts.state(),
+            parts.commands(),
+            parts.keys(),
+            parts.whereabouts(),
+            parts.rpc(),
+            ServerWiring::wallClock);
+    DataFolder folder = parts.folder();
+    JoinService joins = new JoinService(access, folder.map(), folder.level());
+    enrolment = new EnrolService(access, joins);
+    administration = new AdminService(access, joins);
+    relay = new LeaderRelay(access);
+    serverKeys = new ServerKeys(access, parts.board());
+    moves = new ServerMoves(access, parts.rpc(), parts.board());
+    inquiry = new KeyInquiry(raft, parts.state(), parts.whereabouts(), parts.keys(), parts.rpc());
+    sessions = new SessionAgreement(raft, parts.state(), parts.commands(), parts.board());
+    logNotes =
+        new LogNotes(
+            new LogNotes.Parts(
+                raft,
+                parts.state(),
+                parts.commands(),
+                parts.board(),
+                parts.logNotes(),
+                Scheduler.current()::nanos));
+  }
+
+  /** Who waits to come into the cluster. */
+  List<WaitingServer> waiting() {
+    return admission.waiting();
+  }
+
+  AccessParts access() {
+    return access;
+  }
+
+  LeaderRelay relay() {
+    return relay;
+  }
+
+  void schedule(Chores chores) {
+    chores.every(DUTY_PERIOD, "servers that wait", admission::run);
+    chores.every(DUTY_PERIOD, "the servers' keys", serverKeys::run);
+    chores.every(DUTY_PERIOD, "checking for changed addresses", moves::run);
+    chores.every(STANDING_PERIOD, "fetching keys of new servers", inquiry::run);
+    chores.every(DUTY_PERIOD, "recording log positions", logNotes::run);
+    chores.every(STANDING_PERIOD, "agreeing on the session timeout", sessions::run);
+    chores.every(
+        STANDING_PERIOD,
+        "this server's standing",
+        () -> parts.standing().run(parts.raft(), parts.raft().group()));
+  }
+
+  /** Who takes which kind from connections. */
+  Map<MessageKind, RequestHandler> handlers(Upgrades upgrades, MaintenanceService maintenance) {
+    return Map.of(
+        MessageKind.MAINTAIN,
+        relay.fromServers(maintenance.jobHandler()),
+        MessageKind.ACTIVITIES,
+        maintenance.statusHandler(),
+        MessageKind.ENROLL,
+        enrolment::enrol,
+        MessageKind.ADMIN,
+        relay.fromServers(administration::admin),
+        MessageKind.UPGRADE,
+        relay.fromServers(upgrades::upgrade));
+  }
+
+  /** Who takes which kind from the admin socket. */
+  Map<MessageKind, RequestHandler> adminHandlers(
+      Upgrades upgrades, MaintenanceService maintenance) {
+    return Map.of(
+        MessageKind.MAINTAIN,
+        relay.fromSocket(MessageKind.MAINTAIN, maintenance.jobHandler()),
+        MessageKind.ADMIT,
+        admission::admit,
+        MessageKind.ADMIN,
+        relay.fromSocket(MessageKind.ADMIN, administration::admin),
+        MessageKind.UPGRADE,
+        relay.fromSocket(MessageKind.UPGRADE, upgrades::upgrade));
+  }
+}

@@ -1,0 +1,138 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.metadata.InspectService;
+import io.distfs.server.metadata.LeaderDuties;
+import io.distfs.server.metadata.LeaderFigures;
+import io.distfs.server.metadata.LeaseService;
+import io.distfs.server.metadata.LockService;
+import io.distfs.server.metadata.MetadataService;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.QuotaWarnings;
+import io.distfs.server.metadata.ReadOnlyThrottle;
+import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.namespace.Limits;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.shared.health.Health;
+import io.distfs.shared.inspect.MountReport;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
+final class MetadataServices {
+  private static final Duration DUTY_PERIOD = Duration.ofMillis(500);
+  private static final Duration LOCK_PERIOD = Duration.ofMillis(250);
+  private static final Duration LEASE_PERIOD = Duration.ofMillis(100);
+  private static final Duration VERIFY_PERIOD = Duration.ofSeconds(1);
+
+  private final MetadataService metadata;
+  private final LockService locks;
+  private final LeaseService leases;
+  private final VerifyService verify;
+  private final InspectService inspect;
+  private final SystemCommands commands;
+  private final LeaderDuties duties;
+
+  MetadataServices(ServerCore core) {
+    MetadataService.Parts parts =
+        new MetadataService.Parts(
+            core.parts().engine(core.raft()),
+            core.state(),
+            core.board(),
+            core.pools().readers(),
+            core.pools().keepAlives(),
+            ServerWiring::wallClock,
+            Scheduler.current()::nanos,
+            core.settings().session());
+    metadata = new MetadataService(parts);
+    locks = new LockService(parts, metadata);
+    leases = new LeaseService(parts, metadata);
+    inspect = new InspectService(parts, metadata, locks, core.metrics());
+    verify = new VerifyService(parts, core.pools().verifier());
+    commands = new SystemCommands(metadata);
+    duties = new LeaderDuties(parts, metadata, core.id());
+    core.maintenance().addActivities(() -> snapshotActivities(core.state()));
+    core.maintenance().addActivities(() -> inlineActivities(core.state()));
+    core.maintenance().addActivities(new QuotaWarnings(core.state(), Scheduler.current()::nanos));
+  }
+
+  private static List<Activity> inlineActivities(MetadataState state) {
+    try (MetaStore.Snapshot view = state.snapshot()) {
+      if (new StateFacts(view).hasInlineRoom()) {
+        return List.of();
+      }
+    }
+    String detail =
+        "small files have filled their %d GiB in the metadata; new ones are stored in blocks"
+            .formatted(Limits.INLINE_TOTAL_BYTES_MAX >> 30);
+    return List.of(new Activity(Health.INLINE_DATA_FULL, detail, 0, -1, false));
+  }
+
+  private static List<Activity> snapshotActivities(MetadataState state) {
+    try (MetaStore.Snapshot view = state.snapshot()) {
+      String backlog = new StoredSnapshots(view).backlog();
+      return backlog == null
+          ? List.of()
+          : List.of(new Activity("snapshots", backlog, 0, -1, false));
+    }
+  }
+
+  MetadataService service() {
+    return metadata;
+  }
+
+  SystemCommands commands() {
+    return commands;
+  }
+
+  LeaderFigures figures(MetadataState state) {
+    return LeaderFigures.of(metadata, state);
+  }
+
+  LeaseService leases() {
+    return leases;
+  }
+
+  InspectService inspect() {
+    return inspect;
+  }
+
+  VerifyService verify() {
+    return verify;
+  }
+
+  void lookAtRoom() {
+    duties.lookAtRoom();
+  }
+
+  /** Starts the background tasks; short ones share the thread of {@code chores}. */
+  void schedule(Closing closing, Chores chores) {
+    chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
+    chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
+    closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
+    chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
+    chores.every(VERIFY_PERIOD, "comparing the states", verify::markDaily);
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(leases.handlers());
+    handlers.put(MessageKind.MUTATE, metadata::mutate);
+    handlers.put(MessageKind.QUERY, metadata::query);
+    handlers.put(MessageKind.KEEP_ALIVE, metadata::keepAlive);
+    handlers.put(MessageKind.VERIFY, verify::verify);
+    handlers.put(MessageKind.AWAIT_LOCK, locks::await);
+    handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
+    handlers.put(MessageKind.INSPECT, inspect::inspect);
+    handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
+    handlers.replaceAll(new ReadOnlyThrottle(Scheduler.current()::nanos)::limit);
+    return handlers;
+  }
+}

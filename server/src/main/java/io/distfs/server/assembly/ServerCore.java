@@ -1,0 +1,51 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.ServerAssembly;
+import io.distfs.server.cluster.DataFolder;
+import io.distfs.server.cluster.DiskWatch;
+import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.maintenance.MaintenanceService;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.raft.RaftMember;
+import io.distfs.server.rebuild.DamageWatch;
+import io.distfs.server.security.Whereabouts;
+import io.distfs.shared.http.Route;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.transport.PeerRpc;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** What the services of one server share. {@link ServerAssembly} owns and closes all of it. */
+record ServerCore(
+    ServerSettings settings,
+    ServerParts parts,
+    DataFolder folder,
+    DiskWatch dataDisk,
+    DamageWatch damage,
+    MetadataState state,
+    RaftMember raft,
+    Whereabouts peers,
+    PeerRpc rpc,
+    ReportBoard board,
+    ServerPools pools,
+    MaintenanceService maintenance,
+    Metrics metrics,
+    Map<String, Route> routes) {
+  ServerId id() {
+    return folder.self().id();
+  }
+
+  LiveSettings live() {
+    return settings.live().get();
+  }
+
+  void exportMaintenance(String activity, LongSupplier bytes) {
+    metrics.totals(
+        "maintenance_bytes_total",
+        "Data that background work has processed.",
+        List.of("activity"),
+        out -> out.add((double) bytes.getAsLong(), activity));
+  }
+}

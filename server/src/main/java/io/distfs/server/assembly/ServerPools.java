@@ -1,0 +1,45 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.replication.CopyService;
+import io.distfs.shared.metrics.Metrics;
+import java.util.concurrent.ExecutorService;
+
+/** The thread pools of a server. They outlive the network and Raft, which hand them tasks. */
+record ServerPools(
+    ExecutorService readers,
+    ExecutorService keepAlives,
+    ExecutorService blockRequests,
+    ExecutorService copiers,
+    ExecutorService verifier,
+    ExecutorService maintenance,
+    ExecutorService builders) {
+  private static final int READERS = 4;
+  private static final int READS_QUEUED_MAX = 1024;
+
+  /** For abandons and salvage; each disk has its own threads for reads and writes. */
+  private static final int BLOCK_REQUESTS = 4;
+
+  private static final int BLOCK_REQUESTS_QUEUED_MAX = 1024;
+
+  /** Twice what a leader has in flight for one server: orders of its predecessor may remain. */
+  private static final int COPIES_QUEUED_MAX = 128;
+
+  private static final int MAINTAINERS = 3;
+  private static final int MAINTENANCE_QUEUED_MAX = 64;
+
+  /** A leader orders one at a time; the others are of its predecessors. */
+  private static final int BUILDS_QUEUED_MAX = 4;
+
+  static ServerPools start(Closing closing, Metrics metrics) {
+    return new ServerPools(
+        Pools.of(closing, metrics, "distfs-read", READERS, READS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-keep-alive", 1, READS_QUEUED_MAX),
+        Pools.of(
+            closing, metrics, "distfs-block-request", BLOCK_REQUESTS, BLOCK_REQUESTS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-verify", 1, VerifyService.QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-block-build", 1, BUILDS_QUEUED_MAX));
+  }
+}

@@ -1,0 +1,234 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.compaction.BlockBuilder;
+import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.compaction.Compactor;
+import io.distfs.server.dedup.Deduplicator;
+import io.distfs.server.disk.DiskArray;
+import io.distfs.server.maintenance.Job;
+import io.distfs.server.maintenance.MaintenanceService;
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.metadata.LocalBlockTable;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StoredUsage;
+import io.distfs.server.rebuild.MetadataScrub;
+import io.distfs.server.schedule.SnapshotScheduler;
+import io.distfs.server.scrub.ClusterScrub;
+import io.distfs.server.scrub.ListedReplicas;
+import io.distfs.server.scrub.Scrubber;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.maintenance.ScrubReport;
+import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.wire.CopyCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.RepackCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
+
+/**
+ * Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. All
+ * wait for their feature level.
+ */
+final class UpkeepServices {
+  private static final Duration COMPACT_PERIOD = Duration.ofMillis(200);
+  private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
+  private static final Duration EVACUATE_PERIOD = Duration.ofSeconds(30);
+
+  /** A build may read a thousand places of a hard disk, or of other servers. */
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(1);
+
+  private static final Duration SCRUB_LIMIT = Duration.ofSeconds(10);
+
+  /** The scrub yields while clients have used the disk within this time. */
+  private static final Duration BUSY = Duration.ofMillis(500);
+
+  private final ServerCore core;
+  private final DiskArray blocks;
+  private final Compactor compactor;
+  private final BlockBuilder builder;
+  private final Scrubber scrubber;
+  private final SnapshotScheduler schedules;
+  private final Deduplicator deduplicator;
+  private final LongAdder compactedBytes = new LongAdder();
+  private volatile boolean stopped;
+
+  UpkeepServices(
+      ServerCore core,
+      DiskArray blocks,
+      MetadataServices metadata,
+      BlockServices services,
+      MetadataScrub metadataScrub) {
+    this.core = core;
+    this.blocks = blocks;
+    MetadataState state = core.state();
+    CompactionContext context =
+        new CompactionContext(
+            core.raft(), state, core.board(), metadata.commands(), this::orderBuild, () -> stopped);
+    compactor = new Compactor(context);
+    deduplicator =
+        new Deduplicator(
+            context,
+            services.replicas(),
+            (server, copy) ->
+                call(server, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), BUILD_LIMIT));
+    builder = new BlockBuilder(services.replicas(), blocks);
+    state.onChurn(compactor::noteChurn);
+    metadata.service().holdOverwritesWhile(compactor::isFreeing);
+    scrubber =
+        new Scrubber(
+            new Scrubber.Parts(
+                blocks,
+                ListedReplicas.of(state, core.id()),
+                services.replicas()::assemble,
+                metadataScrub::run,
+                () -> core.live().scrubPeriod(),
+                () -> services.idleNanos() < BUSY.toNanos(),
+                Scheduler.current()::millis,
+                core.folder().layout().scrub()));
+    ClusterScrub scrubs =
+        new ClusterScrub(state, core.board(), this::pollScrub, core.pools().verifier());
+    MaintenanceService maintenance = core.maintenance();
+    maintenance.register(Operation.COMPACT, onceEnabled(compactor::start));
+    maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
+    maintenance.addActivities(compactor::activities);
+    maintenance.addActivities(() -> usageCount(state));
+    schedules =
+        new SnapshotScheduler(
+            state,
+            metadata.commands(),
+            () -> !stopped && core.raft().isLeader(),
+            Scheduler.current()::now);
+    maintenance.addActivities(schedules::activities);
+    maintenance.addActivities(deduplicator::activities);
+    maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
+    maintenance.setReclaimableBytes(compactor::reclaimableBytes);
+    core.exportMaintenance("scrub", scrubber::bytesRead);
+    core.exportMaintenance("compaction", compactedBytes::sum);
+  }
+
+  boolean isScrubOverdue() {
+    return scrubber.isOverdue();
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    return Map.of(
+        MessageKind.BLOCK_BUILD,
+        builder.handler(core.pools().builders()),
+        MessageKind.SCRUB,
+        PooledHandler.ofHeaders(core.pools().readers(), this::serveScrub));
+  }
+
+  void schedule(Closing closing, Chores chores) {
+    chores.every(LOOK_PERIOD, "timing compaction", compactor::sample);
+    closing
+        .add("compaction of busy files", new Chores("distfs-compact"))
+        .every(COMPACT_PERIOD, "compacting busy files", compactor::compactBusyFiles);
+    closing
+        .add("compaction survey", new Chores("distfs-compact-survey"))
+        .every(LOOK_PERIOD, "compacting", compactor::survey);
+    closing
+        .add("compaction commands", new Chores("distfs-compact-command"))
+        .every(LOOK_PERIOD, "compacting on command", compactor::runCommands);
+    closing
+        .add("deduplication", new Chores("distfs-dedup"))
+        .every(LOOK_PERIOD, "deduplicating", deduplicator::run);
+    closing.add(
+        "scrub position",
+        () -> {
+          if (isEnabled()) {
+            scrubber.save();
+          }
+        });
+    Chores scrubs = closing.add("scrub", new Chores("distfs-scrub", blocks.opened()));
+    scrubs.every(LOOK_PERIOD, "scrubbing", this::scrub);
+    scrubs.every(EVACUATE_PERIOD, "evacuating block files", this::evacuate);
+    closing
+        .add("snapshot schedules", new Chores("distfs-schedules"))
+        .every(LOOK_PERIOD, "taking scheduled snapshots", schedules::run);
+    closing.add("upkeep", () -> stopped = true);
+  }
+
+  private boolean isEnabled() {
+    return core.state().level() >= Level.SELF_HEALING;
+  }
+
+  private LongFunction<Job> onceEnabled(LongFunction<Job> starter) {
+    return target -> {
+      if (!isEnabled()) {
+        throw new FsException(
+            Errno.EOPNOTSUPP,
+            "this needs feature level "
+                + Level.SELF_HEALING
+                + ": upgrade all servers, then run 'distfs upgrade --now'");
+      }
+      return starter.apply(target);
+    };
+  }
+
+  private void scrub() {
+    boolean more = isEnabled();
+    while (more && !stopped) {
+      more = scrubber.run();
+    }
+  }
+
+  private void evacuate() {
+    if (isEnabled()) {
+      blocks.evacuateFiles(
+          new LocalBlockTable(core.state(), core.id()).reservedBytes(), () -> stopped);
+    }
+  }
+
+  private ByteBuffer serveScrub(ByteBuffer header) {
+    return MaintenanceCodec.encodeScrubReport(scrubber.poll(MaintenanceCodec.decodeScrub(header)));
+  }
+
+  private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
+    return call(server, MessageKind.BLOCK_BUILD, RepackCodec.encodeBuild(order), BUILD_LIMIT)
+        .thenApply(
+            reply -> {
+              compactedBytes.add(order.length());
+              return RepackCodec.decodeBuilt(reply);
+            });
+  }
+
+  private CompletableFuture<ScrubReport> pollScrub(ServerId server, ScrubRequest request) {
+    return call(server, MessageKind.SCRUB, MaintenanceCodec.encodeScrub(request), SCRUB_LIMIT)
+        .thenApply(MaintenanceCodec::decodeScrubReport);
+  }
+
+  private CompletableFuture<ByteBuffer> call(
+      ServerId server, MessageKind kind, ByteBuffer header, Duration limit) {
+    HostPort address = core.peers().address(server);
+    return address == null
+        ? CompletableFuture.failedFuture(
+            new FsException(Errno.EHOSTDOWN, "server " + server + " is not in the cluster"))
+        : core.rpc().question(address, kind, header, limit);
+  }
+
+  private static List<Activity> usageCount(MetadataState state) {
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      long left = new StoredUsage(snapshot).inodesToCount();
+      return left == 0
+          ? List.of()
+          : List.of(
+              new Activity("usage", "counting, about " + left + " inodes left", 0, -1, false));
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package io.distfs.shared.transport;
+
+/** Takes connections at a server's address. Thread-safe. */
+public interface Listener extends AutoCloseable {
+  /**
+   * Receives in another way from now on. Peers have to connect again, and the address stays taken
+   * meanwhile.
+   */
+  void receive(Reception next);
+
+  /** Connections now. */
+  int connections();
+
+  /** Connections closed for what came over them. */
+  RejectedFrames rejectedFrames();
+
+  /** Stops listening and closes all connections; waits a bounded time. */
+  @Override
+  void close();
+}
