@@ -75,6 +75,7 @@ final class DistfsVfs implements Vfs {
   private final RemovalRuns runs;
   private final SnapshotNumbers numbers = new SnapshotNumbers();
   private final UserServices services;
+  private final TrashArrivals arrivals;
 
   DistfsVfs(
       MetadataClient metadata,
@@ -112,6 +113,7 @@ final class DistfsVfs implements Vfs {
         new RemovalRuns(
             new SplittableRandom(Scheduler.current().random().nextLong()), clock::nanos);
     this.services = new UserServices(metadata, caches.namespace(), caches.invalidate());
+    this.arrivals = new TrashArrivals(this::pendingRemovals, clock);
     this.statistics = new StatisticsCache(metadata, clock);
   }
 
@@ -261,6 +263,7 @@ final class DistfsVfs implements Vfs {
   public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
     long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
     files.awaitClosed();
+    arrivals.expect();
     Attributes before = cache.lastKnown(parent, name);
     changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials, run));
     if (before != null && before.trashedLinks() > 0 && before.liveLinks() > 0) {
@@ -298,6 +301,7 @@ final class DistfsVfs implements Vfs {
             runs.removing(parent, process),
             runs.emptying(directory, process)));
     runs.removed(directory);
+    arrivals.expect();
   }
 
   @Override
@@ -533,7 +537,16 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public OpenDirectory openDirectory(InodeId inode) {
+    Attributes trash = cache.lastKnown(InodeId.ROOT, TrashArrivals.NAME);
+    if (trash != null && trash.inode().equals(inode) && changes.takesRuns()) {
+      arrivals.await();
+    }
     return limit.open(() -> listings.open(inode));
+  }
+
+  private long pendingRemovals() {
+    files.syncNames();
+    return services.pendingRemovals();
   }
 
   @Override

@@ -76,6 +76,11 @@ final class UserServices {
     }
   }
 
+  /** How many removals have not arrived in the trash. */
+  long pendingRemovals() {
+    return trash(InodeId.ROOT, 0, 0, Credentials.ROOT).pending();
+  }
+
   private Answer snapshots(InodeId directory, long after, Credentials user) {
     require(Permission.SEARCH, directory, user);
     require(Permission.READ, directory, user);

@@ -96,6 +96,19 @@ final class TrashRestoreIT {
         .isEqualTo("1\n2\n0\nold\nnew");
   }
 
+  @Test
+  void listingRightAfterARemovalShowsTheNewVersion() {
+    assertThat(
+            run(
+                """
+      cd home; mkdir twice; echo old >twice/f; rm -r twice
+      soon compgen -G "$m/.trash/*/home/twice/f"
+      mkdir twice; echo new >twice/f; rm -r twice
+      cat "$m"/.trash/*/home/twice/f
+      """))
+        .endsWith("new\n");
+  }
+
   /** One process makes and removes the journals, and then removes the tree. */
   @Test
   void sqliteDatabaseComesBackWithoutTheJournalsOfItsOwnProcess() {
