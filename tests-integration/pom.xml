@@ -128,6 +128,12 @@
         </dependency>
         <dependency>
           <groupId>io.distfs</groupId>
+          <artifactId>distfs-rules</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.distfs</groupId>
           <artifactId>distfs-client</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

@@ -12,6 +12,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Internal: a session without leases, in which the command line changes the filesystem. It needs
@@ -52,12 +54,25 @@ public final class AdminSession implements AutoCloseable {
 
   /** As {@link #AdminSession(List, String)}, with the key in this file. */
   public AdminSession(List<HostPort> servers, String name, Path key) {
-    String user = ClientSettings.SERVER_USER_DEFAULT;
-    Machine machine = new Machine(key, servers, user);
-    rpc = new NettyRpcClient(Identity.client(), ServerTrust.user(user), machine::tls);
+    this(servers, name, new Machine(key, servers, ClientSettings.SERVER_USER_DEFAULT));
+  }
+
+  private AdminSession(List<HostPort> servers, String name, Machine machine) {
+    this(
+        new NettyRpcClient(
+            Identity.client(), ServerTrust.user(ClientSettings.SERVER_USER_DEFAULT), machine::tls),
+        servers,
+        name,
+        machine::heard);
+  }
+
+  /** Internal: over a given transport, which it takes over. */
+  public AdminSession(
+      RpcClient rpc, List<HostPort> servers, String name, UnaryOperator<ClusterState> heard) {
+    this.rpc = rpc;
     var settings =
         new MetadataClient.Settings(servers, ClientSettings.OPERATION_DEADLINE_DEFAULT, name);
-    calls = new RpcServerCalls(rpc, machine::heard);
+    calls = new RpcServerCalls(rpc, heard);
     metadata = new MetadataClient(calls, ClientClock.system(), settings, new NoOpenFiles());
     try {
       metadata.connect();

@@ -10,6 +10,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitLock.Verdict;
 import io.distfs.shared.message.HeldLock;
+import io.distfs.shared.runtime.Ordered;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -56,12 +57,12 @@ public final class LockQueue<T> {
 
   /** Inodes somebody waits for. */
   public Set<InodeId> inodes() {
-    return Set.copyOf(byInode.keySet());
+    return Ordered.copyOf(byInode.keySet());
   }
 
   /** Sessions that wait. */
   public Set<SessionId> sessions() {
-    return Set.copyOf(bySession.keySet());
+    return Ordered.copyOf(bySession.keySet());
   }
 
   /** The locks that are wanted on an inode, in order of arrival. */

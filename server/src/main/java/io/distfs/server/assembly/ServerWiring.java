@@ -40,6 +40,7 @@ import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
@@ -326,14 +327,16 @@ public final class ServerWiring {
     handlers.replaceAll(rpcMetrics::measured);
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
-    rpcMetrics.watch(closing.add("transport", receive(reception, listening))); // to be closed first
+    closing
+        .add("transport", receive(reception, listening))
+        .measureWith(rpcMetrics); // to be closed first
     return new Wired(self, raft, blocks, board, reporter, state);
   }
 
   /** Where the original would respond, if this data directory were a copy. */
   private Set<HostPort> ownAddresses(DataFolder folder) {
     HostPort registered = Neighbours.load(folder.layout().neighbours()).address(folder.self().id());
-    return Set.copyOf(
+    return Ordered.copyOf(
         List.of(folder.self().address(), Objects.requireNonNullElse(registered, settings.here())));
   }
 

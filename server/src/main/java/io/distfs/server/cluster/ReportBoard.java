@@ -8,6 +8,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,7 +85,7 @@ public final class ReportBoard {
     return members().stream()
         .filter(ClusterState.Member::alive)
         .map(member -> member.report().server())
-        .collect(Collectors.toUnmodifiableSet());
+        .collect(Collectors.collectingAndThen(Collectors.toList(), Ordered::copyOf));
   }
 
   /** The last report of a server, or null. */

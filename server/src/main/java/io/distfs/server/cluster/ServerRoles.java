@@ -2,6 +2,7 @@ package io.distfs.server.cluster;
 
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Ordered;
 import java.util.Set;
 
 /**
@@ -15,8 +16,8 @@ public record ServerRoles(Set<ServerId> nonVoters, Set<ServerId> departing) {
   public static final ServerRoles NORMAL = new ServerRoles(Set.of(), Set.of());
 
   public ServerRoles {
-    nonVoters = Set.copyOf(nonVoters);
-    departing = Set.copyOf(departing);
+    nonVoters = Ordered.copyOf(nonVoters);
+    departing = Ordered.copyOf(departing);
   }
 
   /** Whether a server of the map votes. */

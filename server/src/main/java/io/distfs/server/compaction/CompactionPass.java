@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -241,7 +242,7 @@ final class CompactionPass {
 
   private static List<List<Extent>> halveBySource(List<Extent> extents) {
     List<BlockId> blocks = extents.stream().map(Extent::block).distinct().toList();
-    Set<BlockId> first = Set.copyOf(blocks.subList(0, blocks.size() / 2));
+    Set<BlockId> first = Ordered.copyOf(blocks.subList(0, blocks.size() / 2));
     return first.isEmpty()
         ? List.of()
         : List.copyOf(

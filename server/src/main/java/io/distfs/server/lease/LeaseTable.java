@@ -10,6 +10,7 @@ import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Recalled;
+import io.distfs.shared.runtime.Ordered;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -193,7 +194,7 @@ public final class LeaseTable {
 
   /** Sessions whose write leases another session has waited for since the last call. */
   public Set<SessionId> takeContended() {
-    Set<SessionId> taken = Set.copyOf(contended);
+    Set<SessionId> taken = Ordered.copyOf(contended);
     contended.clear();
     return taken;
   }
@@ -443,7 +444,8 @@ public final class LeaseTable {
    */
   public List<Lease> widen(List<Lease> given, Written written, long nowNanos) {
     SessionId by = written.session();
-    Set<InodeId> remembered = isAnybodyUnconfirmed(by) ? Set.of() : Set.copyOf(written.inodes());
+    Set<InodeId> remembered =
+        isAnybodyUnconfirmed(by) ? Set.of() : Ordered.copyOf(written.inodes());
     List<Lease> leases = new ArrayList<>(given.size());
     List<InodeId> writable = new ArrayList<>();
     for (Lease lease : given) {

@@ -4,6 +4,7 @@ import io.distfs.server.namespace.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.runtime.Ordered;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,6 +65,6 @@ final class Revocations {
 
   /** The sessions for which a limit may not hold yet. */
   Set<SessionId> sessions() {
-    return Set.copyOf(open.keySet());
+    return Ordered.copyOf(open.keySet());
   }
 }

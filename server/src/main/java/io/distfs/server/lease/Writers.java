@@ -2,6 +2,7 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.runtime.Ordered;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ final class Writers {
 
   /** Those that have not said yet that they change nothing any more. */
   Set<SessionId> sessions() {
-    return Set.copyOf(bySession.keySet());
+    return Ordered.copyOf(bySession.keySet());
   }
 
   /** A command of a session touched inodes, and it may go on changing them. */

@@ -19,6 +19,7 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
@@ -299,7 +300,7 @@ public final class LockService {
     lock.lock();
     try {
       asking = List.copyOf(queue.sessions()); // one that asks later may be newer than the snapshot
-      inodes = Set.copyOf(unjudged);
+      inodes = Ordered.copyOf(unjudged);
       unjudged.clear();
       queue.beginRound();
     } finally {

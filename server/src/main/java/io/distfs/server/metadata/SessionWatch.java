@@ -2,6 +2,7 @@ package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -179,7 +180,7 @@ final class SessionWatch {
   Set<SessionId> evicted() {
     lock.lock();
     try {
-      return Set.copyOf(evicted);
+      return Ordered.copyOf(evicted);
     } finally {
       lock.unlock();
     }

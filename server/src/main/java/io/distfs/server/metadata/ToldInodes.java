@@ -8,6 +8,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.runtime.Ordered;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,8 @@ final class ToldInodes {
       case Query.AfterNextChange next -> of(next.read(), answer);
       case Query.ReadDirectories _ when answer instanceof Answer.Listings all -> of(all);
       case Query.GetListings _ when answer instanceof Answer.Listings all -> of(all);
-      case Query.GetFileMaps _ when answer instanceof Answer.Maps all -> Set.copyOf(all.inodes());
+      case Query.GetFileMaps _ when answer instanceof Answer.Maps all ->
+          Ordered.copyOf(all.inodes());
       case Query.GetAttributes one -> of(one.inode(), answer);
       case Query.ReadLink one -> of(one.inode(), answer);
       case Query.GetXattr one -> of(one.inode(), answer);

@@ -11,6 +11,7 @@ import io.distfs.shared.health.Severity;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.runtime.Ordered;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +40,7 @@ final class EventDetector {
               HealthCode.REPAIR_STALLED,
               HealthCode.DOMAIN_AT_RISK)
           .map(HealthCode::name)
-          .collect(Collectors.toUnmodifiableSet());
+          .collect(Collectors.collectingAndThen(Collectors.toList(), Ordered::copyOf));
 
   private @Nullable Map<ServerId, Server> members;
   private Set<String> changing = Set.of();

@@ -4,6 +4,7 @@ import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Ordered;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +68,7 @@ public final class DamageWatch {
 
   /** Keeps the addresses of the other servers, which a damaged state may no longer yield. */
   public void setPeers(Set<HostPort> others) {
-    peers = Set.copyOf(others);
+    peers = Ordered.copyOf(others);
   }
 
   /** Null if the state could not be read at all. */

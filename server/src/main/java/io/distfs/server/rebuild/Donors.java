@@ -9,6 +9,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ final class Donors {
     }
     keyed.forEach(server -> addresses.put(server.server(), server.address()));
     addresses.remove(self);
-    return Set.copyOf(addresses.values());
+    return Ordered.copyOf(addresses.values());
   }
 
   /**

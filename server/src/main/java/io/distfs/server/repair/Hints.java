@@ -1,6 +1,7 @@
 package io.distfs.server.repair;
 
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Ordered;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,6 @@ record Hints(@Nullable ServerId stray, Set<ServerId> failed) {
   Hints withFailed(List<ServerId> servers) {
     Set<ServerId> all = new HashSet<>(failed);
     all.addAll(servers);
-    return new Hints(stray, Set.copyOf(all));
+    return new Hints(stray, Ordered.copyOf(all));
   }
 }

@@ -1,5 +1,7 @@
 package io.distfs.server.repair;
 
+import io.distfs.shared.runtime.Ordered;
+import java.util.List;
 import java.util.Set;
 
 /** Why a block needs an action, the most urgent reason first. */
@@ -20,10 +22,11 @@ enum Priority {
   BALANCE;
 
   /** The priorities of blocks that have too few good replicas. */
-  static final Set<Priority> HEALING = Set.of(LAST_REPLICA, UNDER_REPLICATED, SALVAGE);
+  static final Set<Priority> HEALING =
+      Ordered.copyOf(List.of(LAST_REPLICA, UNDER_REPLICATED, SALVAGE));
 
   /** The priorities of moves that only improve the placement. */
-  static final Set<Priority> REBALANCING = Set.of(DOMAIN, BALANCE);
+  static final Set<Priority> REBALANCING = Ordered.copyOf(List.of(DOMAIN, BALANCE));
 
   /** For an under-replicated block with this many good replicas. */
   static Priority ofShortage(int good) {

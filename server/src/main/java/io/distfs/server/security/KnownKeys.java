@@ -17,6 +17,7 @@ import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Ordered;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,7 +152,7 @@ public final class KnownKeys implements KeyDirectory {
         }
       }
     }
-    return new Content(holders, List.copyOf(servers.values()), Map.copyOf(machines));
+    return new Content(holders, List.copyOf(servers.values()), Ordered.copyOf(machines));
   }
 
   /** Whose key the state knows, or has removed, is judged by the state; so is who was replaced. */

@@ -8,6 +8,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Ordered;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -205,7 +206,7 @@ public final class Whereabouts implements Peers {
         map,
         keyed,
         told,
-        Map.copyOf(addresses),
+        Ordered.copyOf(addresses),
         new ClusterMap(map.cluster(), map.epoch(), map.created(), map.replicas(), servers));
   }
 
@@ -242,6 +243,6 @@ public final class Whereabouts implements Peers {
         addresses.put(server.id(), server.address());
       }
     }
-    return Map.copyOf(addresses);
+    return Ordered.copyOf(addresses);
   }
 }

@@ -14,32 +14,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Block files in memory that a test can crash. Confined to one thread. */
-final class FaultyDirectory implements BlockFileDirectory {
+public final class FaultyDirectory implements BlockFileDirectory {
   private final TreeMap<Integer, FaultyMedium> published = new TreeMap<>();
   private final TreeMap<Integer, FaultyMedium> drafts = new TreeMap<>();
   private final Set<Integer> sealed = new HashSet<>();
   private long usableBytes;
+  private Consumer<FaultyMedium> onUse = _ -> {};
 
   /** What opening a file ends with, by its number. */
   final Map<Integer, Errno> unopenable = new HashMap<>();
 
-  FaultyDirectory(long usableBytes) {
+  public FaultyDirectory(long usableBytes) {
     this.usableBytes = usableBytes;
   }
 
   /** The directory as the next life finds it: published files, torn; no draft, no seal. */
-  FaultyDirectory crash(RandomGenerator random) {
+  public FaultyDirectory crash(RandomGenerator random) {
     FaultyDirectory after = new FaultyDirectory(usableBytes);
     published.forEach((number, medium) -> after.published.put(number, medium.crash(random)));
     return after;
   }
 
   /** The directory after an orderly close, or as another process would see it: nothing torn. */
-  FaultyDirectory reopened() {
+  public FaultyDirectory reopened() {
     FaultyDirectory after = new FaultyDirectory(usableBytes);
     published.forEach(
         (number, medium) ->
@@ -50,7 +52,12 @@ final class FaultyDirectory implements BlockFileDirectory {
     return after;
   }
 
-  Collection<FaultyMedium> media() {
+  /** Gets each file that is created or opened from now on. */
+  public void onUse(Consumer<FaultyMedium> action) {
+    onUse = action;
+  }
+
+  public Collection<FaultyMedium> media() {
     return published.values();
   }
 
@@ -62,7 +69,7 @@ final class FaultyDirectory implements BlockFileDirectory {
     return medium;
   }
 
-  void usableBytes(long bytes) {
+  public void usableBytes(long bytes) {
     usableBytes = bytes;
   }
 
@@ -79,6 +86,7 @@ final class FaultyDirectory implements BlockFileDirectory {
     usableBytes -= bytes;
     FaultyMedium medium = new FaultyMedium("memory:" + number, new byte[(int) bytes]);
     drafts.put(number, medium);
+    onUse.accept(medium);
     return medium;
   }
 
@@ -111,6 +119,7 @@ final class FaultyDirectory implements BlockFileDirectory {
     if (errno != null) {
       throw new FsException(errno, "memory:" + number);
     }
+    onUse.accept(medium(number));
     return medium(number);
   }
 

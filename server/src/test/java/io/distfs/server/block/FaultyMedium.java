@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * A block file in memory whose unforced changes a crash keeps, drops or tears as the dice say, by
  * page of 4 KiB or by sector of 512 B. Confined to one thread.
  */
-final class FaultyMedium implements BlockFileMedium {
+public final class FaultyMedium implements BlockFileMedium {
   private static final int PAGE_BYTES = 4096;
   private static final int SECTOR_BYTES = 512;
 
@@ -33,7 +33,7 @@ final class FaultyMedium implements BlockFileMedium {
   }
 
   /** Lets that many more forces succeed; then the device is dead. */
-  void failAfter(int forces) {
+  public void failAfter(int forces) {
     forcesUntilFailure = forces;
   }
 
@@ -43,12 +43,12 @@ final class FaultyMedium implements BlockFileMedium {
   }
 
   /** Called by the thread of each force, before it. */
-  void onForce(Runnable action) {
+  public void onForce(Runnable action) {
     forceBegins = action;
   }
 
   /** Has no room for anything written, though it was allocated; or has again. */
-  void full(boolean now) {
+  public void full(boolean now) {
     full = now;
   }
 
@@ -117,7 +117,7 @@ final class FaultyMedium implements BlockFileMedium {
   }
 
   /** Flips a bit on the device, which the page cache goes on hiding. */
-  void rot(long offset) {
+  public void rot(long offset) {
     durable[Math.toIntExact(offset)] ^= 1;
   }
 

@@ -8,11 +8,8 @@ public interface Listener extends AutoCloseable {
    */
   void receive(Reception next);
 
-  /** Connections now. */
-  int connections();
-
-  /** Connections closed for what came over them. */
-  RejectedFrames rejectedFrames();
+  /** Exports its connections. */
+  void measureWith(RpcMetrics metrics);
 
   /** Stops listening and closes all connections; waits a bounded time. */
   @Override

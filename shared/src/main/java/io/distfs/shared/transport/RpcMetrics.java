@@ -43,7 +43,7 @@ public final class RpcMetrics {
   }
 
   /** Exports the connections of a listener. */
-  public void watch(Listener server) {
+  public void watch(TransportServer server) {
     metrics.gauge("connections", "Open incoming connections.", server::connections);
     watch(server.rejectedFrames());
   }

@@ -270,12 +270,17 @@ public final class TransportServer implements Listener {
     return address;
   }
 
-  @Override
+  /** Connections closed for what came over them. */
   public RejectedFrames rejectedFrames() {
     return rejected;
   }
 
   @Override
+  public void measureWith(RpcMetrics metrics) {
+    metrics.watch(this);
+  }
+
+  /** Connections now. */
   public int connections() {
     return connections.get();
   }

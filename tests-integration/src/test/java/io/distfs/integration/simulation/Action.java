@@ -1,0 +1,109 @@
+package io.distfs.integration.simulation;
+
+/** What a {@link Step} does. */
+enum Action {
+  // By a caller on a mount, on shared files: see SharedFiles.
+  PUT(Kind.SHARED, 6),
+  SYMLINK(Kind.SHARED, 3),
+  UNLINK(Kind.SHARED, 5),
+  RENAME(Kind.SHARED, 4),
+  LOOKUP(Kind.SHARED, 10),
+  LIST(Kind.SHARED, 3),
+  LINK(Kind.SHARED, 4),
+  CHOWN(Kind.SHARED, 10),
+  STAT(Kind.SHARED, 14),
+  SET_XATTR(Kind.SHARED, 2),
+  GET_XATTR(Kind.SHARED, 3),
+  WRITE(Kind.SHARED, 6),
+  READ(Kind.SHARED, 8),
+  APPEND(Kind.SHARED, 3),
+  READ_LOG(Kind.SHARED, 3),
+  LOCK(Kind.SHARED, 2),
+  FSYNC(Kind.SHARED, 3),
+
+  // By a caller, in a directory of its own: see OwnTree.
+  CREATE_FILE(Kind.OWN, 8),
+  OVERWRITE_FILE(Kind.OWN, 5),
+  APPEND_FILE(Kind.OWN, 3),
+  JOURNAL_FILE(Kind.OWN, 2),
+  TRUNCATE_FILE(Kind.OWN, 2),
+  ALLOCATE_FILE(Kind.OWN, 2),
+  COPY_FILE(Kind.OWN, 2),
+  RENAME_FILE(Kind.OWN, 2),
+  REMOVE_FILE(Kind.OWN, 3),
+  UNNAMED_FILE(Kind.OWN, 1),
+  CHECK_FILE(Kind.OWN, 3),
+  REMOVE_TREE(Kind.OWN, 1),
+  PEEK(Kind.OWN, 4),
+
+  // By the administrator.
+  SNAPSHOT(Kind.ADMIN, 4),
+  DELETE_SNAPSHOT(Kind.ADMIN, 2),
+  CLONE(Kind.ADMIN, 2),
+  RESTORE(Kind.ADMIN, 1),
+  EMPTY_TRASH(Kind.ADMIN, 1),
+  COMPACT(Kind.ADMIN, 2),
+  SCRUB(Kind.ADMIN, 1),
+  VERIFY(Kind.ADMIN, 1),
+  DRAIN(Kind.ADMIN, 2),
+  DRAIN_DISK(Kind.ADMIN, 1),
+  JOIN(Kind.ADMIN, 1),
+
+  // To a server; the actor 0 is whichever leads.
+  KILL_SERVER(Kind.SERVER_FAULT, 4),
+  CUT_POWER(Kind.SERVER_FAULT, 3),
+  STOP_SERVER(Kind.SERVER_FAULT, 2),
+  PAUSE_SERVER(Kind.SERVER_FAULT, 3),
+  ISOLATE_SERVER(Kind.SERVER_FAULT, 4),
+  MUTE_SERVER(Kind.SERVER_FAULT, 2),
+  DELAY_SERVER(Kind.SERVER_FAULT, 2),
+  RESET_SERVER(Kind.SERVER_FAULT, 3),
+  CHANGE_LEADER(Kind.SERVER_FAULT, 5),
+  BLACKOUT(Kind.SERVER_FAULT, 1),
+  FILL_DISK(Kind.SERVER_FAULT, 2),
+  LOSE_SERVER(Kind.SERVER_FAULT, 2),
+
+  // To the one server whose data may be harmed, so that a good replica is always left.
+  ROT_BLOCKS(Kind.DISK_FAULT, 3),
+  BREAK_DISK(Kind.DISK_FAULT, 1),
+  DAMAGE_METADATA(Kind.DISK_FAULT, 2),
+  LOSE_SYSTEM_DISK(Kind.DISK_FAULT, 1),
+
+  // To a mount.
+  KILL_MOUNT(Kind.MOUNT_FAULT, 3),
+  UNMOUNT(Kind.MOUNT_FAULT, 1),
+  PAUSE_MOUNT(Kind.MOUNT_FAULT, 3),
+  SUSPEND_MOUNT(Kind.MOUNT_FAULT, 2),
+  ISOLATE_MOUNT(Kind.MOUNT_FAULT, 4),
+  DEAFEN_MOUNT(Kind.MOUNT_FAULT, 2),
+  DELAY_MOUNT(Kind.MOUNT_FAULT, 4),
+  RESET_MOUNT(Kind.MOUNT_FAULT, 3),
+  ABANDON_MOUNT(Kind.MOUNT_FAULT, 1);
+
+  final Kind kind;
+
+  /** How often it is drawn, among those of its kind. */
+  final int weight;
+
+  enum Kind {
+    SHARED,
+    OWN,
+    ADMIN,
+    SERVER_FAULT,
+    DISK_FAULT,
+    MOUNT_FAULT;
+
+    boolean isCall() {
+      return this == SHARED || this == OWN;
+    }
+
+    boolean isFault() {
+      return !isCall() && this != ADMIN;
+    }
+  }
+
+  Action(Kind kind, int weight) {
+    this.kind = kind;
+    this.weight = weight;
+  }
+}

@@ -1,0 +1,178 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.server.cluster.JoiningFolder;
+import io.distfs.server.cluster.Predecessor;
+import io.distfs.server.disk.DiskSetup;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.security.Neighbours;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.KeyId;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.DiskRequest;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
+import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.message.AdminAnswer;
+import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.EnrolReply;
+import io.distfs.shared.message.Introduction;
+import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.message.ServerWish;
+import io.distfs.shared.message.VerifyQuestion;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.Listener;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Reception;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.ServerRequestCodec;
+import io.distfs.shared.wire.VerifyCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Requests to servers, as the command line makes them. Each may fail with an operating error. */
+final class Commands {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  private final Cluster cluster;
+  private final RpcClient rpc;
+
+  /** For the caller's process. */
+  Commands(Cluster cluster, Host host) {
+    this.cluster = cluster;
+    this.rpc = new SimulatedRpc(cluster.network, host, Identity.tool());
+  }
+
+  private HostPort leader() {
+    SimulatedServer leader = cluster.leader();
+    if (leader == null) {
+      throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader");
+    }
+    return leader.address;
+  }
+
+  private ByteBuffer ask(MessageKind kind, ByteBuffer request) {
+    return rpc.ask(leader(), kind, request, LIMIT);
+  }
+
+  private ByteBuffer askSocket(HostPort server, MessageKind kind, ByteBuffer request) {
+    return rpc.ask(SimulatedNetwork.adminSocket(server), kind, request, LIMIT);
+  }
+
+  ClusterState state() {
+    return ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion()));
+  }
+
+  List<HealthCheck> health() {
+    return HealthCodec.decodeReport(ask(MessageKind.HEALTH, ByteBuffer.allocate(0))).checks();
+  }
+
+  List<Activity> activities() {
+    return MaintenanceCodec.decodeStatus(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
+        .activities();
+  }
+
+  /** Has all servers sum up their states at one entry. */
+  void mark() {
+    ByteBuffer _ = ask(MessageKind.VERIFY, VerifyCodec.encodeQuestion(new VerifyQuestion.Mark()));
+  }
+
+  JobProgress poll(JobRequest job) {
+    return MaintenanceCodec.decodeProgress(
+        askSocket(leader(), MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(job)));
+  }
+
+  JobProgress change(SimulatedServer server, DiskRequest request) {
+    return MaintenanceCodec.decodeProgress(
+        askSocket(
+            server.address, MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request)));
+  }
+
+  void change(ServerRequest request) {
+    ByteBuffer _ =
+        askSocket(leader(), MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(request));
+  }
+
+  /** Runs a job until it has ended, through any changes of the leader. */
+  JobProgress complete(Operation operation, long target) {
+    var job =
+        new JobRequest(operation, Scheduler.current().random().nextLong(1, Long.MAX_VALUE), target);
+    AtomicReference<@Nullable JobProgress> last = new AtomicReference<>();
+    Cluster.awaitNone(
+        () -> {
+          JobProgress progress = poll(job);
+          last.set(progress);
+          return progress.state() == JobProgress.State.RUNNING
+              ? operation + ": " + progress.detail()
+              : null;
+        });
+    RunLog.note(() -> operation + " has ended: " + last.get());
+    return Objects.requireNonNull(last.get());
+  }
+
+  /**
+   * Makes an empty data directory a member, as {@code distfs-server join} does, and starts it. On
+   * its machine nothing else may run.
+   */
+  void join(SimulatedServer server, @Nullable ServerId replaces) {
+    UUID folder = Scheduler.current().randomUuid();
+    var key = new KeyId(ByteString.wrap(Patterns.of(folder.hashCode() & 0x7FFF_FFFE, 32)));
+    UUID diskOwner = new DiskSetup(server.data, server.diskPaths).labelledOwner();
+    var wish =
+        new ServerWish(
+            folder,
+            null,
+            server.address,
+            server.address,
+            Level.HIGHEST,
+            replaces,
+            false,
+            diskOwner);
+    var introduction = new Introduction(Introduction.Log.NONE, folder, Level.HIGHEST, "", false);
+    RequestHandler joining =
+        (_, responder) -> responder.fail(Errno.EHOSTDOWN, server + " is still joining");
+    Map<MessageKind, RequestHandler> handlers =
+        Stream.of(MessageKind.values()).collect(Collectors.toMap(kind -> kind, _ -> joining));
+    Listener _ =
+        cluster.network.listen(
+            server.address,
+            server.newProcess(),
+            new Reception(Identity.tool(), _ -> introduction, handlers));
+    ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key, server.host.name, wish));
+    EnrolReply reply =
+        Cluster.await(
+            () ->
+                ((AdminAnswer.Enrolled)
+                        AdminCodec.decodeAnswer(askSocket(leader(), MessageKind.ADMIN, request)))
+                    .reply(),
+            "the join");
+    server.kill();
+    EnrolReply.Place place = Objects.requireNonNull(reply.place());
+    try (JoiningFolder claimed = JoiningFolder.claim(server.data, _ -> {})) {
+      Neighbours.write(claimed.layout().neighbours(), reply.servers());
+      Predecessor.write(claimed.layout(), place.predecessor());
+      claimed.become(place.number(), folder, server.address, place.born(), place.level());
+    }
+    server.id = place.number();
+    server.start();
+  }
+}

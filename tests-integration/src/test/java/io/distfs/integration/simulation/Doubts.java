@@ -1,0 +1,40 @@
+package io.distfs.integration.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * When one run of a mount may have lost acknowledged changes, and when it has fsynced. A change is
+ * in doubt from the last fsync before such a loss until the first one after it.
+ */
+final class Doubts {
+  private final List<Span> losses = new ArrayList<>();
+  private final List<Span> syncs = new ArrayList<>();
+
+  private record Span(long fromNanos, long toNanos) {}
+
+  /** A loss may have occurred at some time in this span. */
+  void lost(long fromNanos, long toNanos) {
+    losses.add(new Span(fromNanos, toNanos));
+  }
+
+  void synced(long begunNanos, long endedNanos) {
+    syncs.add(new Span(begunNanos, endedNanos));
+  }
+
+  int count() {
+    return losses.size();
+  }
+
+  /** Whether what a call has changed or seen may have been taken back. */
+  boolean covers(long begunNanos, long endedNanos) {
+    return losses.stream()
+        .anyMatch(
+            loss ->
+                syncs.stream()
+                    .noneMatch(
+                        sync ->
+                            (endedNanos < sync.fromNanos && sync.toNanos < loss.fromNanos)
+                                || (loss.toNanos < sync.fromNanos && sync.toNanos < begunNanos)));
+  }
+}

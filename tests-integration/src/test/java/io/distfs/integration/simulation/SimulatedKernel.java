@@ -1,0 +1,247 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.client.vfs.InvalidationListener;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.runtime.Scheduler;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * As much of a kernel as the leases have to deal with: it caches directory entries and attributes
+ * for as long as the client allows, and serializes the changes of a directory or a file.
+ */
+final class SimulatedKernel implements InvalidationListener {
+  static final Credentials ROOT = Credentials.ROOT;
+  static final int READ_ONLY = 0;
+  static final int READ_WRITE = 2;
+  static final int TRUNCATE = 01000;
+  static final int APPEND = 02000;
+  static final NewMode FILE = NewMode.of(0100644);
+  static final NewMode DIRECTORY = NewMode.of(040755);
+
+  /** What a mount adds to the time of an entry, for callers that run late. */
+  private static final long SLACK_NANOS = 100_000_000;
+
+  final Vfs vfs;
+  private final Scheduler clock = Scheduler.current();
+  private final long cachedNanos;
+  private final Map<Footprint.Entry, Cached> entries = new HashMap<>();
+  private final Map<InodeId, Cached> attributes = new HashMap<>();
+  private final Map<InodeId, Long> namedUntilNanos = new HashMap<>();
+  private final Map<InodeId, ReentrantReadWriteLock> locks = new HashMap<>();
+
+  /** Attributes that were asked for before an invalidation are not cached. */
+  private long invalidations;
+
+  private record Cached(Attributes inode, long untilNanos) {}
+
+  SimulatedKernel(Vfs vfs, Duration cached) {
+    this.vfs = vfs;
+    this.cachedNanos = cached.toNanos();
+  }
+
+  /** Null if there is no such entry. */
+  @Nullable InodeId lookUp(InodeId directory, String name) {
+    Lock shared = lockOf(directory).readLock();
+    shared.lock();
+    try {
+      return find(new Footprint.Entry(directory, FileName.of(name)));
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  private @Nullable InodeId find(Footprint.Entry entry) {
+    Cached cached = entries.get(entry);
+    if (cached != null && clock.nanos() - cached.untilNanos < 0) {
+      return cached.inode.inode();
+    }
+    entries.remove(entry);
+    Attributes found;
+    try {
+      found = vfs.lookup(entry.directory(), entry.name());
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENOENT) {
+        throw e;
+      }
+      return null;
+    }
+    // As the mount does: a recall either finds the entry noted, or is noticed by the second look.
+    if (cachedNanos > 0 && vfs.believedNanos(found) > 0) {
+      namedUntilNanos.put(found.inode(), clock.nanos() + cachedNanos + SLACK_NANOS);
+      entries.put(entry, cache(found));
+    }
+    return found.inode();
+  }
+
+  private Cached cache(Attributes told) {
+    long asked = clock.nanos();
+    return new Cached(told, asked + Math.min(cachedNanos, vfs.believedNanos(told)));
+  }
+
+  Attributes stat(InodeId inode) {
+    Cached cached = attributes.get(inode);
+    if (cached != null && clock.nanos() - cached.untilNanos < 0) {
+      return cached.inode;
+    }
+    long before = invalidations;
+    Cached fresh = cache(vfs.getAttributes(inode));
+    if (invalidations == before) {
+      attributes.put(inode, fresh);
+    }
+    return fresh.inode;
+  }
+
+  /** Changes inodes or directories under their locks, and invalidates what it cached of them. */
+  <T> T change(List<InodeId> inodes, Supplier<T> call) {
+    List<Lock> held =
+        inodes.stream().distinct().sorted().<Lock>map(inode -> lockOf(inode).writeLock()).toList();
+    held.forEach(Lock::lock);
+    try {
+      return call.get();
+    } finally {
+      invalidations++;
+      attributes.clear();
+      entries.keySet().removeIf(entry -> inodes.contains(entry.directory()));
+      held.forEach(Lock::unlock);
+    }
+  }
+
+  private ReentrantReadWriteLock lockOf(InodeId inode) {
+    return locks.computeIfAbsent(inode, _ -> new ReentrantReadWriteLock());
+  }
+
+  void unlink(InodeId directory, String name) {
+    boolean _ =
+        change(
+            List.of(directory),
+            () -> {
+              requireEntry(directory, name);
+              vfs.unlink(directory, FileName.of(name), ROOT, 1);
+              return true;
+            });
+  }
+
+  void rename(InodeId from, String name, InodeId to, String newName) {
+    boolean _ =
+        change(
+            List.of(from, to),
+            () -> {
+              requireEntry(from, name);
+              InodeId _ = lookUp(to, newName);
+              vfs.rename(from, FileName.of(name), to, FileName.of(newName), 0, ROOT);
+              return true;
+            });
+  }
+
+  InodeId requireEntry(InodeId directory, String name) {
+    InodeId inode = lookUp(directory, name);
+    if (inode == null) {
+      throw new FsException(Errno.ENOENT, name + " in " + directory);
+    }
+    return inode;
+  }
+
+  /** Uses a file and closes it. */
+  <T> T use(Vfs.OpenFile file, Function<Vfs.OpenFile, T> work) {
+    try {
+      T result = work.apply(file);
+      vfs.closeDescriptor(file, 0);
+      return result;
+    } finally {
+      vfs.release(file);
+    }
+  }
+
+  /** A negative offset appends. */
+  int write(Vfs.OpenFile file, long offset, byte[] bytes) {
+    return change(List.of(file.inode()), () -> vfs.write(file, offset, ByteBuffer.wrap(bytes)));
+  }
+
+  /** Up to so many bytes. */
+  byte[] read(Vfs.OpenFile file, long offset, int length) {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    int _ = vfs.read(file, offset, bytes);
+    return Arrays.copyOf(bytes.array(), bytes.position());
+  }
+
+  /** All of a file that nobody changes. */
+  byte[] content(InodeId inode) {
+    return use(
+        vfs.open(inode, READ_ONLY, ROOT), file -> read(file, 0, (int) stat(inode).size() + 1));
+  }
+
+  SortedMap<String, Attributes> list(InodeId directory) {
+    SortedMap<String, Attributes> all = new TreeMap<>();
+    Vfs.OpenDirectory open = vfs.openDirectory(directory);
+    try {
+      vfs.beginListing(directory, () -> 1);
+      vfs.readDirectory(
+          open,
+          0,
+          (name, _, child) -> {
+            if (!FileName.isDots(name)) {
+              all.put(new String(name, StandardCharsets.UTF_8), child);
+            }
+            return true;
+          });
+    } finally {
+      vfs.releaseDirectory(open);
+    }
+    return all;
+  }
+
+  @Override
+  public boolean takesRecalls() {
+    return true;
+  }
+
+  @Override
+  public void invalidated(InodeId inode, boolean isLost) {
+    invalidations++;
+    attributes.remove(inode);
+  }
+
+  @Override
+  public long recalled(InodeId inode) {
+    invalidated(inode, false);
+    Long until = namedUntilNanos.get(inode);
+    return until == null ? 0 : Math.max(0, until - clock.nanos());
+  }
+
+  @Override
+  public OptionalLong attributesRecalled(InodeId inode) {
+    return OptionalLong.of(recalled(inode));
+  }
+
+  @Override
+  public void doubted(InodeId inode, boolean contentToo) {
+    invalidated(inode, false);
+  }
+
+  @Override
+  public void doubted(InodeId parent, FileName name) {
+    entries.remove(new Footprint.Entry(parent, name));
+  }
+}

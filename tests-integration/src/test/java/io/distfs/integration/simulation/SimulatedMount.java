@@ -1,0 +1,207 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.client.access.AccessTimePolicy;
+import io.distfs.client.vfs.ClientSettings;
+import io.distfs.client.vfs.DistfsClient;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.integration.simulation.Scenario.Knob;
+import io.distfs.integration.simulation.Violation.Invariant;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
+import io.distfs.shared.transport.Identity;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A client's machine, and the real client that runs there as a mount would. */
+final class SimulatedMount {
+  private static final long BUFFER_BYTES = 4L << 20;
+  private static final long CACHE_BYTES = 512L << 10;
+
+  final Host host;
+  private final Cluster cluster;
+  private final Duration skew;
+  private final boolean writesBehind;
+  private final Consumer<Daemon> onMounted;
+  private SimulatedProcess process;
+  private @Nullable Daemon daemon;
+  private int starts;
+
+  /** Whether a fault has it now, so that another must leave it alone. */
+  boolean isStruck;
+
+  /** It stays suspended, and the others have to finish without it. */
+  boolean isAbandoned;
+
+  /** One run of the mount. */
+  final class Daemon {
+    final SimulatedProcess process = SimulatedMount.this.process;
+    final Host host = SimulatedMount.this.host;
+    final SimulatedKernel kernel;
+    final Doubts doubts = new Doubts();
+    int callsInFlight;
+    boolean isUnmounting;
+    private boolean hasLostSession;
+    private boolean isKilled;
+    private int unsaved;
+    private long lookedNanos = cluster.simulator.now();
+
+    private Daemon(Vfs vfs) {
+      kernel =
+          new SimulatedKernel(vfs, Duration.ofMillis(cluster.scenario.get(Knob.KERNEL_MILLIS)));
+      vfs.onInvalidate(kernel);
+    }
+
+    boolean hasLostSession() {
+      return hasLostSession;
+    }
+
+    /** Fails unless a fault explains the error. */
+    void requireCause(FsException error, long begunNanos, Object call) {
+      cluster.troubles.requireCause(error, host, begunNanos, hasLostSession, call);
+    }
+
+    boolean isShortOfSpace() {
+      return cluster.troubles.mayLackSpace();
+    }
+
+    /** A mount that is killed, or sleeps for ever, cannot. */
+    boolean wouldReportLosses() {
+      return !isKilled && !isAbandoned;
+    }
+
+    /** Whether it has told of any loss. */
+    boolean hasReportedLoss() {
+      return unsaved > 0;
+    }
+
+    /** After each call: a loss that the client reports must have a cause. */
+    void lookForLosses() {
+      long began = cluster.simulator.now();
+      List<String> lines = kernel.vfs.unsavedFiles();
+      if (lines.size() > unsaved) {
+        unsaved = lines.size();
+        doubts.lost(lookedNanos, cluster.simulator.now());
+        if (!hasLostSession
+            && !cluster.troubles.mayLackSpace()
+            && !isUnmounting
+            && !cluster.scenario.has(Knob.QUOTA_KIB)) {
+          throw new Violation(
+              Invariant.DURABILITY, process + " kept its session, but has lost " + lines);
+        }
+      }
+      lookedNanos = began;
+    }
+
+    /** An fsync covers all earlier changes of the mount. */
+    void sync(Runnable fsync) {
+      long began = cluster.simulator.now();
+      fsync.run();
+      long ended = cluster.simulator.now();
+      lookForLosses();
+      doubts.synced(began, ended);
+    }
+  }
+
+  SimulatedMount(Cluster cluster, int index, Consumer<Daemon> onMounted) {
+    this.cluster = cluster;
+    this.onMounted = onMounted;
+    this.host = new Host("m" + index);
+    this.skew = cluster.drawSkew();
+    this.writesBehind = (cluster.scenario.get(Knob.SYNCHRONOUS) >> index & 1) == 0;
+    this.process = new SimulatedProcess(cluster.simulator, host.name, skew);
+  }
+
+  SimulatedProcess process() {
+    return process;
+  }
+
+  /** Null unless it is mounted. */
+  @Nullable Daemon daemon() {
+    return daemon;
+  }
+
+  void mount() {
+    process = new SimulatedProcess(cluster.simulator, host + "." + ++starts, skew);
+    Thread _ =
+        process.start(
+            ThreadKind.PLATFORM,
+            "main",
+            () -> {
+              daemon =
+                  new Daemon(Cluster.await(() -> connect(cluster, host, writesBehind), "a mount"));
+              onMounted.accept(daemon);
+            });
+  }
+
+  /** A client in the caller's process. Its buffers are small, so that they fill. */
+  static Vfs connect(Cluster cluster, Host host, boolean writesBehind) {
+    String name = Scheduler.current().toString();
+    var settings =
+        new ClientSettings(
+            cluster.addresses(),
+            name,
+            ClientSettings.OPERATION_DEADLINE_DEFAULT,
+            ClientSettings.CACHE_TIMEOUT_DEFAULT,
+            CACHE_BYTES,
+            BUFFER_BYTES,
+            ClientSettings.READAHEAD_BYTES_MAX_DEFAULT,
+            ClientSettings.WRITEBACK_AGE_DEFAULT,
+            AccessTimePolicy.DEFAULT,
+            false,
+            ClientSettings.SERVER_USER_DEFAULT,
+            null,
+            writesBehind,
+            List.of(cluster.directory.resolve("rescue")));
+    return DistfsClient.connectOver(
+            new SimulatedRpc(cluster.network, host, Identity.client()), settings)
+        .vfs();
+  }
+
+  /** The servers have ended the session of the client with that name. */
+  void expired(String client) {
+    Daemon running = daemon;
+    if (running != null && running.process.toString().equals(client)) {
+      running.hasLostSession = true;
+      running.doubts.lost(cluster.simulator.now(), cluster.simulator.now());
+      if (!cluster.troubles.mayLoseSession(host)) {
+        cluster.simulator.fail(
+            new Violation(
+                Invariant.DURABILITY, "no fault explains the end of the session of " + client));
+      }
+    }
+  }
+
+  void kill() {
+    if (daemon != null) {
+      daemon.isKilled = true;
+      daemon.doubts.lost(cluster.simulator.now(), Long.MAX_VALUE);
+    }
+    end();
+  }
+
+  private void end() {
+    daemon = null;
+    process.kill();
+    cluster.network.closeAbandoned();
+  }
+
+  /** Lets the calls in flight end, and closes the client. */
+  void unmount() {
+    Daemon running = Cluster.await(this::daemon, "the mount of " + host);
+    running.isUnmounting = true;
+    Cluster.awaitTrue(() -> running.callsInFlight == 0, "the calls on " + host);
+    Thread closing =
+        process.start(
+            ThreadKind.PLATFORM,
+            "unmount",
+            () -> {
+              running.kernel.vfs.close();
+              running.lookForLosses();
+            });
+    Cluster.awaitTrue(() -> !closing.isAlive(), "the unmount of " + host);
+    end();
+  }
+}

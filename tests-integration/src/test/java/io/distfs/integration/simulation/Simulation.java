@@ -1,0 +1,89 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.integration.simulation.Scenario.Knob;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a scenario.
+ *
+ * @param order the seed of all that the scenario leaves open: thread order, latencies, IDs
+ * @param bugs gives each server's process its injected bugs
+ */
+record Simulation(Scenario scenario, long order, Supplier<ServerParts> bugs) {
+  /** Small files are real, and fsynced often. */
+  private static final Path MEMORY = Path.of("/dev/shm");
+
+  /** How a run has ended; without a violation if all invariants held. */
+  record Ending(long hash, long nanos, long turns, @Nullable Violation violation) {}
+
+  Ending run(Trace trace, Coverage coverage) {
+    var jitter =
+        new Simulator.Jitter(
+            scenario.get(Knob.YIELDS_PER_MILLE), scenario.get(Knob.STALLS_PER_MILLE));
+    Simulator simulator = new Simulator(order, jitter, trace);
+    Path directory = temporaryDirectory();
+    Violation violation = null;
+    try {
+      simulator.run(() -> play(new Cluster(simulator, scenario, directory, coverage, bugs)));
+    } catch (Violation found) {
+      violation = found;
+    } finally {
+      Cluster.delete(directory);
+    }
+    return new Ending(trace.hash(), simulator.now(), simulator.turns(), violation);
+  }
+
+  private static Path temporaryDirectory() {
+    try {
+      return Files.isWritable(MEMORY)
+          ? Files.createTempDirectory(MEMORY, "distfs")
+          : Files.createTempDirectory("distfs");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void play(Cluster cluster) {
+    cluster.startServers();
+    Administrator administrator = new Administrator(cluster);
+    Workload workload = new Workload(cluster, administrator.kernel);
+    administrator.configure(workload.treesDirectory);
+    workload.mount();
+    workload.start();
+
+    Faults faults = new Faults(cluster, administrator.commands);
+    List<Thread> actors = new ArrayList<>();
+    for (Step step : scenario.steps()) {
+      if (step.action().kind.isFault()) {
+        actors.add(
+            Scheduler.current()
+                .start(
+                    ThreadKind.VIRTUAL,
+                    "fault",
+                    () -> {
+                      workload.awaitTime(step);
+                      faults.run(step);
+                    }));
+      }
+    }
+    for (Step step : scenario.steps()) {
+      if (step.action().kind == Action.Kind.ADMIN) {
+        workload.awaitTime(step);
+        administrator.run(step, workload);
+      }
+    }
+    Cluster.awaitTrue(() -> actors.stream().noneMatch(Thread::isAlive), "the end of the faults");
+    RunLog.note(() -> "the faults are over");
+    new Aftermath(cluster, workload, administrator).check();
+  }
+}

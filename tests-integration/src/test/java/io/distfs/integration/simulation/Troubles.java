@@ -1,0 +1,106 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.integration.simulation.Scenario.Knob;
+import io.distfs.integration.simulation.Violation.Invariant;
+import io.distfs.shared.error.FsException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The faults so far, and which errors they excuse. */
+final class Troubles {
+  /** A call may wait this long for what a fault has left behind: a session, and then a retry. */
+  private static final long AFTERMATH_NANOS = Duration.ofSeconds(35).toNanos();
+
+  private static final int SMALL_CAPACITY_MIB = 1024;
+
+  private final Simulator simulator;
+  private final Scenario scenario;
+  private final List<Trouble> all = new ArrayList<>();
+
+  /** One fault. */
+  final class Trouble implements AutoCloseable {
+    private final Action action;
+    private final Host host;
+    private long endedNanos = Long.MAX_VALUE;
+
+    private Trouble(Action action, Host host) {
+      this.action = action;
+      this.host = host;
+    }
+
+    @Override
+    public void close() {
+      endedNanos = simulator.now();
+      RunLog.note(() -> "FAULT ENDS: " + action + " " + host);
+    }
+  }
+
+  Troubles(Simulator simulator, Scenario scenario) {
+    this.simulator = simulator;
+    this.scenario = scenario;
+  }
+
+  Trouble begin(Action action, Host host) {
+    RunLog.note(() -> "FAULT: " + action + " " + host);
+    Trouble trouble = new Trouble(action, host);
+    all.add(trouble);
+    return trouble;
+  }
+
+  private List<Trouble> since(long nanos) {
+    return all.stream().filter(trouble -> trouble.endedNanos >= nanos - AFTERMATH_NANOS).toList();
+  }
+
+  boolean areAbsent() {
+    return all.isEmpty();
+  }
+
+  boolean hasOccurred(Action action) {
+    return all.stream().anyMatch(trouble -> trouble.action == action);
+  }
+
+  /** One fault of another machine is survived without an error, if it leaves a majority. */
+  private boolean mayCutOff(Host client, long sinceNanos) {
+    List<Trouble> recent = since(sinceNanos);
+    return recent.size() > 1
+        || recent.stream()
+            .anyMatch(
+                trouble ->
+                    trouble.host.equals(client)
+                        || trouble.action == Action.BLACKOUT
+                        || trouble.action == Action.MUTE_SERVER
+                        || (trouble.action.kind != Action.Kind.MOUNT_FAULT
+                            && scenario.get(Knob.REPLICAS) < 3));
+  }
+
+  boolean mayLackSpace() {
+    return scenario.get(Knob.CAPACITY_MIB) < SMALL_CAPACITY_MIB
+        || hasOccurred(Action.FILL_DISK)
+        || hasOccurred(Action.BREAK_DISK);
+  }
+
+  boolean mayLoseSession(Host client) {
+    return mayCutOff(client, simulator.now());
+  }
+
+  /** Fails unless a fault explains the error of a call that began then. */
+  void requireCause(
+      FsException error, Host client, long begunNanos, boolean hasLostSession, Object call) {
+    boolean isExcused =
+        switch (error.errno()) {
+          case ETIMEDOUT, EHOSTDOWN -> mayCutOff(client, begunNanos);
+          case EIO -> mayCutOff(client, begunNanos) || hasLostSession;
+          case ESTALE -> hasLostSession;
+          case ENOSPC -> mayLackSpace();
+          case EDQUOT -> scenario.has(Knob.QUOTA_KIB);
+          default -> false;
+        };
+    if (!isExcused) {
+      throw new Violation(
+          Invariant.ERRORS,
+          "no fault explains %s of '%s' on %s".formatted(error.errno(), call, client),
+          error);
+    }
+  }
+}

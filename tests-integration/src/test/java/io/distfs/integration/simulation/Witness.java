@@ -1,0 +1,87 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.integration.simulation.Violation.Invariant;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaReader;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** A replica that applies each entry as it is committed: the truth that the checks compare with. */
+final class Witness {
+  private final Simulator simulator;
+  private final SimulatedProcess process;
+  private final SimulatedStore store =
+      new SimulatedStore(new SimulatedStore.Disk(), new HashMap<>());
+  private final MetadataState state;
+  private final Coverage coverage;
+  private final Map<SessionId, String> clients = new HashMap<>();
+  private Consumer<String> onExpiry = _ -> {};
+
+  Witness(Simulator simulator, ClusterMap born, Coverage coverage) {
+    this.simulator = simulator;
+    this.coverage = coverage;
+    this.process = new SimulatedProcess(simulator, "witness", Duration.ZERO);
+    this.state = MetadataState.open(store, born, Level.HIGHEST);
+    state.onApplied(
+        (commands, outcomes) ->
+            IntStream.range(0, commands.size())
+                .forEach(i -> applied(commands.get(i), outcomes.get(i))));
+  }
+
+  void apply(long index, ByteBuffer entry) {
+    simulator.within(
+        process,
+        () -> {
+          try {
+            Object _ = state.apply(index, entry);
+          } catch (RuntimeException e) {
+            simulator.fail(
+                new Violation(Invariant.ERRORS, "entry " + index + " cannot be applied", e));
+          }
+        });
+  }
+
+  private void applied(Command command, Outcome outcome) {
+    RunLog.note(() -> "commit " + command + ": " + outcome.errno());
+    if (outcome.errno() != Errno.OK
+        && !(command.mutation() instanceof Mutation.NotYet
+            || command.mutation() instanceof Mutation.NoRoom)) {
+      return;
+    }
+    coverage.add(command.mutation());
+    if (command.mutation() instanceof Mutation.OpenSession open
+        && outcome.result() instanceof Result.SessionOpened opened) {
+      clients.put(
+          opened.session(), new String(open.client().toByteArray(), StandardCharsets.UTF_8));
+    } else if (command.mutation() instanceof Mutation.ExpireSession(SessionId expired)) {
+      onExpiry.accept(clients.getOrDefault(expired, ""));
+    }
+  }
+
+  /** Tells the name of each client whose session the servers end. */
+  void onExpiry(Consumer<String> listener) {
+    onExpiry = listener;
+  }
+
+  MetaReader rows() {
+    return store.frozen();
+  }
+
+  StateFacts facts() {
+    return new StateFacts(rows());
+  }
+}

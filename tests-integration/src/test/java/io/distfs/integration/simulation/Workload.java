@@ -1,0 +1,151 @@
+package io.distfs.integration.simulation;
+
+import static io.distfs.integration.simulation.SimulatedKernel.DIRECTORY;
+import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
+
+import io.distfs.integration.simulation.Scenario.Knob;
+import io.distfs.integration.simulation.SimulatedMount.Daemon;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Has the callers of all mounts make the calls of a scenario. */
+final class Workload {
+  final InodeId treesDirectory;
+  final List<OwnTree> trees = new ArrayList<>();
+  final SharedFiles shared;
+  private final Cluster cluster;
+  private final List<Queue<Step>> scripts = new ArrayList<>();
+  private final CompletableFuture<Long> startNanos = new CompletableFuture<>();
+  private int treesBegun;
+
+  Workload(Cluster cluster, SimulatedKernel setUp) {
+    this.cluster = cluster;
+    this.shared = new SharedFiles(cluster.simulator, setUp);
+    this.treesDirectory =
+        setUp.vfs.makeNode(InodeId.ROOT, FileName.of("trees"), DIRECTORY, 0, ROOT).inode();
+    int callers = cluster.scenario.get(Knob.MOUNTS) * Scenario.CALLERS_PER_MOUNT;
+    IntStream.range(0, callers).forEach(_ -> scripts.add(new ArrayDeque<>()));
+    cluster.scenario.steps().stream()
+        .filter(step -> step.action().kind.isCall())
+        .forEach(step -> scripts.get(step.actor() % callers).add(step));
+  }
+
+  /** Mounts, and returns when all mounts have leases. */
+  void mount() {
+    for (int index = 0; index < cluster.scenario.get(Knob.MOUNTS); index++) {
+      int first = index * Scenario.CALLERS_PER_MOUNT;
+      cluster.mounts.add(
+          new SimulatedMount(
+              cluster,
+              index,
+              daemon ->
+                  IntStream.range(first, first + Scenario.CALLERS_PER_MOUNT)
+                      .forEach(
+                          number ->
+                              daemon.process.start(
+                                  ThreadKind.VIRTUAL,
+                                  "caller" + number,
+                                  new Caller(daemon, number)))));
+    }
+    cluster.witness.onExpiry(client -> cluster.mounts.forEach(mount -> mount.expired(client)));
+    cluster.mounts.forEach(SimulatedMount::mount);
+    Cluster.awaitTrue(
+        () -> cluster.mounts.stream().allMatch(mount -> mount.daemon() != null), "the mounts");
+  }
+
+  /** The time 0 of the scenario is now. */
+  void start() {
+    startNanos.complete(cluster.simulator.now());
+  }
+
+  /** Returns at the time of a step. */
+  void awaitTime(Step step) {
+    long nanos =
+        startNanos.join()
+            + TimeUnit.MILLISECONDS.toNanos(step.atMillis())
+            - cluster.simulator.now();
+    if (nanos > 0) {
+      Cluster.sleep(Duration.ofNanos(nanos));
+    }
+  }
+
+  /** A mount that has calls left, or null. */
+  @Nullable String outstanding() {
+    for (int number = 0; number < scripts.size(); number++) {
+      SimulatedMount mount = cluster.mounts.get(number / Scenario.CALLERS_PER_MOUNT);
+      Daemon daemon = mount.daemon();
+      if (!mount.isAbandoned
+          && (daemon == null || daemon.callsInFlight > 0 || !scripts.get(number).isEmpty())) {
+        return "the calls on " + mount.host;
+      }
+    }
+    return null;
+  }
+
+  /** One thread of a program. After a remount another goes on with its script. */
+  private final class Caller implements Runnable {
+    private final Daemon daemon;
+    private final int number;
+    private @Nullable OwnTree tree;
+
+    Caller(Daemon daemon, int number) {
+      this.daemon = daemon;
+      this.number = number;
+    }
+
+    @Override
+    public void run() {
+      Queue<Step> script = scripts.get(number);
+      while (!script.isEmpty()) {
+        awaitTime(script.element());
+        if (daemon.isUnmounting) {
+          return;
+        }
+        daemon.callsInFlight++;
+        call(script.remove());
+        daemon.callsInFlight--;
+      }
+    }
+
+    private void call(Step step) {
+      long begun = cluster.simulator.now();
+      RunLog.note(() -> "caller " + number + " begins " + step);
+      try {
+        carryOut(step);
+        cluster.coverage.add(step.action());
+      } catch (SharedFiles.Abandoned _) {
+        RunLog.note(() -> "caller " + number + " abandons " + step);
+      } catch (FsException e) {
+        RunLog.note(() -> "caller " + number + " fails " + step + ": " + e.getMessage());
+        cluster.simulator.record("error", e.errno().number());
+        daemon.requireCause(e, begun, step);
+      }
+      daemon.lookForLosses();
+    }
+
+    private void carryOut(Step step) {
+      if (step.action().kind == Action.Kind.SHARED) {
+        shared.new Caller(daemon, number).run(step);
+      } else if (step.action() != Action.PEEK) {
+        if (tree == null || !tree.isUsable()) {
+          tree = new OwnTree(daemon, treesDirectory, "t" + ++treesBegun);
+          trees.add(tree);
+        }
+        tree.run(step);
+      } else if (!trees.isEmpty()) {
+        trees.get(step.detail() % trees.size()).compare(daemon.kernel, "f" + step.target() % 4);
+      }
+    }
+  }
+}
