@@ -256,6 +256,6 @@ public final class ClusterView {
   }
 
   private static void line(StringBuilder text, String name, String value) {
-    text.append(String.format("%-10s%s%n", name, value));
+    text.append(String.format("%-9s %s%n", name, value));
   }
 }

@@ -13,6 +13,7 @@ import io.distfs.shared.health.Severity;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
@@ -231,5 +232,13 @@ final class ClusterViewTest {
   void missingLeaderIsAProblem() {
     assertThat(view(null).problems()).singleElement().asString().contains("no leader");
     assertThat(view(null).statusText()).contains("none", "degraded");
+  }
+
+  @Test
+  void longNameOfATaskStandsApartFromItsDetail() {
+    ClusterState state = new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10)));
+    List<Activity> busy = List.of(new Activity("snapshot-renewal", "busy for 9 s", 0, -1, false));
+    assertThat(new ClusterView(state, busy, new HealthReport(List.of())).statusText())
+        .contains("snapshot-renewal busy for 9 s");
   }
 }
