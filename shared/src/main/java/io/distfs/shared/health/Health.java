@@ -322,6 +322,20 @@ public final class Health {
           HealthCode.CLOCK_SKEW,
           "the clock of " + who + " differs from the leader's by " + time(polled.skewMillis()));
     }
+    if (!polled.server().equals(state.answering())) { // the leader's are among its activities
+      vitals.taskProblems().forEach(problem -> taskOfFollower(who, problem));
+    }
+  }
+
+  private void taskOfFollower(String who, Activity problem) {
+    HealthCheck usual =
+        HealthCode.MAINTENANCE_FAILED.finding("on " + who + ", " + problem.detail());
+    found.add(
+        new Finding(
+            new HealthCheck(
+                usual.code(), usual.severity(), usual.message(), "see that server's log"),
+            examined,
+            problem.name()));
   }
 
   private void slow(Slowness slow) {

@@ -9,6 +9,7 @@ import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.Severity;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ServerObservation;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,6 +23,8 @@ public final class HealthCodec {
 
   private static final byte WITH_DISKS = 1;
   private static final byte WITH_METADATA_DISK = 2;
+  private static final byte WITH_TASKS = 3;
+  private static final int TASKS_MAX = 255;
   private static final int DISKS_MAX = 255;
   private static final int DISK_BYTES_MIN = 3 * Short.BYTES + 2 * Long.BYTES;
 
@@ -66,13 +69,14 @@ public final class HealthCodec {
 
   /** A {@code VITALS} request for everything. A server of version 0.2.0 takes it for one of 1. */
   public static ByteBuffer encodeVitalsRequest() {
-    return ByteBuffer.wrap(new byte[] {WITH_METADATA_DISK});
+    return ByteBuffer.wrap(new byte[] {WITH_TASKS});
   }
 
   /** As much of the vitals as a request asks for: older decoders refuse more. */
   public static ByteBuffer encodeVitals(Vitals vitals, ByteBuffer request) {
     int wanted = request.hasRemaining() ? request.get(request.position()) : 0;
-    Vitals told = wanted >= WITH_METADATA_DISK ? vitals : vitals.withMetadataDisk(null);
+    Vitals told = wanted >= WITH_TASKS ? vitals : vitals.withTaskProblems(List.of());
+    told = wanted >= WITH_METADATA_DISK ? told : told.withMetadataDisk(null);
     return encodeVitals(wanted >= WITH_DISKS ? told : told.withDisks(List.of()));
   }
 
@@ -93,7 +97,10 @@ public final class HealthCodec {
       writer.u63("total", metadata.totalBytes());
       writer.flag(metadata.isLow());
       MaintenanceCodec.writeLine(writer, metadata.damage());
-      writeTimes(writer, vitals.times());
+      if (!vitals.times().isEmpty() || !vitals.taskProblems().isEmpty()) {
+        writeTimes(writer, vitals.times());
+      }
+      writeTaskProblems(writer, vitals.taskProblems());
     }
     return writer.toBuffer();
   }
@@ -122,7 +129,8 @@ public final class HealthCodec {
                         reader.u63("total"),
                         reader.flag("low"),
                         reader.text("damage")),
-                readTimes(reader)));
+                readTimes(reader),
+                readTaskProblems(reader)));
   }
 
   static void writeObservations(WireWriter writer, List<ServerObservation> observations) {
@@ -160,9 +168,7 @@ public final class HealthCodec {
   }
 
   private static void writeTimes(WireWriter writer, List<OperationTimes> all) {
-    if (!all.isEmpty()) {
-      writer.count8("times", all.size(), DISKS_MAX);
-    }
+    writer.count8("times", all.size(), DISKS_MAX);
     for (OperationTimes times : all) {
       MaintenanceCodec.writeLine(writer, times.disk());
       writer.text("operation", times.operation());
@@ -185,6 +191,22 @@ public final class HealthCodec {
                 each.text("operation"),
                 each.u63("count"),
                 each.u63("nanoseconds")));
+  }
+
+  private static void writeTaskProblems(WireWriter writer, List<Activity> problems) {
+    if (!problems.isEmpty()) {
+      writer.count8("tasks", problems.size(), TASKS_MAX);
+    }
+    for (Activity problem : problems) {
+      writer.text("task", problem.name());
+      MaintenanceCodec.writeLine(writer, problem.detail());
+    }
+  }
+
+  private static List<Activity> readTaskProblems(WireReader reader) {
+    int count = reader.remaining() == 0 ? 0 : reader.count8("tasks", TASKS_MAX, 2 * Short.BYTES);
+    return Decoding.readAll(
+        reader, count, each -> new Activity(each.text("task"), each.text("detail"), 0, -1, true));
   }
 
   private static void writeDisk(WireWriter writer, DiskStatus disk) {

@@ -202,6 +202,37 @@ class HealthTest {
   }
 
   @Test
+  void tasksOfAFollowerAreSentOnRequestAndReported() {
+    Vitals plain = new Vitals(1, 2, true, false).withMetadataDisk(new MetadataDisk(5, 6, false));
+    Vitals failing = plain.withTaskProblems(List.of(new Activity("t", "x", 0, -1, true)));
+    String golden =
+        "0100000000000000"
+            + "0200000000000000"
+            + "0100"
+            + "00"
+            + "0500000000000000"
+            + "0600000000000000"
+            + "00"
+            + "0000"
+            + "00"
+            + "01"
+            + "010074"
+            + "010078";
+    assertThat(HealthCodec.encodeVitals(failing, HealthCodec.encodeVitalsRequest()))
+        .isEqualTo(bytes(golden));
+    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(failing);
+    assertThat(HealthCodec.encodeVitals(failing, bytes("02")))
+        .isEqualTo(HealthCodec.encodeVitals(plain));
+    assertThat(HealthCodec.encodeVitals(failing, bytes("01")))
+        .as("for 0.2.0")
+        .isEqualTo(HealthCodec.encodeVitals(new Vitals(1, 2, true, false)));
+
+    vitals = vitals.withTaskProblems(failing.taskProblems());
+    assertThat(evaluate().text())
+        .contains("MAINTENANCE_FAILED", "on server 2", "see that server's log");
+  }
+
+  @Test
   void serverThatIsMissingSinceARecoveryIsDown() {
     ServerId lost = new ServerId(3);
     waiting =
