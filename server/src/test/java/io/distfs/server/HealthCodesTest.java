@@ -16,14 +16,18 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StoreReport;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.setting.SnapshotSchedule;
@@ -35,6 +39,7 @@ import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -277,6 +282,78 @@ class HealthCodesTest {
     stop(FIRST);
     start(FIRST, ServerParts.USUAL);
     awaitHealthy();
+  }
+
+  @Test
+  void failingTaskOfAFollowerReachesTheLeader() {
+    start(
+        3,
+        3,
+        Level.HIGHEST,
+        id ->
+            new ServerParts() {
+              @Override
+              public Vitals vitals(Vitals usual) {
+                return isFaulty
+                    ? usual.withTaskProblems(List.of(new Activity("sweep", "broken", 0, -1, true)))
+                    : usual;
+              }
+            });
+    awaitCodes(HealthCode.MAINTENANCE_FAILED);
+    isFaulty = false;
+    awaitHealthy();
+  }
+
+  @Test
+  void everyTaskRunsOnALeader() {
+    start(1, 1, Level.HIGHEST, _ -> ServerParts.USUAL);
+    Metrics metrics = Objects.requireNonNull(running.get(FIRST)).metrics();
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        metrics
+                            .scrape()
+                            .lines()
+                            .filter(line -> line.startsWith("distfs_task_last_success")))
+                    .hasSizeGreaterThan(40)
+                    .noneMatch(line -> line.endsWith(" 0.0")));
+  }
+
+  @Test
+  @Tag("full")
+  void fileThatCannotBeCompactedIsReportedUntilItIsRemoved() {
+    start(1, 1, Level.HIGHEST, _ -> ServerParts.USUAL);
+    awaitHealthy();
+    client.open();
+    byte[] stored = new byte[1 << 20];
+    BlockId block = client.grantBlock();
+    client.writeBlock(block, stored, addresses.getFirst(), List.of());
+    stored[0] = 1; // so the replica does not match its row
+    InodeId file = client.create("file");
+    client.commit(file, block, stored, List.of(FIRST), 1);
+    client.mutate(
+        new Mutation.SetAttributes(file, AttributeChange.ofSize(bytes.length), Credentials.ROOT));
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              client.keepAlive();
+              return codes().contains(HealthCode.MAINTENANCE_FAILED);
+            });
+    assertThat(
+            MaintenanceCodec.decodeStatus(
+                    client.callLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
+                .activities())
+        .filteredOn(activity -> activity.problem() && activity.name().equals("compact"))
+        .singleElement()
+        .asString()
+        .contains("task compact", "inode " + file);
+
+    client.unlink("file");
+    await().atMost(PATIENCE).until(() -> !codes().contains(HealthCode.MAINTENANCE_FAILED));
   }
 
   @Test

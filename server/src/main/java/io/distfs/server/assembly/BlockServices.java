@@ -10,6 +10,9 @@ import io.distfs.server.replication.ReclaimRecord;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.replication.Sweeper;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
@@ -98,31 +101,23 @@ final class BlockServices {
   }
 
   /** Starts the background tasks; those that need the block store wait until it is open. */
-  void schedule(Closing closing, Chores chores) {
-    chores.every(IDLE_PERIOD, "abandoning idle blocks", transfers::giveUpIdle);
+  void schedule(Closing closing, TaskLane chores) {
+    chores.repeat(TaskSpec.onEveryServer("idle-uploads", IDLE_PERIOD), transfers::giveUpIdle);
 
     CompletableFuture<Void> opened = blocks.opened();
-    Chores deletions = closing.add("deletions", new Chores("distfs-deletions", opened));
-    deletions.every(RECLAIM_PERIOD, "deleting blocks", this::drain);
-    deletions.every(
-        RECLAIM_PERIOD_SCARCE, "deleting blocks under space pressure", this::drainInNeed);
-    deletions.every(
-        RECLAIM_PERIOD,
-        "releasing empty block files",
+    TaskLane deletions = closing.add("deletions", core.tasks().lane("distfs-deletions", opened));
+    deletions.start(
+        TaskSpec.onEveryServer("reclaim", RECLAIM_PERIOD), () -> Step.of(reclaimer.step()));
+    deletions.start(
+        TaskSpec.onEveryServer("reclaim-urgent", RECLAIM_PERIOD_SCARCE),
+        () -> Step.of(isSpaceScarce() && reclaimer.step()));
+    deletions.repeat(
+        TaskSpec.onEveryServer("empty-files", RECLAIM_PERIOD),
         () -> blocks.giveBackEmptyFiles(table.reservedBytes()));
   }
 
-  private void drain() {
-    boolean more = true;
-    while (more) {
-      more = reclaimer.step();
-    }
-  }
-
-  private void drainInNeed() {
+  private boolean isSpaceScarce() {
     BlockUsage usage = blocks.usage();
-    if (usage.freeBytes() < Math.min(usage.totalBytes() / SCARCE_PART, SCARCE_BYTES_MAX)) {
-      drain();
-    }
+    return usage.freeBytes() < Math.min(usage.totalBytes() / SCARCE_PART, SCARCE_BYTES_MAX);
   }
 }

@@ -15,6 +15,9 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.security.LeaderRelay;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.TaskRunner;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
@@ -31,7 +34,6 @@ final class DiskServices {
   private final DiskArray blocks;
   private final DiskMover mover;
   private final RequestHandler commands;
-  private volatile boolean stopped;
 
   DiskServices(ServerCore core, DiskArray blocks) {
     this.core = core;
@@ -54,7 +56,11 @@ final class DiskServices {
    * hung one.
    */
   static DiskArray open(
-      ServerWiring.Parts server, DataFolder folder, MetadataState state, RollbackGuard guard) {
+      ServerWiring.Parts server,
+      DataFolder folder,
+      MetadataState state,
+      RollbackGuard guard,
+      TaskRunner tasks) {
     ServerSettings settings = server.settings();
     Platform platform = server.parts().platform();
     Closing closing = server.closing();
@@ -74,8 +80,8 @@ final class DiskServices {
                     platform::openBlocks,
                     server.metrics())));
     closing
-        .add("disk supervision", new Chores("distfs-disks"))
-        .every(Disks.TICK, "supervising the disks", disks::tick);
+        .add("disk supervision", tasks.lane("distfs-disks"))
+        .repeat(TaskSpec.of("disks", TaskSpec.Scope.UNTIL_CLOSED, Disks.TICK), disks::tick);
     return new DiskArray(disks);
   }
 
@@ -94,16 +100,8 @@ final class DiskServices {
 
   void schedule(Closing closing) {
     closing
-        .add("disk moves", new Chores("distfs-disk-moves", blocks.opened()))
-        .every(Disks.TICK, "moving blocks between disks", this::move);
-    closing.add("disk services", () -> stopped = true);
-  }
-
-  private void move() {
-    boolean more = true;
-    while (more && !stopped) {
-      more = mover.step();
-    }
+        .add("disk moves", core.tasks().lane("distfs-disk-moves", blocks.opened()))
+        .start(TaskSpec.onEveryServer("disk-moves", Disks.TICK), () -> Step.of(mover.step()));
   }
 
   RequestHandler adminHandler(LeaderRelay relay) {

@@ -4,6 +4,8 @@ import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.security.AccessParts;
 import io.distfs.server.security.EndorsementService;
 import io.distfs.server.security.OwnEndorsements;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.Endorsement;
 import io.distfs.shared.key.NodeKey;
@@ -20,14 +22,13 @@ final class EndorsementServices {
 
   /** Schedules the background task, and returns the handlers. */
   static Map<MessageKind, RequestHandler> start(
-      ServerCore core, AccessParts access, @Nullable NodeKey key, Chores chores) {
+      ServerCore core, AccessParts access, @Nullable NodeKey key, TaskLane chores) {
     if (key == null) {
       return Map.of();
     }
     ClusterId cluster = core.folder().map().cluster();
-    chores.every(
-        OwnEndorsements.PERIOD,
-        "exchanging endorsements",
+    chores.repeat(
+        TaskSpec.onEveryServer("endorsements", OwnEndorsements.PERIOD),
         new OwnEndorsements(
             access,
             new Endorsement.Claim(cluster, core.id(), key.id()),

@@ -9,6 +9,7 @@ import io.distfs.server.membership.SessionAgreement;
 import io.distfs.server.membership.Standing;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.security.AccessParts;
 import io.distfs.server.security.AdminService;
@@ -20,6 +21,8 @@ import io.distfs.server.security.LeaderRelay;
 import io.distfs.server.security.ServerKeys;
 import io.distfs.server.security.ServerMoves;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.runtime.Scheduler;
@@ -90,11 +93,10 @@ final class MemberServices {
     serverKeys = new ServerKeys(access, parts.board());
     moves = new ServerMoves(access, parts.rpc(), parts.board());
     inquiry = new KeyInquiry(raft, parts.state(), parts.whereabouts(), parts.keys(), parts.rpc());
-    sessions = new SessionAgreement(raft, parts.state(), parts.commands(), parts.board());
+    sessions = new SessionAgreement(parts.state(), parts.commands(), parts.board());
     logNotes =
         new LogNotes(
             new LogNotes.Parts(
-                raft,
                 parts.state(),
                 parts.commands(),
                 parts.board(),
@@ -115,16 +117,20 @@ final class MemberServices {
     return relay;
   }
 
-  void schedule(Chores chores) {
-    chores.every(DUTY_PERIOD, "servers that wait", admission::run);
-    chores.every(DUTY_PERIOD, "the servers' keys", serverKeys::run);
-    chores.every(DUTY_PERIOD, "checking for changed addresses", moves::run);
-    chores.every(STANDING_PERIOD, "fetching keys of new servers", inquiry::run);
-    chores.every(DUTY_PERIOD, "recording log positions", logNotes::run);
-    chores.every(STANDING_PERIOD, "agreeing on the session timeout", sessions::run);
-    chores.every(
-        STANDING_PERIOD,
-        "this server's standing",
+  void schedule(TaskLane chores) {
+    chores.repeat(
+        TaskSpec.onLeader("admission", DUTY_PERIOD).fromLevel(Level.MEMBERS), admission::run);
+    chores.repeat(
+        TaskSpec.onLeader("server-keys", DUTY_PERIOD).fromLevel(Level.KEYS), serverKeys::run);
+    chores.repeat(
+        TaskSpec.onLeader("server-moves", DUTY_PERIOD).fromLevel(Level.JOINING), moves::run);
+    chores.repeat(TaskSpec.onEveryServer("key-inquiry", STANDING_PERIOD), inquiry::run);
+    chores.start(TaskSpec.onLeader("log-notes", DUTY_PERIOD).fromLevel(Level.JOINING), logNotes);
+    chores.repeat(
+        TaskSpec.onLeader("session-timeout", STANDING_PERIOD).fromLevel(Level.JOINING),
+        sessions::run);
+    chores.repeat(
+        TaskSpec.onEveryServer("standing", STANDING_PERIOD),
         () -> parts.standing().run(parts.raft(), parts.raft().group()));
   }
 

@@ -15,6 +15,9 @@ import io.distfs.server.namespace.Limits;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskRunner;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.maintenance.Activity;
@@ -33,6 +36,7 @@ final class MetadataServices {
   private static final Duration LEASE_PERIOD = Duration.ofMillis(100);
   private static final Duration VERIFY_PERIOD = Duration.ofSeconds(1);
 
+  private final TaskRunner tasks;
   private final MetadataService metadata;
   private final LockService locks;
   private final LeaseService leases;
@@ -52,6 +56,7 @@ final class MetadataServices {
             ServerWiring::wallClock,
             Scheduler.current()::nanos,
             core.settings().session());
+    tasks = core.tasks();
     metadata = new MetadataService(parts);
     locks = new LockService(parts, metadata);
     leases = new LeaseService(parts, metadata);
@@ -114,12 +119,14 @@ final class MetadataServices {
   }
 
   /** Starts the background tasks; short ones share the thread of {@code chores}. */
-  void schedule(Closing closing, Chores chores) {
-    chores.every(LOCK_PERIOD, "waits for locks", locks::tick);
-    chores.every(MountReport.PERIOD, "dropping old mount reports", inspect::tick);
-    closing.add("leases", new Chores("distfs-leases")).every(LEASE_PERIOD, "leases", leases::tick);
-    chores.every(DUTY_PERIOD, "the leader's duties", duties::run);
-    chores.every(VERIFY_PERIOD, "comparing the states", verify::markDaily);
+  void schedule(Closing closing, TaskLane chores) {
+    chores.repeat(TaskSpec.onEveryServer("locks", LOCK_PERIOD), locks::tick);
+    chores.repeat(TaskSpec.onEveryServer("mount-reports", MountReport.PERIOD), inspect::tick);
+    closing
+        .add("leases", tasks.lane("distfs-leases"))
+        .repeat(TaskSpec.onEveryServer("leases", LEASE_PERIOD), leases::tick);
+    chores.repeat(TaskSpec.onEveryServer("duties", DUTY_PERIOD), duties::run);
+    chores.repeat(TaskSpec.onLeader("verify", VERIFY_PERIOD), verify::markDaily);
   }
 
   Map<MessageKind, RequestHandler> handlers() {

@@ -14,6 +14,8 @@ import io.distfs.server.monitor.EventService;
 import io.distfs.server.monitor.HealthMonitor;
 import io.distfs.server.monitor.OwnVitals;
 import io.distfs.server.raft.RaftMember;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.dump.ProcessDump;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.MetadataDisk;
@@ -131,7 +133,8 @@ public final class MonitoringServices {
                 .get()
                 .withDisks(blocks.disks().status())
                 .withMetadataDisk(metadataDisk())
-                .withTimes(times()));
+                .withTimes(times())
+                .withTaskProblems(core.tasks().problems()));
   }
 
   private List<OperationTimes> times() {
@@ -186,18 +189,17 @@ public final class MonitoringServices {
   }
 
   void schedule(Closing closing) {
-    Chores monitor = closing.add("monitor", new Chores("distfs-monitor"));
-    monitor.every(
-        PERIOD, "sampling the disk's health", () -> vitals.sample(Scheduler.current().nanos()));
-    monitor.every(PERIOD, "checking the cluster's health", health::run);
-    monitor.every(
-        History.PERIOD,
-        "sampling the charts",
+    TaskLane monitor = closing.add("monitor", core.tasks().lane("distfs-monitor"));
+    monitor.repeat(
+        TaskSpec.onEveryServer("vitals", PERIOD), () -> vitals.sample(Scheduler.current().nanos()));
+    monitor.repeat(TaskSpec.onEveryServer("health", PERIOD), health::run);
+    monitor.repeat(
+        TaskSpec.onEveryServer("charts", History.PERIOD),
         () -> dashboard.sample(figures, core.raft().commits(), core.raft().logWrites()));
     // Saving them may hang with the disk, which the health checks must still report.
     closing
-        .add("events", new Chores("distfs-events"))
-        .every(EVENTS_PERIOD, "recording events", events::run);
+        .add("events", core.tasks().lane("distfs-events"))
+        .repeat(TaskSpec.onEveryServer("events", EVENTS_PERIOD), events::run);
   }
 
   Map<MessageKind, RequestHandler> adminHandlers() {

@@ -2,6 +2,8 @@ package io.distfs.server.assembly;
 
 import io.distfs.server.raft.LeaderWatchdog;
 import io.distfs.server.setup.AddressWatch;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
@@ -22,14 +24,12 @@ final class NetworkChecks {
         closing.add(
             "probe client",
             network.client(Identity.server(core.folder().map().cluster(), core.id())));
-    Chores checks = closing.add("network checks", new Chores("distfs-network"));
-    checks.every(
-        LeaderWatchdog.PERIOD,
-        "checking the leader's progress",
+    TaskLane checks = closing.add("network checks", core.tasks().lane("distfs-network"));
+    checks.repeat(
+        TaskSpec.onEveryServer("watchdog", LeaderWatchdog.PERIOD),
         new LeaderWatchdog(core.raft(), probes, () -> followers(core)));
-    checks.every(
-        AddressWatch.PERIOD,
-        "checking this server's address",
+    checks.repeat(
+        TaskSpec.onEveryServer("address", AddressWatch.PERIOD),
         new AddressWatch(core.settings().address(), () -> core.raft().leader() != null));
   }
 

@@ -6,6 +6,8 @@ import io.distfs.server.rebuild.FreshSnapshots;
 import io.distfs.server.rebuild.MetadataScrub;
 import io.distfs.server.rebuild.OfferService;
 import io.distfs.server.store.DurableMetaStore;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
@@ -18,27 +20,27 @@ final class RebuildServices {
   private final ServerCore core;
   private final OfferService offers;
   private final MetadataScrub scrub;
-  private volatile boolean stopped;
 
   RebuildServices(ServerCore core, DurableMetaStore store, SystemCommands commands) {
     this.core = core;
     FreshSnapshots snapshots = new FreshSnapshots(core.raft(), core.state(), commands);
     offers = new OfferService(snapshots, core.damage(), core.board());
-    scrub = new MetadataScrub(store, snapshots, core.damage(), () -> stopped);
+    scrub = new MetadataScrub(store, snapshots, core.damage(), core.tasks()::isCancelled);
   }
 
   MetadataScrub scrub() {
     return scrub;
   }
 
-  /** To be called after the scrub is scheduled, so that a stop cancels its reading first. */
-  void schedule(Closing closing, Chores chores) {
-    chores.every(PERIOD, "noting the peers", () -> core.damage().setPeers(core.peers().others()));
-    chores.every(PERIOD, "expiring offered snapshots", core.raft().snapshots()::expireOffers);
+  void schedule(Closing closing, TaskLane chores) {
+    chores.repeat(
+        TaskSpec.onEveryServer("peers", PERIOD),
+        () -> core.damage().setPeers(core.peers().others()));
+    chores.repeat(
+        TaskSpec.onEveryServer("snapshot-offers", PERIOD), core.raft().snapshots()::expireOffers);
     closing
-        .add("snapshot renewal", new Chores("distfs-snapshot-renewal"))
-        .every(PERIOD, "replacing the damaged snapshot", scrub::renewSnapshot);
-    closing.add("metadata scrub", () -> stopped = true);
+        .add("snapshot renewal", core.tasks().lane("distfs-snapshot-renewal"))
+        .repeat(TaskSpec.onEveryServer("snapshot-renewal", PERIOD), scrub::renewSnapshot);
   }
 
   Map<MessageKind, RequestHandler> handlers() {

@@ -20,6 +20,8 @@ import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
 import io.distfs.server.replication.ReplicaKeeper;
 import io.distfs.server.security.LeaderRelay;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Operation;
@@ -40,7 +42,7 @@ final class RepairServices {
   private final ServerCore core;
   private final DiskArray store;
   private final BlockService transfers;
-  private final Chores repairThread = new Chores("distfs-repair");
+  private final TaskLane repairThread;
   private final Repair repair;
   private final RepairCommands commands;
   private final ServerMonitor monitor;
@@ -54,6 +56,7 @@ final class RepairServices {
   RepairServices(ServerCore core, DiskArray store, BlockServices blocks, SystemCommands log) {
     this.core = core;
     this.store = store;
+    repairThread = core.tasks().lane("distfs-repair");
     ServerId self = core.id();
     MetadataState state = core.state();
     CopyMessages messages = new CopyMessages(core.peers(), core.rpc(), core.raft()::leader);
@@ -170,24 +173,25 @@ final class RepairServices {
 
   /** Starts the background tasks; those that need the block store wait until it is open. */
   void schedule(Closing closing) {
-    closing.add("repairs", repairThread).every(STEP_PERIOD, "repair", repair::run);
-    repairThread.every(MONITOR_PERIOD, "monitoring the servers", monitor::run);
+    closing
+        .add("repairs", repairThread)
+        .repeat(TaskSpec.onEveryServer("repair", STEP_PERIOD).withOwnStatus(), repair::run);
+    repairThread.repeat(TaskSpec.onEveryServer("server-states", MONITOR_PERIOD), monitor::run);
     // Each looks at every block, which takes long.
     closing
-        .add("sweeps", new Chores("distfs-sweeps", store.opened()))
-        .every(AUDIT_PERIOD, "sweeping blocks", audit::run);
-    Chores inventories = closing.add("inventories", new Chores("distfs-inventory", store.opened()));
-    inventories.every(INVENTORY_PERIOD, "looking for missing replicas", inventory::run);
-    inventories.every(STEP_PERIOD, "reporting replicas", this::flushReports);
+        .add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()))
+        .repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
+    TaskLane inventories =
+        closing.add("inventories", core.tasks().lane("distfs-inventory", store.opened()));
+    inventories.repeat(TaskSpec.onEveryServer("inventory", INVENTORY_PERIOD), inventory::run);
+    // At a lower level the leader would delete a damaged replica, whose intact parts may be needed.
+    inventories.repeat(
+        TaskSpec.onEveryServer("replica-reports", STEP_PERIOD).fromLevel(Level.SELF_HEALING),
+        this::flushReports);
   }
 
-  /**
-   * At a lower level the leader would delete a damaged replica, whose intact parts may be needed.
-   */
   private void flushReports() {
-    if (core.state().level() >= Level.SELF_HEALING) {
-      badReplicas.flush();
-      strays.flush();
-    }
+    badReplicas.flush();
+    strays.flush();
   }
 }

@@ -9,6 +9,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.rebuild.DamageWatch;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.server.task.TaskRunner;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.metrics.Metrics;
@@ -31,6 +32,7 @@ record ServerCore(
     ReportBoard board,
     ServerPools pools,
     MaintenanceService maintenance,
+    TaskRunner tasks,
     Metrics metrics,
     Map<String, Route> routes) {
   ServerId id() {

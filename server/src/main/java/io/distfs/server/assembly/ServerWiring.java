@@ -7,6 +7,7 @@ import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.Reporter;
+import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.disk.BlockSpace;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.RollbackGuard;
@@ -29,6 +30,9 @@ import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.store.DurableMetaStore;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskRunner;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.cluster.HostPort;
@@ -154,7 +158,13 @@ public final class ServerWiring {
     if (rollback.isPresent()) {
       throw RollbackGuard.refusal(rollback.get());
     }
-    DiskArray blocks = openBlocks(folder, state, guard);
+    TaskRunner tasks =
+        new TaskRunner(
+            state::level,
+            failure -> MetadataDamage.in(failure) != null,
+            Scheduler.current()::nanos);
+    tasks.export(server.metrics());
+    DiskArray blocks = openBlocks(folder, state, guard, tasks);
 
     // Pools, network, consensus.
     ServerPools pools = ServerPools.start(closing, server.metrics());
@@ -179,6 +189,7 @@ public final class ServerWiring {
                 rpc,
                 onFailure));
     network.catchUpBy(raft);
+    tasks.leadBy(() -> raft.isLeader() ? raft.term() : TaskRunner.NOT_LEADING);
     oldCopies.logRead(raft.logEndAtStart());
     guard.begin(Math.max(appliedAtStart, raft.logEndAtStart()), DiskServices.progress(state, raft));
 
@@ -203,6 +214,7 @@ public final class ServerWiring {
             board,
             pools,
             maintenance,
+            tasks,
             server.metrics(),
             server.routes());
     MetadataServices metadata = new MetadataServices(core);
@@ -248,7 +260,7 @@ public final class ServerWiring {
     ClusterService cluster =
         new ClusterService(id, new MoveGuard(peers, rpc::greet), raft, board, exchange);
 
-    // Chores.
+    // Background tasks.
     Program program = new Program(server.levelHighest(), ProductVersion.number());
     OwnReport own =
         new OwnReport(
@@ -265,23 +277,22 @@ public final class ServerWiring {
     Reporter reporter =
         new Reporter(
             new Reporter.Parts(raft, peers::address, peers::strayed, report, board, exchange, rpc));
-    Chores chores = closing.add("chores", new Chores("distfs-chores"));
-    Chores looks = closing.add("disk checks", new Chores("distfs-disk"));
-    looks.every(
-        LOOK_PERIOD,
-        "checking the disk",
+    TaskLane chores = closing.add("chores", tasks.lane("distfs-chores"));
+    TaskLane looks = closing.add("disk checks", tasks.lane("distfs-disk"));
+    looks.repeat(
+        TaskSpec.onEveryServer("disk-space", LOOK_PERIOD),
         () -> {
           if (disk.look() || reporter.isOverdue()) {
             reporter.run();
           }
         });
-    looks.every(LOOK_PERIOD, "checking the servers' free space", metadata::lookAtRoom);
-    Chores room = closing.add("room", new Chores("distfs-room")); // a round may take minutes
-    room.every(REPORT_PERIOD, "freeing disk space", disk::makeRoom);
-    room.every(REPORT_PERIOD, "flushing the metadata", store::flushInPause);
-    chores.every(REPORT_PERIOD, "reporting to the leader", reporter::run);
+    looks.repeat(TaskSpec.onLeader("cluster-space", LOOK_PERIOD), metadata::lookAtRoom);
+    TaskLane room = closing.add("room", tasks.lane("distfs-room")); // a round may take minutes
+    room.repeat(TaskSpec.onEveryServer("free-space", REPORT_PERIOD), disk::makeRoom);
+    room.repeat(TaskSpec.onEveryServer("flush", REPORT_PERIOD), store::flushInPause);
+    chores.repeat(TaskSpec.onEveryServer("report", REPORT_PERIOD), reporter::run);
     metadata.schedule(closing, chores);
-    chores.every(REPORT_PERIOD, "the next level", upgrades::tick);
+    chores.repeat(TaskSpec.onLeader("upgrade", REPORT_PERIOD), upgrades::tick);
     members.schedule(chores);
     NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
@@ -294,6 +305,8 @@ public final class ServerWiring {
     MonitoringServices monitoring =
         new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);
     monitoring.schedule(closing);
+    maintenance.addActivities(tasks::activities);
+    closing.add("tasks", tasks::stop); // before any of the lanes is closed
 
     // From here on requests come in.
     Map<MessageKind, RequestHandler> adminHandlers =
@@ -304,7 +317,8 @@ public final class ServerWiring {
     adminHandlers.putAll(monitoring.adminHandlers());
     adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
     BackupService backups = new BackupService(folder, state);
-    room.every(Duration.ofMinutes(1), "deleting abandoned checkpoints", backups::deleteAbandoned);
+    room.repeat(
+        TaskSpec.onEveryServer("checkpoints", Duration.ofMinutes(1)), backups::deleteAbandoned);
     adminHandlers.put(
         MessageKind.BACKUP,
         PooledHandler.ofHeaders(pools.maintenance(), _ -> backups.checkpoint()));
@@ -364,8 +378,9 @@ public final class ServerWiring {
   }
 
   /** The tables of many block files take minutes after a crash: the others do not wait for that. */
-  private DiskArray openBlocks(DataFolder folder, MetadataState state, RollbackGuard guard) {
-    DiskArray blocks = DiskServices.open(server, folder, state, guard);
+  private DiskArray openBlocks(
+      DataFolder folder, MetadataState state, RollbackGuard guard, TaskRunner tasks) {
+    DiskArray blocks = DiskServices.open(server, folder, state, guard, tasks);
     var _ =
         blocks
             .opened()

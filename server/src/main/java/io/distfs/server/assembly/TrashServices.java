@@ -1,8 +1,10 @@
 package io.distfs.server.assembly;
 
 import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.server.trash.TrashKeeper;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -10,7 +12,6 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /** Wires the leader's work for the trash. */
 final class TrashServices {
@@ -20,8 +21,6 @@ final class TrashServices {
   private final ServerCore core;
   private final SystemCommands commands;
   private final TrashKeeper keeper;
-  private volatile boolean stopped;
-  private volatile CompletableFuture<?> inFlight = CompletableFuture.allOf();
 
   TrashServices(ServerCore core, MetadataServices metadata) {
     this.core = core;
@@ -34,38 +33,29 @@ final class TrashServices {
                 commands::isBlocked,
                 () -> core.board().provenSpace(core.state().clusterMap()),
                 this::isCollecting,
-                () -> ServerWiring.wallClock().seconds()));
+                () -> ServerWiring.wallClock().seconds(),
+                Scheduler.current()::nanos));
     core.maintenance().addActivities(keeper::activities);
     metadata.service().makeRoomBy(keeper::makeRoom);
   }
 
   void schedule(Closing closing) {
-    closing.add("trash", new Chores("distfs-trash")).every(PERIOD, "keeping the trash", this::work);
-    closing.add("trash commands", this::stop);
+    closing
+        .add("trash", core.tasks().lane("distfs-trash"))
+        .start(
+            TaskSpec.onLeader("trash", PERIOD).fromLevel(Level.DATA_SERVICES).withOwnStatus(),
+            keeper);
   }
 
-  private void work() {
-    boolean more = true;
-    while (more) {
-      more = !stopped && core.raft().isLeader() && keeper.step();
+  /** At a shutdown, a command may be waiting for a lease that no mount can release any more. */
+  private Outcome commit(Mutation command) {
+    if (core.tasks().isCancelled()) {
+      throw new FsException(Errno.EAGAIN, "this server no longer leads, or is stopping");
     }
-  }
-
-  private CompletableFuture<Outcome> commit(Mutation command) {
-    CompletableFuture<Outcome> outcome =
-        Scheduler.current()
-            .orTimeout(commands.proposeGated(command), Duration.ofSeconds(COMMIT_SECONDS_MAX));
-    inFlight = outcome;
-    if (stopped) {
-      stop();
-    }
-    return outcome;
-  }
-
-  /** A command may be waiting for a lease that no mount can release any more. */
-  private void stop() {
-    stopped = true;
-    inFlight.completeExceptionally(new FsException(Errno.EAGAIN, "the server is stopping"));
+    return core.tasks()
+        .await(
+            Scheduler.current()
+                .orTimeout(commands.proposeGated(command), Duration.ofSeconds(COMMIT_SECONDS_MAX)));
   }
 
   private boolean isCollecting() {

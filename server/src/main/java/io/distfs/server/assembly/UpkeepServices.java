@@ -18,6 +18,9 @@ import io.distfs.server.schedule.SnapshotScheduler;
 import io.distfs.server.scrub.ClusterScrub;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.scrub.Scrubber;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -66,7 +69,6 @@ final class UpkeepServices {
   private final SnapshotScheduler schedules;
   private final Deduplicator deduplicator;
   private final LongAdder compactedBytes = new LongAdder();
-  private volatile boolean stopped;
 
   UpkeepServices(
       ServerCore core,
@@ -79,7 +81,7 @@ final class UpkeepServices {
     MetadataState state = core.state();
     CompactionContext context =
         new CompactionContext(
-            core.raft(), state, core.board(), metadata.commands(), this::orderBuild, () -> stopped);
+            core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
     deduplicator =
         new Deduplicator(
@@ -109,11 +111,7 @@ final class UpkeepServices {
     maintenance.addActivities(compactor::activities);
     maintenance.addActivities(() -> usageCount(state));
     schedules =
-        new SnapshotScheduler(
-            state,
-            metadata.commands(),
-            () -> !stopped && core.raft().isLeader(),
-            Scheduler.current()::now);
+        new SnapshotScheduler(state, metadata.commands(), core.tasks(), Scheduler.current()::now);
     maintenance.addActivities(schedules::activities);
     maintenance.addActivities(deduplicator::activities);
     maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
@@ -134,20 +132,31 @@ final class UpkeepServices {
         PooledHandler.ofHeaders(core.pools().readers(), this::serveScrub));
   }
 
-  void schedule(Closing closing, Chores chores) {
-    chores.every(LOOK_PERIOD, "timing compaction", compactor::sample);
+  void schedule(Closing closing, TaskLane chores) {
+    chores.repeat(TaskSpec.onEveryServer("compact-timing", LOOK_PERIOD), compactor::sample);
     closing
-        .add("compaction of busy files", new Chores("distfs-compact"))
-        .every(COMPACT_PERIOD, "compacting busy files", compactor::compactBusyFiles);
+        .add("compaction of busy files", core.tasks().lane("distfs-compact"))
+        .repeat(
+            TaskSpec.onLeader("compact-busy", COMPACT_PERIOD)
+                .fromLevel(Level.SELF_HEALING)
+                .withOwnStatus(),
+            compactor::compactBusyFiles);
     closing
-        .add("compaction survey", new Chores("distfs-compact-survey"))
-        .every(LOOK_PERIOD, "compacting", compactor::survey);
+        .add("compaction survey", core.tasks().lane("distfs-compact-survey"))
+        .start(
+            TaskSpec.onLeader("compact", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
+            compactor);
+    // A deposed leader has to fail the commands that are queued.
     closing
-        .add("compaction commands", new Chores("distfs-compact-command"))
-        .every(LOOK_PERIOD, "compacting on command", compactor::runCommands);
+        .add("compaction commands", core.tasks().lane("distfs-compact-command"))
+        .repeat(
+            TaskSpec.onEveryServer("compact-command", LOOK_PERIOD).withOwnStatus(),
+            compactor::runCommands);
     closing
-        .add("deduplication", new Chores("distfs-dedup"))
-        .every(LOOK_PERIOD, "deduplicating", deduplicator::run);
+        .add("deduplication", core.tasks().lane("distfs-dedup"))
+        .start(
+            TaskSpec.onLeader("dedup", LOOK_PERIOD).fromLevel(Level.DATA_SERVICES).withOwnStatus(),
+            deduplicator);
     closing.add(
         "scrub position",
         () -> {
@@ -155,13 +164,17 @@ final class UpkeepServices {
             scrubber.save();
           }
         });
-    Chores scrubs = closing.add("scrub", new Chores("distfs-scrub", blocks.opened()));
-    scrubs.every(LOOK_PERIOD, "scrubbing", this::scrub);
-    scrubs.every(EVACUATE_PERIOD, "evacuating block files", this::evacuate);
+    TaskLane scrubs = closing.add("scrub", core.tasks().lane("distfs-scrub", blocks.opened()));
+    scrubs.start(
+        TaskSpec.onEveryServer("scrub", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
+        () -> Step.of(scrubber.run()));
+    scrubs.repeat(
+        TaskSpec.onEveryServer("evacuate", EVACUATE_PERIOD).fromLevel(Level.SELF_HEALING),
+        this::evacuate);
     closing
-        .add("snapshot schedules", new Chores("distfs-schedules"))
-        .every(LOOK_PERIOD, "taking scheduled snapshots", schedules::run);
-    closing.add("upkeep", () -> stopped = true);
+        .add("snapshot schedules", core.tasks().lane("distfs-schedules"))
+        .start(
+            TaskSpec.onLeader("schedule", LOOK_PERIOD).fromLevel(Level.DATA_SERVICES), schedules);
   }
 
   private boolean isEnabled() {
@@ -181,18 +194,9 @@ final class UpkeepServices {
     };
   }
 
-  private void scrub() {
-    boolean more = isEnabled();
-    while (more && !stopped) {
-      more = scrubber.run();
-    }
-  }
-
   private void evacuate() {
-    if (isEnabled()) {
-      blocks.evacuateFiles(
-          new LocalBlockTable(core.state(), core.id()).reservedBytes(), () -> stopped);
-    }
+    blocks.evacuateFiles(
+        new LocalBlockTable(core.state(), core.id()).reservedBytes(), core.tasks()::isCancelled);
   }
 
   private ByteBuffer serveScrub(ByteBuffer header) {

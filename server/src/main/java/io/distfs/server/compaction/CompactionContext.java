@@ -3,25 +3,22 @@ package io.distfs.server.compaction;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredExtents;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.task.Cancellation;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -29,7 +26,6 @@ import java.util.function.Function;
  * EAGAIN once this server stops leading. Thread-safe.
  *
  * @param builders sends a build order to a server and yields the checksum; bounded in time
- * @param isStopped whether the server is shutting down
  */
 public record CompactionContext(
     RaftEngine raft,
@@ -37,12 +33,12 @@ public record CompactionContext(
     ReportBoard board,
     SystemCommands commands,
     BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders,
-    BooleanSupplier isStopped) {
-  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    Cancellation cancellation) {
+  private static final long CHECK_NANOS = Cancellation.CHECK_NANOS;
 
-  /** Whether this server leads, and is not shutting down. */
+  /** Whether this server leads, and the calling task is not cancelled. */
   public boolean isActive() {
-    return !isStopped.getAsBoolean() && raft.isLeader() && state.level() >= Level.SELF_HEALING;
+    return !cancellation.isCancelled() && raft.isLeader();
   }
 
   void requireActive() {
@@ -81,7 +77,7 @@ public record CompactionContext(
 
   /** Waits for a server's response, but not once the server counts as unresponsive. */
   public <T> T awaitFrom(ServerId server, CompletableFuture<T> future) {
-    return await(
+    return Cancellation.await(
         future,
         () -> {
           requireActive();
@@ -93,24 +89,16 @@ public record CompactionContext(
 
   /** Waits for a result while this server leads. */
   public <T> T await(CompletableFuture<T> future) {
-    return await(future, this::requireActive);
+    return Cancellation.await(future, this::requireActive);
   }
 
-  private static <T> T await(CompletableFuture<T> future, Runnable check) {
-    while (true) {
-      try {
-        return Scheduler.current().get(future, CHECK_NANOS);
-      } catch (TimeoutException e) {
-        check.run();
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof FsException known
-            ? known
-            : new FsException(Errno.EAGAIN, Reasons.of(e), e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new FsException(Errno.EINTR, "compaction was interrupted", e);
-      }
-    }
+  /** Whether these servers respond and have opened their blocks, so that no failure is theirs. */
+  public boolean areUp(List<ServerId> servers) {
+    return board.members().stream()
+        .filter(member -> member.alive() && !member.report().opening())
+        .map(member -> member.report().server())
+        .toList()
+        .containsAll(servers);
   }
 
   /** Returns when the servers in service report that all blocks freed so far are deleted. */

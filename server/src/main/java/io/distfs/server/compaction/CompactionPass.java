@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -47,12 +48,18 @@ final class CompactionPass {
   private long headroomBytes;
   private int failuresInARow;
   private @Nullable FsException skipped;
+  private BiConsumer<InodeId, FsException> onFailure = (_, _) -> {};
 
   /** A throttled pass rests as long as it works, unless space is low. */
   CompactionPass(CompactionContext context, Repacker repacker, boolean throttled) {
     this.context = context;
     this.repacker = repacker;
     this.throttled = throttled;
+  }
+
+  /** Sets what is told of each file that has extents which could not be rewritten. */
+  void onFailure(BiConsumer<InodeId, FsException> listener) {
+    onFailure = listener;
   }
 
   /** Bytes to copy in the current phase. */
@@ -214,6 +221,7 @@ final class CompactionPass {
       } catch (FsException e) {
         boolean full = e.errno() == Errno.ENOSPC;
         if (!full && e.errno() != Errno.EIO) {
+          onFailure.accept(inode, e);
           throw e;
         }
         List<List<Extent>> halves = full ? halveByCount(extents) : halveBySource(extents);
@@ -223,6 +231,7 @@ final class CompactionPass {
         }
         if (!full || !repacker.isFreeing()) {
           skipped = e;
+          onFailure.accept(inode, e);
           if (++failuresInARow == FAILURES_MAX) {
             throw e;
           }

@@ -1,11 +1,19 @@
 package io.distfs.server.compaction;
 
 import io.distfs.server.maintenance.Job;
+import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.ExtentTable;
+import io.distfs.server.task.Blocked;
+import io.distfs.server.task.Failures;
+import io.distfs.server.task.RetrySet;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.Task;
+import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.TimeToGo;
 import io.distfs.shared.runtime.Scheduler;
@@ -28,9 +36,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides what the leader compacts, and when. Three tasks, each for a thread of its own, so that a
- * survey of hours holds up neither a busy file nor a command. Thread-safe otherwise.
+ * survey of hours holds up neither a busy file nor a command. As a {@link Task} it is the survey.
+ * Thread-safe otherwise.
  */
-public final class Compactor {
+public final class Compactor implements Task {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
   /** Files whose overwrites are counted; the survey finds the others. */
@@ -62,6 +71,7 @@ public final class Compactor {
   // Each confined to the thread of the task that uses it.
   private final TimeToGo timeToGo = new TimeToGo();
   private final SurveySchedule schedule = new SurveySchedule();
+  private final RetrySet<InodeId> stuck = new RetrySet<>("inode", Scheduler.current()::nanos);
   private long retryNanos = RETRY_MIN.toNanos();
   private long changesSeen;
 
@@ -148,7 +158,7 @@ public final class Compactor {
   /** Task: empties the sparse blocks of files that are being overwritten. */
   public void compactBusyFiles() {
     long now = changes.get();
-    if (now == changesSeen || !context.isActive()) {
+    if (now == changesSeen) {
       return;
     }
     changesSeen = now;
@@ -169,10 +179,26 @@ public final class Compactor {
   }
 
   /** Task: scans all extents when that is due, for sparse blocks and idle, fragmented files. */
-  public void survey() {
-    if (!context.isActive() || !context.board().isComplete(context.state().clusterMap())) {
-      return;
+  @Override
+  public Step step() {
+    if (context.board().isComplete(context.state().clusterMap())) {
+      survey();
     }
+    return Step.IDLE;
+  }
+
+  @Override
+  public @Nullable Blocked blocked() {
+    return stuck.oldest();
+  }
+
+  @Override
+  public void reset() {
+    stuck.clear();
+    obstacle = null;
+  }
+
+  private void survey() {
     Capacity capacity = context.capacity();
     var situation =
         new SurveySchedule.Situation(
@@ -181,6 +207,7 @@ public final class Compactor {
       return;
     }
     CompactionPass pass = new CompactionPass(context, repacker, true);
+    pass.onFailure(this::noteFailure);
     AtomicBoolean putOff = new AtomicBoolean();
     OptionalLong repeat = OptionalLong.of(retryNanos);
     retryNanos = Math.min(RETRY_MAX.toNanos(), 2 * retryNanos);
@@ -192,6 +219,17 @@ public final class Compactor {
       }
     } finally {
       schedule.ended(situation, Scheduler.current().nanos(), pass.scanNanos(), repeat);
+      stuck.endPass();
+    }
+  }
+
+  /** A block on servers that are down is unreadable too, but that is no fault of the file. */
+  private void noteFailure(InodeId inode, FsException failure) {
+    List<ServerId> servers =
+        context.state().clusterMap().servers().stream().map(ServerInfo::id).toList();
+    if (!Failures.isExpected(failure) && context.areUp(servers)) {
+      stuck.note(
+          inode, failure.detail() + "; 'distfs scrub --wait' repairs or lists damaged files");
     }
   }
 

@@ -10,7 +10,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +32,12 @@ record ClusterPorts(
 
   @Override
   public boolean isActive() {
-    return context.isActive() && context.state().level() >= FeatureLevel.DATA_SERVICES;
+    return context.isActive();
+  }
+
+  @Override
+  public boolean areUp(List<ServerId> servers) {
+    return context.areUp(servers);
   }
 
   @Override

@@ -11,8 +11,11 @@ import java.util.function.Function;
 
 /** What deduplication needs of the cluster. Every method may block, and throw an FsException. */
 interface DedupPorts {
-  /** Whether this server leads, at the feature level of data services. */
+  /** Whether this server leads, and the task is not cancelled. */
   boolean isActive();
+
+  /** Whether these servers respond and have opened their blocks. */
+  boolean areUp(List<ServerId> servers);
 
   /** Reads one view of the state. */
   <T> T read(Function<DedupTable, T> reading);

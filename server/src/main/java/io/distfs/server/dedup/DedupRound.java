@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides about one batch of queued blocks. A checksum only finds candidates: blocks are merged
@@ -25,7 +24,6 @@ final class DedupRound {
   private final List<BlockMerge> merges = new ArrayList<>();
   private final List<BlockRow> unique = new ArrayList<>();
   private final Map<BlockRow, List<ServerId>> verified = new HashMap<>();
-  private @Nullable FsException obstacle;
 
   DedupRound(DedupPorts ports) {
     this.ports = ports;
@@ -36,26 +34,17 @@ final class DedupRound {
     return merges;
   }
 
-  /** Why a block had to stay in the queue, or null. */
-  @Nullable FsException obstacle() {
-    return obstacle;
-  }
-
+  /** Throws why the block has to stay in the queue. */
   void decide(BlockRow block) {
-    try {
-      for (BlockRow original : candidates(block.info())) {
-        if (haveEqualBytes(block.info(), original.info())) {
-          merges.add(
-              new BlockMerge(
-                  block.block(), original.block(), original.version(), verify(original)));
-          return;
-        }
+    for (BlockRow original : candidates(block.info())) {
+      if (haveEqualBytes(block.info(), original.info())) {
+        merges.add(
+            new BlockMerge(block.block(), original.block(), original.version(), verify(original)));
+        return;
       }
-      unique.add(block);
-      merges.add(BlockMerge.unique(block.block()));
-    } catch (FsException e) {
-      obstacle = e;
     }
+    unique.add(block);
+    merges.add(BlockMerge.unique(block.block()));
   }
 
   private List<BlockRow> candidates(BlockInfo block) {
@@ -79,10 +68,21 @@ final class DedupRound {
 
   private List<ServerId> verify(BlockRow original) {
     List<ServerId> intact = verified.computeIfAbsent(original, row -> ports.verify(row.info()));
-    if (!ports.read(table -> table.areEnough(original, intact, ports.map()))) {
+    if (areEnough(original, intact)) {
+      return intact;
+    }
+    List<ServerId> holders = original.info().servers();
+    if (!areEnough(original, holders) || !ports.areUp(holders)) {
       throw new FsException(
           Errno.EAGAIN, "block " + original.block() + " lacks replicas; see 'distfs servers'");
     }
-    return intact;
+    throw new FsException(
+        Errno.EIO,
+        "of servers %s, only %s have verified the equal block %s; run 'distfs scrub'"
+            .formatted(holders, intact, original.block()));
+  }
+
+  private boolean areEnough(BlockRow original, List<ServerId> servers) {
+    return ports.read(table -> table.areEnough(original, servers, ports.map()));
   }
 }

@@ -127,11 +127,8 @@ public final class Admission {
         outcome.errno(), "no server of the cluster has the address " + wish.address());
   }
 
-  /** One step for servers that wait, a few times a second; does nothing unless this one leads. */
+  /** One step for servers that wait, a few times a second on the leader. */
   public void run() {
-    if (!parts.raft().isLeader() || parts.state().level() < Level.MEMBERS) {
-      return;
-    }
     List<Members.Waiting> waiting = inTurn(candidates());
     if (!underWay.compareAndSet(false, true)) {
       return;

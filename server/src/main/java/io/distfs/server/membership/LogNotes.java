@@ -3,9 +3,9 @@ package io.distfs.server.membership;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.LogEnds;
-import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.Task;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The leader notes in the state up to where each server had the log one period ago. By then that is
  * on its disk, so that only an older copy of its folder ends before it. For one thread.
  */
-public final class LogNotes {
+public final class LogNotes implements Task {
   /** How long a copy of a folder may be taken for the folder, at most twice. */
   public static final Duration PERIOD = Duration.ofMinutes(10);
 
@@ -39,7 +39,6 @@ public final class LogNotes {
    * @param nanoClock of {@link System#nanoTime}'s kind
    */
   public record Parts(
-      RaftEngine raft,
       MetadataState state,
       SystemCommands commands,
       ReportBoard board,
@@ -52,15 +51,12 @@ public final class LogNotes {
     this.heardNanos = parts.nanoClock().getAsLong();
   }
 
-  /** A look at the time, about once a second; does nothing unless this server leads. */
-  public void run() {
-    if (!parts.raft().isLeader() || parts.state().level() < Level.JOINING) {
-      heard = List.of();
-      return;
-    }
+  /** A look at the time, about once a second on the leader. */
+  @Override
+  public Step step() {
     long now = parts.nanoClock().getAsLong();
     if (!heard.isEmpty() && now - heardNanos < parts.period().toNanos()) {
-      return;
+      return Step.IDLE;
     }
     List<MemberChange.LogEnd> due = due(heard, parts.state().logEnds());
     heard =
@@ -81,6 +77,12 @@ public final class LogNotes {
                     }
                   });
     }
+    return Step.IDLE;
+  }
+
+  @Override
+  public void reset() {
+    heard = List.of();
   }
 
   private static List<MemberChange.LogEnd> due(List<MemberChange.LogEnd> heard, LogEnds noted) {

@@ -3,9 +3,7 @@ package io.distfs.server.membership;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.SessionTerm;
-import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
@@ -23,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class SessionAgreement {
   private static final Logger LOG = LoggerFactory.getLogger(SessionAgreement.class);
 
-  private final RaftEngine raft;
   private final MetadataState state;
   private final SystemCommands commands;
   private final ReportBoard board;
@@ -33,17 +30,16 @@ public final class SessionAgreement {
   private Set<Long> told = Set.of();
 
   /** Over what the servers report. */
-  public SessionAgreement(
-      RaftEngine raft, MetadataState state, SystemCommands commands, ReportBoard board) {
-    this.raft = raft;
+  public SessionAgreement(MetadataState state, SystemCommands commands, ReportBoard board) {
+
     this.state = state;
     this.commands = commands;
     this.board = board;
   }
 
-  /** One look at the reports, about once a second; does nothing unless this server leads. */
+  /** One look at the reports, about once a second on the leader. */
   public void run() {
-    if (underWay.get() || !raft.isLeader() || state.level() < Level.JOINING) {
+    if (underWay.get()) {
       return;
     }
     Set<Long> wanted = new TreeSet<>();

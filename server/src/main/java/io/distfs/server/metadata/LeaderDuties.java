@@ -131,12 +131,9 @@ public final class LeaderDuties {
   /**
    * Whether metadata may grow, by what the servers last reported; has one with room lead in place
    * of one without. Several times a second, always by the same thread, which need not be that of
-   * {@link #run}; does nothing unless this server leads.
+   * {@link #run}; only on the leader.
    */
   public void lookAtRoom() {
-    if (!raft.isLeader()) {
-      return;
-    }
     ServerId heir = service.room().look(state.clusterMap(), board, self);
     long now = nanoClock.getAsLong();
     if (heir != null && now - handedOverNanos >= HAND_OVER_NANOS) {

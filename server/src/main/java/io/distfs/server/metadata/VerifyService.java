@@ -97,9 +97,9 @@ public final class VerifyService {
             });
   }
 
-  /** Marks an entry if this server leads and the last mark is a day old. */
+  /** On the leader: marks an entry if the last mark is a day old. */
   public void markDaily() {
-    if (raft.isLeader() && nanoClock.getAsLong() - comparedNanos >= PERIOD.toNanos()) {
+    if (nanoClock.getAsLong() - comparedNanos >= PERIOD.toNanos()) {
       var _ =
           mark()
               .whenComplete(

@@ -2,21 +2,21 @@ package io.distfs.server.schedule;
 
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StoredExtents;
 import io.distfs.server.namespace.StoredSettings;
 import io.distfs.server.namespace.StoredSnapshots;
+import io.distfs.server.task.Cancellation;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.Task;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.setting.SnapshotSchedule;
@@ -27,39 +27,36 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the schedules while this server leads. It keeps nothing between rounds that matters:
- * the names of the snapshots say what has been done. {@link #run} is for one thread.
+ * the names of the snapshots say what has been done. {@link #step} is for one thread.
  */
-public final class SnapshotScheduler {
+public final class SnapshotScheduler implements Task {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
   private static final Duration RETRY = Duration.ofSeconds(10);
-  private static final long CHECK_MILLIS = 200;
 
   private final MetadataState state;
   private final SystemCommands commands;
-  private final BooleanSupplier isLeader;
+  private final Cancellation cancellation;
   private final InstantSource clock;
   private final AtomicBoolean settingsChanged = new AtomicBoolean();
   private Instant lastRound = Instant.EPOCH;
   private volatile @Nullable String failure;
 
-  /** A scheduler that works while the condition holds. */
+  /** A task for the leader. */
   public SnapshotScheduler(
-      MetadataState state, SystemCommands commands, BooleanSupplier isLeader, InstantSource clock) {
+      MetadataState state,
+      SystemCommands commands,
+      Cancellation cancellation,
+      InstantSource clock) {
     this.state = state;
     this.commands = commands;
-    this.isLeader = isLeader;
+    this.cancellation = cancellation;
     this.clock = clock;
     state.onApplied(
         (applied, _) -> {
@@ -78,12 +75,8 @@ public final class SnapshotScheduler {
   }
 
   /** Called often; works once a minute, and after a change of settings or leader. */
-  public void run() {
-    if (!isLeader.getAsBoolean() || state.level() < Level.DATA_SERVICES) {
-      lastRound = Instant.EPOCH;
-      failure = null;
-      return;
-    }
+  @Override
+  public Step step() {
     Instant now = clock.instant();
     boolean newMinute =
         !now.truncatedTo(ChronoUnit.MINUTES).equals(lastRound.truncatedTo(ChronoUnit.MINUTES));
@@ -92,11 +85,18 @@ public final class SnapshotScheduler {
         || (failure != null && now.isAfter(lastRound.plus(RETRY)))) {
       lastRound = now;
       String reason = round(now);
-      if (reason != null && !reason.equals(failure) && isLeader.getAsBoolean()) {
+      if (reason != null && !reason.equals(failure) && !cancellation.isCancelled()) {
         LOG.warn("{}", reason);
       }
       failure = reason;
     }
+    return Step.IDLE;
+  }
+
+  @Override
+  public void reset() {
+    lastRound = Instant.EPOCH;
+    failure = null;
   }
 
   /** Returns the last failure, if any; one directory's does not hold up the others. */
@@ -107,7 +107,8 @@ public final class SnapshotScheduler {
       try {
         if (retention(directory, now).filter(Retention::isDue).isPresent()) {
           if (!flushed) {
-            await(commands.flushMounts())
+            cancellation
+                .await(commands.flushMounts())
                 .forEach(
                     mount ->
                         LOG.info(
@@ -172,7 +173,7 @@ public final class SnapshotScheduler {
   }
 
   private void commit(Mutation mutation) {
-    Errno errno = await(commands.proposeGated(mutation)).errno();
+    Errno errno = cancellation.await(commands.proposeGated(mutation)).errno();
     switch (errno) {
       case OK, EEXIST, ENOENT, ESTALE -> {} // done already, or the directory is removed
       case ENOTEMPTY ->
@@ -184,23 +185,5 @@ public final class SnapshotScheduler {
           throw new FsException(errno, "hard links are still being indexed after the upgrade");
       default -> throw new FsException(errno, "refused with " + errno);
     }
-  }
-
-  private <T> T await(CompletableFuture<T> future) {
-    while (isLeader.getAsBoolean()) {
-      try {
-        return Scheduler.current().get(future, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
-      } catch (TimeoutException _) {
-        // a recall takes its time; look again whether this server is stopping
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof FsException known
-            ? known
-            : new FsException(Errno.EAGAIN, Reasons.of(e), e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        break;
-      }
-    }
-    throw new FsException(Errno.EAGAIN, "this server no longer leads");
   }
 }

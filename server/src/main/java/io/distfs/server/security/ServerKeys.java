@@ -2,7 +2,6 @@ package io.distfs.server.security;
 
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.namespace.AccessReader;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
@@ -38,10 +37,9 @@ public final class ServerKeys {
     this.board = board;
   }
 
-  /** One look at the reports, about once a second; does nothing unless this server leads. */
+  /** One look at the reports, about once a second on the leader. */
   public void run() {
-    boolean idle = outstanding.get() == 0;
-    if (!idle || !parts.raft().isLeader() || parts.state().level() < Level.KEYS) {
+    if (outstanding.get() != 0) {
       return;
     }
     for (ClusterState.Member member : board.members()) {

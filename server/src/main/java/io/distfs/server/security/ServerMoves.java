@@ -1,7 +1,6 @@
 package io.distfs.server.security;
 
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -49,9 +48,9 @@ public final class ServerMoves {
   /** A move to make known. */
   private record Move(ServerInfo server, HostPort place, Mutation change) {}
 
-  /** One look at the reports, about once a second; does nothing unless this server leads. */
+  /** One look at the reports, about once a second on the leader. */
   public void run() {
-    if (!parts.raft().isLeader() || parts.state().level() < Level.JOINING || underWay.get()) {
+    if (underWay.get()) {
       return;
     }
     for (ClusterState.Member member : board.members()) {

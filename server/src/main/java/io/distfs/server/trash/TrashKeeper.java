@@ -5,12 +5,17 @@ import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.Space;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.TrashBatch;
 import io.distfs.server.namespace.TrashIntake;
 import io.distfs.server.namespace.TrashState;
 import io.distfs.server.namespace.TrashSurvey;
 import io.distfs.server.namespace.TrashSweep;
+import io.distfs.server.task.Blocked;
+import io.distfs.server.task.RetrySet;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.Task;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.Reasons;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
@@ -18,10 +23,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.TrashChange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -36,22 +38,29 @@ import org.slf4j.LoggerFactory;
  * shows in the state, so any leader continues it. One command is in flight at a time. Confined to
  * one thread, but for {@link #activities} and {@link #makeRoom}.
  */
-public final class TrashKeeper {
+public final class TrashKeeper implements Task {
   private static final Logger LOG = LoggerFactory.getLogger(TrashKeeper.class);
 
   private static final long RETRY_SECONDS = 5;
+  private static final String LEASED =
+      "an unresponsive mount has a write lease on it; resume that mount, or see 'distfs mounts' and evict it";
 
   private final Parts parts;
   private final TrashIntake intake;
   private final LinkRecount recount;
   private final EarlyPurge early;
 
+  // One for each kind of pass, since the end of a pass shows what is no longer blocked.
+  private final RetrySet<InodeId> moves;
+  private final RetrySet<InodeId> recounts;
+  private final RetrySet<InodeId> purges;
+
   /** The log index at which a whole pass found nothing to move. */
   private long idleIndex = -1;
 
   private boolean moving;
 
-  /** Whether the last plan has left something out for an unresponsive mount. */
+  /** Whether the last plan has left out something that is blocked. */
   private boolean wasBlocked;
 
   private @Nullable TrashSweep sweep;
@@ -65,8 +74,8 @@ public final class TrashKeeper {
   /**
    * What the keeper works with.
    *
-   * @param log commits a command after recalling the leases that it affects; fails within a bounded
-   *     time
+   * @param log commits a command after recalling the leases that it affects, or throws an
+   *     FsException within a bounded time
    * @param isBlocked whether an unresponsive mount has a write lease on one of these inodes
    * @param space the cluster's; a total of 0 unless all servers and disks are accounted for
    * @param collecting whether the space of removed files is still being freed
@@ -74,17 +83,21 @@ public final class TrashKeeper {
    */
   public record Parts(
       Supplier<MetaStore.Snapshot> state,
-      Function<Mutation, CompletableFuture<Outcome>> log,
+      Function<Mutation, Outcome> log,
       Predicate<List<InodeId>> isBlocked,
       Supplier<Space> space,
       BooleanSupplier collecting,
-      LongSupplier clockSeconds) {}
+      LongSupplier clockSeconds,
+      LongSupplier nanoClock) {}
 
   /** A keeper over these parts. */
   public TrashKeeper(Parts parts) {
     this.parts = parts;
-    this.intake = new TrashIntake(this::isBlocked);
-    this.recount = new LinkRecount(parts.isBlocked());
+    this.moves = new RetrySet<>("inode", parts.nanoClock());
+    this.recounts = new RetrySet<>("inode", parts.nanoClock());
+    this.purges = new RetrySet<>("inode", parts.nanoClock());
+    this.intake = new TrashIntake(inodes -> isBlocked(moves, inodes));
+    this.recount = new LinkRecount(inodes -> isBlocked(recounts, inodes));
     this.early = new EarlyPurge(parts.space(), parts.clockSeconds());
   }
 
@@ -96,19 +109,41 @@ public final class TrashKeeper {
     return hasTrash && early.makeRoom(missingBytes);
   }
 
-  /** Commits at most one command of each kind. Returns whether there is more to do at once. */
-  public boolean step() {
+  /** Plans and commits at most one batch of each kind. */
+  @Override
+  public Step step() {
     TrashState trash = read(TrashState::read).orElse(null);
     hasTrash = trash != null && (trash.root() != 0 || trash.pending() > 0);
     if (trash == null) {
-      return false;
+      return Step.IDLE;
     }
     boolean moved = (trash.pending() > 0 || moving) && move();
-    if (intake.isSearchingLinks()) {
-      read(intake::nextLinks).ifPresent(this::commit); // the next day's search finds them again
+    if (!moved) {
+      moves.endPass();
     }
-    read(recount::next).ifPresent(this::commit); // the next pass finds them again
-    return purge(trash) || moved || intake.isSearchingLinks() || recount.isInPass();
+    if (intake.isSearchingLinks()) {
+      read(intake::nextLinks)
+          .ifPresent(batch -> commit(moves, batch)); // the next day's search finds them again
+    }
+    read(recount::next)
+        .ifPresent(batch -> commit(recounts, batch)); // the next pass finds them again
+    if (!recount.isInPass()) {
+      recounts.endPass();
+    }
+    return Step.of(purge(trash) || moved || intake.isSearchingLinks() || recount.isInPass());
+  }
+
+  @Override
+  public @Nullable Blocked blocked() {
+    return Blocked.merge(moves.oldest(), Blocked.merge(recounts.oldest(), purges.oldest()));
+  }
+
+  @Override
+  public void reset() {
+    moves.clear();
+    recounts.clear();
+    purges.clear();
+    obstacle = "";
   }
 
   private <T> Optional<T> read(Function<MetaReader, @Nullable T> reading) {
@@ -117,8 +152,14 @@ public final class TrashKeeper {
     }
   }
 
-  private boolean isBlocked(List<InodeId> inodes) {
-    boolean isBlocked = parts.isBlocked().test(inodes);
+  private boolean isBlocked(RetrySet<InodeId> retries, List<InodeId> inodes) {
+    boolean isLeased = parts.isBlocked().test(inodes);
+    if (isLeased) {
+      inodes.stream()
+          .filter(inode -> parts.isBlocked().test(List.of(inode)))
+          .forEach(inode -> retries.note(inode, LEASED));
+    }
+    boolean isBlocked = isLeased || inodes.stream().anyMatch(retries::skips);
     wasBlocked |= isBlocked;
     return isBlocked;
   }
@@ -132,7 +173,7 @@ public final class TrashKeeper {
       idleIndex = batch == null && !moving && !wasBlocked ? index : -1;
     }
     moving = batch != null;
-    if (batch != null && commit(batch)) { // the next pass finds it again if this fails
+    if (batch != null && commit(moves, batch)) { // the next pass finds it again if this fails
       early.arrived();
     }
     return moving;
@@ -146,9 +187,12 @@ public final class TrashKeeper {
     wasBlocked = false;
     TrashChange.Purge batch = read(pass::next).orElseThrow();
     sweepFailed |= wasBlocked;
-    sweepFailed |= !batch.items().isEmpty() && !commit(batch);
+    sweepFailed |= !batch.items().isEmpty() && !commit(purges, batch);
+    if (pass.isDone()) {
+      purges.endPass();
+    }
     if (pass.isDone() && pass.request().open() && !sweepFailed) {
-      sweepFailed = !commit(new TrashChange.Emptied(pass.request().number()));
+      sweepFailed = !commitAlone(new TrashChange.Emptied(pass.request().number()));
     }
     sweepEndedSeconds = parts.clockSeconds().getAsLong();
     if (purgedSequence != TrashSweep.NOTHING_EARLY) {
@@ -184,7 +228,9 @@ public final class TrashKeeper {
       intake.searchLinks();
     }
     TrashSweep pass =
-        read(state -> new TrashSweep(state, now, purgedSequence, this::isBlocked)).orElseThrow();
+        read(state ->
+                new TrashSweep(state, now, purgedSequence, inodes -> isBlocked(purges, inodes)))
+            .orElseThrow();
     if (survey != null) {
       pass.feed(survey);
     }
@@ -207,19 +253,49 @@ public final class TrashKeeper {
     }
   }
 
-  private boolean commit(TrashChange change) {
-    String failure;
+  /** Returns whether all of it is committed. A failure holds up no other kind of work. */
+  private boolean commit(RetrySet<InodeId> retries, TrashChange change) {
+    TrashBatch batch = new TrashBatch(change);
+    List<TrashBatch.Item> all = batch.items();
     try {
-      Errno result = parts.log().apply(new Mutation.Trash(change)).join().errno();
-      failure = result == Errno.OK ? "" : "refused with " + result;
-    } catch (CompletionException e) {
-      failure = Reasons.of(Objects.requireNonNullElse(e.getCause(), e));
+      return retries.commit(
+          all,
+          TrashBatch.Item::inode,
+          items -> {
+            if (items.size() == all.size()) {
+              send(change);
+            } else {
+              read(state -> batch.part(state, items)).ifPresent(this::send);
+            }
+          });
+    } catch (FsException _) {
+      return false; // the obstacle has the cause
     }
-    if (!failure.isEmpty() && !failure.equals(obstacle)) {
-      LOG.warn("work on the trash is delayed: {}", failure);
+  }
+
+  private boolean commitAlone(TrashChange change) {
+    try {
+      send(change);
+      return true;
+    } catch (FsException _) {
+      return false; // the obstacle has the cause
     }
-    obstacle = failure;
-    return failure.isEmpty();
+  }
+
+  private void send(TrashChange change) {
+    try {
+      Errno result = parts.log().apply(new Mutation.Trash(change)).errno();
+      if (result != Errno.OK) {
+        throw new FsException(result, "refused with " + result);
+      }
+      obstacle = "";
+    } catch (FsException e) {
+      if (!e.detail().equals(obstacle)) {
+        LOG.warn("work on the trash is delayed: {}", e.detail());
+      }
+      obstacle = e.detail();
+      throw e;
+    }
   }
 
   /** The backlog, for {@code distfs status}. */

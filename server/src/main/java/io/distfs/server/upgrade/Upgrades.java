@@ -143,10 +143,10 @@ public final class Upgrades {
     responder.reply(UpgradeCodec.encodePlan(next), Payload.empty());
   }
 
-  /** One look at the plan, about once a second; does nothing unless this server leads. */
+  /** One look at the plan, about once a second on the leader. */
   public void tick() {
     LevelPlan due = plan();
-    if (due == null || !raft.isLeader() || clock.get().seconds() < due.beginsSeconds()) {
+    if (due == null || clock.get().seconds() < due.beginsSeconds()) {
       return;
     }
     Readiness ready = Readiness.of(announced.get(), board.members());

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.server.namespace.Clusters;
 import io.distfs.server.namespace.DedupTable;
 import io.distfs.server.namespace.Scenario;
+import io.distfs.server.task.ManualTask;
+import io.distfs.server.task.TaskRunner;
+import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -18,6 +21,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +37,10 @@ class DeduplicatorTest implements DedupPorts {
   private final Map<BlockId, ByteBuffer> contents = new HashMap<>();
   private long now;
   private int serversUp = 3;
+  private int serversIntact = 3;
   private final Deduplicator deduplicator = new Deduplicator(this, () -> now);
+  private final ManualTask task =
+      new ManualTask(TaskSpec.onLeader("dedup", Duration.ofMillis(500)), deduplicator, () -> now);
 
   @BeforeEach
   void enable() {
@@ -54,9 +61,9 @@ class DeduplicatorTest implements DedupPorts {
   }
 
   private List<BlockId> blocksAfterRun() {
-    now += Deduplicator.OBSTACLE_PAUSE_NANOS;
-    deduplicator.run();
-    deduplicator.run();
+    now += TaskRunner.PATIENCE.toNanos();
+    task.round();
+    task.round();
     return fs.map(file).segments().stream().map(segment -> ((Extent) segment).block()).toList();
   }
 
@@ -80,8 +87,28 @@ class DeduplicatorTest implements DedupPorts {
     assertThat(blocksAfterRun()).containsExactly(original, copy);
     assertThat(deduplicator.activities()).singleElement().asString().contains("lacks replicas");
 
+    assertThat(blocksAfterRun()).containsExactly(original, copy);
+    assertThat(task.findings()).as("SERVER_DOWN says it").isEmpty();
+
     serversUp = 3;
     assertThat(blocksAfterRun()).containsExactly(original, original);
+  }
+
+  @Test
+  void blockThatFailsVerificationIsSkippedAndReportedUntilItPasses() {
+    BlockId original = write(0, 1);
+    BlockId copy = write(1, 1);
+    BlockId other = write(2, 2);
+    serversIntact = 2;
+    assertThat(blocksAfterRun()).containsExactly(original, copy, other);
+    assertThat(read(DedupTable::pending)).isOne();
+    assertThat(task.findings()).isEmpty();
+    assertThat(blocksAfterRun()).containsExactly(original, copy, other);
+    task.assertFailed("task dedup", "block " + copy, "distfs scrub");
+
+    serversIntact = 3;
+    assertThat(blocksAfterRun()).containsExactly(original, original, other);
+    assertThat(task.findings()).isEmpty();
   }
 
   @Test
@@ -117,7 +144,12 @@ class DeduplicatorTest implements DedupPorts {
 
   @Override
   public List<ServerId> verify(BlockInfo block) {
-    return block.servers().subList(0, serversUp);
+    return block.servers().subList(0, Math.min(serversUp, serversIntact));
+  }
+
+  @Override
+  public boolean areUp(List<ServerId> servers) {
+    return serversUp == 3;
   }
 
   @Override

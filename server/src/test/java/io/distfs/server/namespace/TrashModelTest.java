@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -50,6 +51,7 @@ class TrashModelTest {
     trash.beforeCommit = () -> change(random);
     for (int step = 0; step < 200; step++) {
       change(random);
+      trash.nanos += TimeUnit.SECONDS.toNanos(1);
       trash.commitsFail = random.nextInt(10) == 0;
       trash.keeper = random.nextInt(30) == 0 ? trash.newKeeper() : trash.keeper;
       if (random.nextInt(4) == 0) {
@@ -57,6 +59,7 @@ class TrashModelTest {
       }
     }
     trash.commitsFail = false;
+    trash.nanos += TimeUnit.MINUTES.toNanos(1);
     trash.beforeCommit = () -> {};
     trash.settle();
     assertThat(trash.tree("").values()).containsAll(expected);

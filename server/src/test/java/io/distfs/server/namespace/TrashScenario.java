@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.task.Step;
 import io.distfs.server.trash.TrashKeeper;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -26,7 +27,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,10 @@ final class TrashScenario {
   /** Inodes on which an unresponsive mount has write leases. */
   final Set<InodeId> blocked = new HashSet<>();
 
+  /** Inodes whose leases are not released, although their mount responds. */
+  final Set<InodeId> unreleased = new HashSet<>();
+
+  long nanos;
   boolean commitsFail;
   long clockAheadSeconds;
   Space space = new Space(1000, 500);
@@ -69,15 +74,20 @@ final class TrashScenario {
             inodes -> inodes.stream().anyMatch(blocked::contains),
             () -> space,
             () -> false,
-            () -> fs.now().seconds() + clockAheadSeconds));
+            () -> fs.now().seconds() + clockAheadSeconds,
+            () -> nanos + TimeUnit.SECONDS.toNanos(clockAheadSeconds)));
   }
 
-  private CompletableFuture<Outcome> commit(Mutation command) {
+  private Outcome commit(Mutation command) {
     beforeCommit.run();
-    if (commitsFail) {
-      return CompletableFuture.failedFuture(new FsException(Errno.EBUSY, "a mount is asleep"));
-    }
     Footprint footprint = Footprint.of(command);
+    if (commitsFail
+        || footprint.inodes().stream().anyMatch(unreleased::contains)
+        || footprint.removed().stream()
+            .anyMatch(
+                entry -> unreleased.contains(facts().named(entry.directory(), entry.name())))) {
+      throw new FsException(Errno.EBUSY, "a mount is asleep");
+    }
     Map<InodeId, Attributes> untouched = new HashMap<>(Map.of(InodeId.ROOT, fs.stat(InodeId.ROOT)));
     tree("").values().forEach(id -> untouched.put(id, fs.stat(id)));
     footprint.inodes().forEach(untouched::remove);
@@ -87,7 +97,7 @@ final class TrashScenario {
     Outcome outcome = fs.system(command);
     untouched.forEach(
         (id, before) -> assertThat(fs.stat(id)).as("outside the footprint").isEqualTo(before));
-    return CompletableFuture.completedFuture(outcome);
+    return outcome;
   }
 
   StateFacts facts() {
@@ -102,7 +112,7 @@ final class TrashScenario {
       fs.system(new Mutation.CollectOrphans(10_000));
       index = facts().appliedIndex();
       keeper.step(); // may only end a pass that began before the report
-      for (int steps = 0; keeper.step(); steps++) {
+      for (int steps = 0; keeper.step() instanceof Step.Progress; steps++) {
         assertThat(steps).isLessThan(100);
       }
     } while (index != facts().appliedIndex());

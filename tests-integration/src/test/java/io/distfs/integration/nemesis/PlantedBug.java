@@ -98,8 +98,8 @@ enum PlantedBug {
           new SourceEdit(
               "server",
               "server/assembly/RepairServices",
-              ".every(AUDIT_PERIOD,",
-              ".every(Duration.ofMillis(5),"));
+              "\"sweep\", AUDIT_PERIOD",
+              "\"sweep\", Duration.ofMillis(5)"));
     }
   },
 
