@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -18,76 +19,35 @@ import java.util.function.BooleanSupplier;
 /** What the leader does with the mutations, queries and locks of a read-only key. Stateless. */
 final class ReadOnlyGuard {
   private static final Mutation REFUSAL = new Mutation.ReadOnly();
+  private static final Mutation NO_OP = new Mutation.NoteReads(List.of());
 
   /** No inode has a number from here on, so a refused create cannot be confused with a file. */
   private static final long UNUSED_INODES = 1L << 47;
 
   private ReadOnlyGuard() {}
 
-  /** What goes into the log. No default: a new mutation must not compile until it is decided. */
+  /** What goes into the log. The mutation's kind decides, except in the cases here. */
   static Mutation asLogged(Mutation mutation, BooleanSupplier isSpaceShort) {
     return switch (mutation) {
-      case Mutation.OpenSession _, Mutation.CloseSession _, Mutation.UnlockOwner _ -> mutation;
-      case Mutation.ReportHeld report ->
-          !report.held().isEmpty() && isSpaceShort.getAsBoolean()
-              ? new Mutation.ReportHeld(report.orphanSequence(), List.of())
-              : report;
-      case Mutation.SetLock set -> set.lock().mode() == FileLock.Mode.EXCLUSIVE ? REFUSAL : set;
-      // Clients retry these until they succeed.
-      case Mutation.NoteReads _, Mutation.GrantInodes _ -> new Mutation.NoteReads(List.of());
-      case Mutation.MakeNode _,
-          Mutation.Unlink _,
-          Mutation.RemoveDirectory _,
-          Mutation.Rename _,
-          Mutation.RenameWithWhiteout _,
-          Mutation.MakeUnnamed _,
-          Mutation.Link _,
-          Mutation.SetAttributes _,
-          Mutation.ChangeSettings _,
-          Mutation.SetFlags _,
-          Mutation.DropPrivileges _,
-          Mutation.SetXattr _,
-          Mutation.RemoveXattr _,
-          Mutation.WriteData _,
-          Mutation.AppendData _,
-          Mutation.Allocate _,
-          Mutation.CloneRange _,
-          Mutation.GrantRepack _,
-          Mutation.Repack _,
-          Mutation.CopyNodes _,
-          Mutation.CopyAttributes _,
-          Mutation.RelocateData _,
-          Mutation.PunchHole _,
-          Mutation.OpenBoundSession _,
-          Mutation.ExpireSession _,
-          Mutation.GrantBlocks _,
-          Mutation.CollectOrphans _,
-          Mutation.ReclaimDone _,
-          Mutation.Delegation _,
-          Mutation.NoRoom _,
-          Mutation.NotYet _,
-          Mutation.ReadOnly _,
-          Mutation.RaiseLevel _,
-          Mutation.Trash _,
-          Mutation.Heal _,
-          Mutation.MergeBlocks _,
-          Mutation.PlaceBlocks _,
-          Mutation.AdmitServer _,
-          Mutation.SeatServer _,
-          Mutation.Access _,
-          Mutation.Together _,
-          Mutation.TakeSnapshot _,
-          Mutation.DeleteSnapshot _,
-          Mutation.PurgeSnapshots _,
-          Mutation.IndexLinks _,
-          Mutation.Claim _,
-          Mutation.TakeLeases _,
-          Mutation.MarkStale _,
-          Mutation.CountUsage _,
-          Mutation.SetSessionMode _,
-          Mutation.Members _ ->
-          REFUSAL;
+      case Mutation.SetLock set when set.lock().mode() != FileLock.Mode.EXCLUSIVE -> set;
+      // Clients retry it until it succeeds, but its kind also has commands that must be refused.
+      case Mutation.NoteReads _ -> NO_OP;
+      default ->
+          switch (Footprint.of(mutation).kind().readOnlyAccess()) {
+            case ALLOW -> withinSpace(mutation, isSpaceShort);
+            case IGNORE -> NO_OP;
+            case DENY -> REFUSAL;
+          };
     };
+  }
+
+  /** While space is short, a read-only key cannot keep removed files from being freed. */
+  private static Mutation withinSpace(Mutation mutation, BooleanSupplier isSpaceShort) {
+    return mutation instanceof Mutation.ReportHeld report
+            && !report.held().isEmpty()
+            && isSpaceShort.getAsBoolean()
+        ? new Mutation.ReportHeld(report.orphanSequence(), List.of())
+        : mutation;
   }
 
   /** The outcome for the sender of a mutation that the log got a substitute for. */

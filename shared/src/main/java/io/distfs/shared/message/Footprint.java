@@ -167,11 +167,9 @@ public record Footprint(
       case Mutation.Delegation delegation -> noInodes(kindOf(delegation.change()));
       case Mutation.OpenSession _ -> noInodes(MutationKind.OPEN_SESSION);
       case Mutation.OpenBoundSession _ -> noInodes(MutationKind.BIND_SESSION);
-      case Mutation.CloseSession _,
-          Mutation.GrantInodes _,
-          Mutation.GrantBlocks _,
-          Mutation.UnlockOwner _ ->
-          noInodes(MutationKind.UPDATE_SESSION);
+      case Mutation.CloseSession _, Mutation.UnlockOwner _ -> noInodes(MutationKind.UPDATE_SESSION);
+      case Mutation.GrantInodes _ -> noInodes(MutationKind.GRANT_INODES);
+      case Mutation.GrantBlocks _ -> noInodes(MutationKind.GRANT_BLOCKS);
       case Mutation.ReportHeld _ -> noInodes(MutationKind.REPORT_HELD);
       case Mutation.NoRoom _, Mutation.NotYet _ -> noInodes(MutationKind.REFUSAL);
       case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);

@@ -6,6 +6,9 @@ import static io.distfs.shared.message.MutationKind.OnEagain.REPORT;
 import static io.distfs.shared.message.MutationKind.OnEagain.RETRY;
 import static io.distfs.shared.message.MutationKind.Order.ORDERED;
 import static io.distfs.shared.message.MutationKind.Order.OVERTAKES;
+import static io.distfs.shared.message.MutationKind.ReadOnlyAccess.ALLOW;
+import static io.distfs.shared.message.MutationKind.ReadOnlyAccess.DENY;
+import static io.distfs.shared.message.MutationKind.ReadOnlyAccess.IGNORE;
 import static io.distfs.shared.message.MutationKind.Sender.ANYONE;
 import static io.distfs.shared.message.MutationKind.Sender.LEADER;
 import static io.distfs.shared.message.MutationKind.Sender.LEADER_FOR_SESSION;
@@ -18,55 +21,59 @@ import static io.distfs.shared.message.MutationKind.Sender.SESSION_OR_LEADER;
  * command must not change.
  */
 public enum MutationKind {
-  CREATE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "creation"),
-  REMOVE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "removal"),
-  RENAME(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "renaming"),
-  SET_ATTRIBUTES(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "attributes"),
-  WRITE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, "content"),
-  CREATE_UNNAMED(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "creation"),
-  WHITEOUT(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "renaming"),
-  SET_PROPERTY(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "attributes"),
-  EDIT_RANGE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "content"),
-  RELOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "relocation"),
-  ALLOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "allocation"),
-  COPY(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "copy"),
-  SETTINGS(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "settings"),
-  LOCK(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, "lock"),
-  DELEGATION(FeatureLevel.LOCK_DELEGATION, SESSION, ALONE, ORDERED, REPORT, "lock"),
-  REVOCATION(FeatureLevel.LOCK_DELEGATION, LEADER, ALONE, ORDERED, REPORT, "lock"),
-  SURRENDER(FeatureLevel.LOCK_DELEGATION, ANYONE, ALONE, ORDERED, REPORT, "lock"),
-  OPEN_SESSION(FeatureLevel.FIRST, ANYONE, ALONE, ORDERED, RETRY, "session"),
-  UPDATE_SESSION(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, "session"),
-  REPORT_HELD(FeatureLevel.FIRST, SESSION, ALONE, OVERTAKES, RETRY, "open files"),
-  REFUSAL(FeatureLevel.FIRST, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, "refusal"),
-  CLAIM(FeatureLevel.LEASES, SESSION, BATCHABLE, OVERTAKES, RETRY, "claim"),
+  CREATE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, DENY, "creation"),
+  REMOVE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, DENY, "removal"),
+  RENAME(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, DENY, "renaming"),
+  SET_ATTRIBUTES(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, DENY, "attributes"),
+  WRITE(FeatureLevel.FIRST, SESSION, BATCHABLE, ORDERED, RETRY, DENY, "content"),
+  CREATE_UNNAMED(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, DENY, "creation"),
+  WHITEOUT(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, DENY, "renaming"),
+  SET_PROPERTY(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, DENY, "attributes"),
+  EDIT_RANGE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, DENY, "content"),
+  RELOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, DENY, "relocation"),
+  ALLOCATE(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, DENY, "allocation"),
+  COPY(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, DENY, "copy"),
+  SETTINGS(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, DENY, "settings"),
+  LOCK(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, REPORT, DENY, "lock"),
+  DELEGATION(FeatureLevel.LOCK_DELEGATION, SESSION, ALONE, ORDERED, REPORT, DENY, "lock"),
+  REVOCATION(FeatureLevel.LOCK_DELEGATION, LEADER, ALONE, ORDERED, REPORT, DENY, "lock"),
+  SURRENDER(FeatureLevel.LOCK_DELEGATION, ANYONE, ALONE, ORDERED, REPORT, DENY, "lock"),
+  OPEN_SESSION(FeatureLevel.FIRST, ANYONE, ALONE, ORDERED, RETRY, ALLOW, "session"),
+  UPDATE_SESSION(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, ALLOW, "session"),
+  GRANT_INODES(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, IGNORE, "session"),
+  GRANT_BLOCKS(FeatureLevel.FIRST, SESSION, ALONE, ORDERED, RETRY, DENY, "session"),
+  REPORT_HELD(FeatureLevel.FIRST, SESSION, ALONE, OVERTAKES, RETRY, ALLOW, "open files"),
+  REFUSAL(FeatureLevel.FIRST, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, DENY, "refusal"),
+  CLAIM(FeatureLevel.LEASES, SESSION, BATCHABLE, OVERTAKES, RETRY, DENY, "claim"),
   /** A synchronous mutation that asks for write leases on what it changes. */
-  LEASING(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "change"),
+  LEASING(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, DENY, "change"),
   /** A batch of mutations that were written behind, and so are acknowledged already. */
-  FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, "batch"),
-  MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, "maintenance"),
-  SNAPSHOT(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, "snapshot"),
-  COUNT_USAGE(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, "usage"),
-  SNAPSHOT_UPKEEP(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, "snapshot upkeep"),
-  PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, "replica placement"),
-  HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "healing"),
-  REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, "compaction"),
-  TRASH(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, "trash"),
-  EMPTY_TRASH(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, "trash"),
-  TRASH_ARRIVAL(FeatureLevel.RESILIENCE, LEADER, ALONE, ORDERED, RETRY, "trash"),
-  EMPTY_TRASH_PART(FeatureLevel.RESILIENCE, SESSION, ALONE, ORDERED, RETRY, "trash"),
-  SESSION_MODE(FeatureLevel.RESILIENCE, SESSION, ALONE, OVERTAKES, RETRY, "session"),
-  ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, "admission"),
-  DEDUP(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, "deduplication"),
-  ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
-  SPONSOR_KEY(FeatureLevel.SPONSORED_KEYS, LEADER, ALONE, ORDERED, RETRY, "keys"),
-  READ_ONLY_TOKEN(FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, "read-only keys"),
+  FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, DENY, "batch"),
+  MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, DENY, "maintenance"),
+  SNAPSHOT(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, DENY, "snapshot"),
+  COUNT_USAGE(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, DENY, "usage"),
+  SNAPSHOT_UPKEEP(
+      FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, DENY, "snapshot upkeep"),
+  PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, DENY, "replica placement"),
+  HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, DENY, "healing"),
+  REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, DENY, "compaction"),
+  TRASH(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, DENY, "trash"),
+  EMPTY_TRASH(FeatureLevel.DATA_SERVICES, SESSION, ALONE, ORDERED, RETRY, DENY, "trash"),
+  TRASH_ARRIVAL(FeatureLevel.RESILIENCE, LEADER, ALONE, ORDERED, RETRY, DENY, "trash"),
+  EMPTY_TRASH_PART(FeatureLevel.RESILIENCE, SESSION, ALONE, ORDERED, RETRY, DENY, "trash"),
+  SESSION_MODE(FeatureLevel.RESILIENCE, SESSION, ALONE, OVERTAKES, RETRY, DENY, "session"),
+  ADMISSION(FeatureLevel.MEMBERS, LEADER, ALONE, ORDERED, RETRY, DENY, "admission"),
+  DEDUP(FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, DENY, "deduplication"),
+  ACCESS(FeatureLevel.KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "keys"),
+  SPONSOR_KEY(FeatureLevel.SPONSORED_KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "keys"),
+  READ_ONLY_TOKEN(
+      FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "read-only keys"),
   READ_ONLY_REFUSAL(
-      FeatureLevel.READ_ONLY_KEYS, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, "refusal"),
-  BIND_SESSION(FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, "session"),
-  MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, "membership"),
-  TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, "leases"),
-  MARK_STALE(FeatureLevel.STALE_SESSIONS, LEADER, ALONE, ORDERED, RETRY, "leases");
+      FeatureLevel.READ_ONLY_KEYS, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, DENY, "refusal"),
+  BIND_SESSION(FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "session"),
+  MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, DENY, "membership"),
+  TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, DENY, "leases"),
+  MARK_STALE(FeatureLevel.STALE_SESSIONS, LEADER, ALONE, ORDERED, RETRY, DENY, "leases");
 
   /** The permitted sender. */
   public enum Sender {
@@ -80,6 +87,16 @@ public enum MutationKind {
     SESSION_OR_LEADER,
     /** The leader, in place of a client's command and under that client's session. */
     LEADER_FOR_SESSION
+  }
+
+  /** What the leader does with the mutation when a read-only key sends it. */
+  public enum ReadOnlyAccess {
+    /** Logs it. Only for mutations that change nothing but the sender's session and locks. */
+    ALLOW,
+    /** Logs a no-op and reports success, because clients retry the mutation until it succeeds. */
+    IGNORE,
+    /** Logs {@link Mutation.ReadOnly}, which fails with EROFS. */
+    DENY
   }
 
   enum Batching {
@@ -102,15 +119,23 @@ public enum MutationKind {
   private final Batching batching;
   private final Order order;
   private final OnEagain onEagain;
+  private final ReadOnlyAccess readOnlyAccess;
   private final String label;
 
   MutationKind(
-      int level, Sender sender, Batching batching, Order order, OnEagain onEagain, String label) {
+      int level,
+      Sender sender,
+      Batching batching,
+      Order order,
+      OnEagain onEagain,
+      ReadOnlyAccess readOnlyAccess,
+      String label) {
     this.level = level;
     this.sender = sender;
     this.batching = batching;
     this.order = order;
     this.onEagain = onEagain;
+    this.readOnlyAccess = readOnlyAccess;
     this.label = label;
   }
 
@@ -137,6 +162,15 @@ public enum MutationKind {
   /** Whether EAGAIN can only mean a lease conflict, and is never a result for the caller. */
   public boolean isRetriedOnEagain() {
     return onEagain == RETRY;
+  }
+
+  /**
+   * What a read-only key may do with the mutation. The leader makes two exceptions to {@code DENY}:
+   * it allows a {@link Mutation.SetLock} that is not exclusive, and ignores {@link
+   * Mutation.NoteReads}.
+   */
+  public ReadOnlyAccess readOnlyAccess() {
+    return readOnlyAccess;
   }
 
   /** A noun for messages, as in "removal of /a/b not saved". */

@@ -48,10 +48,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /** One of every mutation. */
-final class MutationSamples {
+public final class MutationSamples {
   private MutationSamples() {}
 
-  static Map<String, Mutation> all() {
+  public static Map<String, Mutation> all() {
     Map<String, Mutation> all = new LinkedHashMap<>();
     names(all);
     inodes(all);
