@@ -4,6 +4,7 @@ import io.distfs.client.machine.Machine;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -33,6 +34,7 @@ import java.util.List;
  * <p>For more than this class does (locks, extended attributes, writing within a file), take {@link
  * DistfsClient}, which it stands on.
  */
+@Supported
 public final class DistfsFilesystem implements AutoCloseable {
   private static final int FILE_MODE = 0666;
   private static final int DIRECTORY_MODE = FileType.DIRECTORY.modeBits() | 0777;

@@ -1,5 +1,6 @@
 package io.distfs.client.access;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.InodeFlags;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param mode when a read counts
  * @param directories whether listings count, or as with nodiratime never
  */
+@Supported
 public record AccessTimePolicy(Mode mode, boolean directories) {
   /** As mounts are unless told otherwise. */
   public static final AccessTimePolicy DEFAULT = new AccessTimePolicy(Mode.RELATIME, true);
@@ -24,6 +26,7 @@ public record AccessTimePolicy(Mode mode, boolean directories) {
   private static final long DAY_SECONDS = 24 * 60 * 60;
 
   /** When a read counts. */
+  @Supported
   public enum Mode {
     /** When atime is not later than the last change, or a day old. */
     RELATIME,

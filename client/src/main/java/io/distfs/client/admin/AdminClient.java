@@ -4,6 +4,7 @@ import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
 import io.distfs.client.vfs.ClientSettings;
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Tries each server once, unless all are silent and one is busy, for a person wants an answer
  * now: what none of them can say is an {@link FsException} with what each of them said.
  */
+@Supported
 public final class AdminClient implements AutoCloseable {
   /** A server of this machine that has not answered by then counts as down. */
   private static final Duration HERE_LIMIT = Duration.ofSeconds(3);
@@ -103,6 +105,7 @@ public final class AdminClient implements AutoCloseable {
    *
    * @param segments in order of offset
    */
+  @Supported
   public record FileLayout(
       Attributes attributes, List<Segment> segments, Map<BlockId, BlockInfo> blocks) {}
 

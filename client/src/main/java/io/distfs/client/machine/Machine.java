@@ -1,6 +1,7 @@
 package io.distfs.client.machine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -38,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * token, or a server of this machine vouches for it. That one does so for root and its own account,
  * and only when another machine is first to be reached: most programs stay on theirs. Thread-safe.
  */
+@Supported
 public final class Machine {
   private static final Logger LOG = LoggerFactory.getLogger(Machine.class);
   private static final Path OF_ROOT = Path.of("/etc/distfs/key.p12");

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param rescueDirectories where a mount saves acknowledged content that it cannot deliver, tried
  *     in order
  */
+@Supported
 public record ClientSettings(
     List<HostPort> servers,
     String name,

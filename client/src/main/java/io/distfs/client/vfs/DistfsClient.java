@@ -36,6 +36,7 @@ import io.distfs.client.namespace.Prefetcher;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.client.trace.ClientProbe;
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -57,6 +58,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Puts a client together, top to bottom. */
+@Supported
 public final class DistfsClient {
   private DistfsClient() {}
 

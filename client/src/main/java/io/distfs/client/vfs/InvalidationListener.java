@@ -1,5 +1,6 @@
 package io.distfs.client.vfs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import java.util.OptionalLong;
  * locked; where it throws, the operation fails with that.
  */
 @FunctionalInterface
+@Supported
 public interface InvalidationListener {
   /**
    * Others may have changed attributes and content of this inode.

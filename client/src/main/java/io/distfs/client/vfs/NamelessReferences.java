@@ -1,5 +1,6 @@
 package io.distfs.client.vfs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.InodeId;
 import java.util.Collection;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.Set;
  * have lost their last name: they are few, where the kernel remembers hundreds of thousands.
  */
 @FunctionalInterface
+@Supported
 public interface NamelessReferences {
   /**
    * Which of these inodes without a name somebody still refers to. Those that are merely cached are

@@ -1,5 +1,6 @@
 package io.distfs.client.vfs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Permission bits are not checked here (the kernel does, with default_permissions); what the
  * kernel leaves to the filesystem is judged by the server with the credentials given.
  */
+@Supported
 public interface Vfs extends AutoCloseable {
   /** SEEK_DATA of lseek(2). */
   int SEEK_DATA = 3;
@@ -442,6 +444,7 @@ public interface Vfs extends AutoCloseable {
   }
 
   /** An open regular file: one per open(2). Made by the Vfs; opaque to front ends. */
+  @Supported
   interface OpenFile {
     /** The inode. */
     InodeId inode();
@@ -451,6 +454,7 @@ public interface Vfs extends AutoCloseable {
   }
 
   /** An open directory. Made by the Vfs; opaque to front ends. */
+  @Supported
   interface OpenDirectory {
     /** The inode. */
     InodeId inode();
@@ -458,6 +462,7 @@ public interface Vfs extends AutoCloseable {
 
   /** Takes entries of a listing. */
   @FunctionalInterface
+  @Supported
   interface EntrySink {
     /**
      * One entry.

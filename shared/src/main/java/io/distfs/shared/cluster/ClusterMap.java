@@ -1,5 +1,6 @@
 package io.distfs.shared.cluster;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param created when the cluster was formatted; the root directory's times
  * @param replicas wanted copies of each block, 1..7
  */
+@Supported
 public record ClusterMap(
     ClusterId cluster, long epoch, Timestamp created, int replicas, List<ServerInfo> servers) {
   /** Greatest number of servers. */

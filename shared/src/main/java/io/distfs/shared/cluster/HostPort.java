@@ -1,10 +1,12 @@
 package io.distfs.shared.cluster;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.util.List;
 
 /** Where a server listens: host name or literal address, and TCP port 1..65535. */
+@Supported
 public record HostPort(String host, int port) {
   /** The port servers listen on unless told otherwise. */
   public static final int DEFAULT_PORT = 7400;

@@ -1,5 +1,6 @@
 package io.distfs.shared.cluster;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
@@ -12,6 +13,7 @@ import java.util.UUID;
  * @param weight share of the data relative to others, 1..10,000; 100 is usual
  * @param failureDomain label of what fails together (host, rack); replicas go to distinct ones
  */
+@Supported
 public record ServerInfo(
     ServerId id, UUID uuid, HostPort address, int weight, String failureDomain) {
   /** Greatest weight. */

@@ -1,9 +1,12 @@
 package io.distfs.shared.error;
 
+import io.distfs.shared.Supported;
+
 /**
  * Error numbers as Linux defines them ({@code asm-generic/errno-base.h}, {@code errno.h}); the
  * number is what travels on the wire and what the kernel gets.
  */
+@Supported
 public enum Errno {
   /** Success. */
   OK(0, "success"),

@@ -1,5 +1,6 @@
 package io.distfs.shared.error;
 
+import io.distfs.shared.Supported;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * values in it. Mapped to the kernel's errno once, at the FUSE edge. Broken invariants are {@link
  * IllegalStateException}s, never this.
  */
+@Supported
 public final class FsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

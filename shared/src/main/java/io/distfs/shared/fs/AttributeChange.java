@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param size new size of a regular file
  * @param ifNamed whether it is refused, with ESTALE, where the inode has no name any more
  */
+@Supported
 public record AttributeChange(
     @Nullable Integer mode,
     @Nullable Integer uid,
@@ -30,11 +32,14 @@ public record AttributeChange(
   }
 
   /** A new time: given, or that of the command (UTIME_NOW). */
+  @Supported
   public sealed interface TimeChange {
     /** The time of the command, as UTIME_NOW. */
+    @Supported
     record Now() implements TimeChange {}
 
     /** This time. */
+    @Supported
     record At(Timestamp time) implements TimeChange {}
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.InodeId;
 
 /**
@@ -16,6 +17,7 @@ import io.distfs.shared.id.InodeId;
  * @param flags of {@link InodeFlags}
  * @param trashedLinks how many of the links lie in the trash; may be 0 for a file with only one
  */
+@Supported
 public record Attributes(
     InodeId inode,
     int mode,
@@ -67,6 +69,7 @@ public record Attributes(
   }
 
   /** The four times of an inode. */
+  @Supported
   public record Times(Timestamp atime, Timestamp mtime, Timestamp ctime, Timestamp btime) {}
 
   /**
@@ -77,6 +80,7 @@ public record Attributes(
    * @param inlineBytes how many of them lie inline in the metadata
    * @param version counts every change of the data or its placement; what a relocation compares
    */
+  @Supported
   public record Content(long allocatedBytes, int inlineBytes, long version) {
     /** No data. */
     public static final Content NONE = new Content(0, 0, 0);

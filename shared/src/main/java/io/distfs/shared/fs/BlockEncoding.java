@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  * @param frameBytes the stored length of each frame, checksum included
  * @param dedup whether the block may be merged with an equal one
  */
+@Supported
 public record BlockEncoding(
     Codec codec, int logicalLength, List<Integer> frameBytes, boolean dedup) {
   /** Input of each frame but the last. */
@@ -25,6 +27,7 @@ public record BlockEncoding(
   public static final BlockEncoding PLAIN = new BlockEncoding(Codec.NONE, 0, List.of(), false);
 
   /** A compression format. */
+  @Supported
   public enum Codec {
     NONE(0),
     /** One Zstandard frame (RFC 8878). */

@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
  * @param servers which servers have forced it, 1..{@link #REPLICAS_MAX}, distinct
  * @param replicasWanted how many there should be; more than {@code servers} means repair is due
  */
+@Supported
 public record BlockInfo(
     BlockId block,
     int length,

@@ -1,10 +1,12 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** An immutable run of bytes with value equality: link targets, xattrs, inline data. */
+@Supported
 public final class ByteString {
   /** No bytes. */
   public static final ByteString EMPTY = new ByteString(new byte[0]);

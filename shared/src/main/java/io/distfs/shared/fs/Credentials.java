@@ -1,11 +1,13 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import java.util.List;
 
 /**
  * Who asks: effective user and group and the supplementary groups of the calling process. Ids are
  * unsigned 32-bit numbers carried in ints.
  */
+@Supported
 public record Credentials(int uid, int gid, List<Integer> groups) {
   /** NGROUPS_MAX is 65,536; a request carries at most this many, the rest is cut off. */
   public static final int GROUPS_MAX = 1024;

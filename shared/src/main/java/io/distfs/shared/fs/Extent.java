@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.BlockId;
 
 /**
@@ -10,6 +11,7 @@ import io.distfs.shared.id.BlockId;
  * @param block the immutable block that holds them
  * @param blockOffset where in the block they begin
  */
+@Supported
 public record Extent(long offset, int length, BlockId block, int blockOffset) implements Segment {
   /** Greatest length of a block: 4 MiB. */
   public static final int BLOCK_BYTES_MAX = 4 << 20;

@@ -1,5 +1,7 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /**
  * An advisory lock on a range of a file, held or asked for. Immutable.
  *
@@ -10,15 +12,18 @@ package io.distfs.shared.fs;
  * @param owner who holds it, unique within a client: the kernel's lock owner
  * @param pid the process, for F_GETLK and for people; 0 if unknown
  */
+@Supported
 public record FileLock(Kind kind, Mode mode, long start, long end, long owner, int pid) {
 
   /** Whole-file lock of flock(2), or record lock of fcntl(2) (POSIX and open file description). */
+  @Supported
   public enum Kind {
     FLOCK,
     RECORD
   }
 
   /** F_RDLCK, F_WRLCK, F_UNLCK. */
+  @Supported
   public enum Mode {
     SHARED,
     EXCLUSIVE,

@@ -1,5 +1,6 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.Arrays;
  * One component of a path: 1..255 bytes, any but {@code '/'} and NUL, never "." or "..". Names are
  * bytes and never pass through a charset. Immutable.
  */
+@Supported
 public final class FileName implements Comparable<FileName> {
   /** NAME_MAX, limits.h. */
   public static final int BYTES_MAX = 255;

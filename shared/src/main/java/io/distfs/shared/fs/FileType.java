@@ -1,6 +1,9 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /** Type of an inode, with the bits of {@code st_mode & S_IFMT} (inode(7)). */
+@Supported
 public enum FileType {
   FIFO(0010000),
   CHARACTER_DEVICE(0020000),

@@ -1,5 +1,7 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /**
  * What statfs(2) reports, already divided by the number of replicas: what a user can still write.
  *
@@ -8,5 +10,6 @@ package io.distfs.shared.fs;
  * @param inodesUsed inodes that exist
  * @param inodesFree inodes that can still be made
  */
+@Supported
 public record FilesystemStatistics(
     long totalBytes, long freeBytes, long inodesUsed, long inodesFree) {}

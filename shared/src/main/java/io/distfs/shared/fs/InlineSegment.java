@@ -1,10 +1,13 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /**
  * A run of a file's bytes that travels and stays inside the metadata.
  *
  * @param data 1..{@link #BYTES_MAX} bytes
  */
+@Supported
 public record InlineSegment(long offset, ByteString data) implements Segment {
   /** Greatest number of inline bytes of one file, and so of one segment: 64 KiB. */
   public static final int BYTES_MAX = 64 << 10;

@@ -1,5 +1,7 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /**
  * The mode a node is to be made with. Where the directory has a default access list the umask is
  * not applied, so that whoever knows of the list has to be given both.
@@ -7,6 +9,7 @@ package io.distfs.shared.fs;
  * @param mode type and permission bits as the caller gave them
  * @param umask of the caller, 0..0777
  */
+@Supported
 public record NewMode(int mode, int umask) {
   private static final int UMASK_MAX = 0777;
 

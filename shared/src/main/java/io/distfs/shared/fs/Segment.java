@@ -1,9 +1,12 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
+
 /**
  * A run of a file's bytes and where they lie: in a block, or inline in the metadata. The segments
  * of a file are disjoint; what none covers, up to the size, is a hole and reads as zeros.
  */
+@Supported
 public sealed interface Segment permits Extent, InlineSegment {
   /** First byte in the file. */
   long offset();

@@ -1,10 +1,12 @@
 package io.distfs.shared.fs;
 
+import io.distfs.shared.Supported;
 import java.time.LocalDate;
 
 /**
  * Point in time as {@code struct timespec}: seconds since the epoch and 0..999,999,999 nanoseconds.
  */
+@Supported
 public record Timestamp(long seconds, int nanos) implements Comparable<Timestamp> {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
 

@@ -1,6 +1,9 @@
 package io.distfs.shared.id;
 
+import io.distfs.shared.Supported;
+
 /** Identifier of an immutable block; handed out in grants, never reused. Immutable. */
+@Supported
 public record BlockId(long value) implements Comparable<BlockId> {
   @Override
   public int compareTo(BlockId other) {

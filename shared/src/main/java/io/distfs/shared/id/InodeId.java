@@ -1,5 +1,7 @@
 package io.distfs.shared.id;
 
+import io.distfs.shared.Supported;
+
 /**
  * Identifier of an inode: 16 bits of shard above a 48-bit number, never reused. Immutable.
  *
@@ -11,6 +13,7 @@ package io.distfs.shared.id;
  * Today every inode lives in shard 0; the shard is part of the id so that directories can later be
  * spread over Raft groups without renumbering anything.
  */
+@Supported
 public record InodeId(long value) implements Comparable<InodeId> {
   /** The root directory; 1 as in the kernel's FUSE_ROOT_ID. */
   public static final InodeId ROOT = new InodeId(1);

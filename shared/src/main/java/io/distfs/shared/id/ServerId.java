@@ -1,5 +1,6 @@
 package io.distfs.shared.id;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 
@@ -7,6 +8,7 @@ import io.distfs.shared.error.FsException;
  * Small number of a server within its cluster (1..65535), given at birth and never reused. The
  * server's UUID stands beside it in the cluster map; its address may change.
  */
+@Supported
 public record ServerId(int value) implements Comparable<ServerId> {
   /** Greatest server number; two bytes in every format. */
   public static final int VALUE_MAX = 0xFFFF;

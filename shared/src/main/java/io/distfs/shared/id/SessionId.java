@@ -1,6 +1,9 @@
 package io.distfs.shared.id;
 
+import io.distfs.shared.Supported;
+
 /** Identifier of a client session, assigned by the replicated state machine, never reused. */
+@Supported
 public record SessionId(long value) implements Comparable<SessionId> {
   /** The author of commands that no client sent (expiry, orphan collection). */
   public static final SessionId SYSTEM = new SessionId(0);

@@ -1,5 +1,6 @@
 package io.distfs.shared.key;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.fs.ByteString;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,6 +11,7 @@ import java.util.HexFormat;
  * Which key it is: the SHA-256 of its public half. Who has proved that he holds the key is who the
  * cluster says; what certificates say of names, dates and signatures is never looked at. Immutable.
  */
+@Supported
 public record KeyId(ByteString sha256) {
   /** Length of a SHA-256. */
   public static final int BYTES = 32;

@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
@@ -140,6 +141,7 @@ public sealed interface Answer {
   }
 
   /** Bytes saved in one replica, and blocks that wait to be checked for duplicates. */
+  @Supported
   record Savings(long compressionBytes, long dedupBytes, long dedupPendingBlocks)
       implements Answer {
     /** Neither feature is in use. */

@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param reports what servers told the leader; empty unless the leader answers
  * @param local what else the answering server says of itself
  */
+@Supported
 public record ClusterState(
     ClusterMap map,
     ServerId answering,
@@ -83,6 +85,7 @@ public record ClusterState(
    * @param servers the state of each server; empty unless a leader with self-healing answers
    * @param observations one for each server, joining ones included
    */
+  @Supported
   public record Local(
       int level,
       @Nullable LevelPlan plan,
@@ -154,6 +157,7 @@ public record ClusterState(
    *
    * @param ageMillis how old it is; over {@link #DEAD_MILLIS} it counts as dead
    */
+  @Supported
   public record Member(ServerReport report, long ageMillis) {
     /** A server that has not reported for so long counts as dead. */
     public static final long DEAD_MILLIS = 5_000;

@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param address where they reach it, which may be another than on its own machine
  * @param key which it proves to them
  */
+@Supported
 public record KeyedServer(ServerId server, HostPort address, KeyId key) {
   /** The map with these servers at the addresses where other machines reach them. */
   public static ClusterMap locate(ClusterMap map, List<KeyedServer> keyed) {

@@ -1,5 +1,7 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
+
 /**
  * How far the repair of lacking copies is, as the leader knows it.
  *
@@ -9,6 +11,7 @@ package io.distfs.shared.message;
  * @param bytesToCopy until every block has all it wants
  * @param bytesPerSecond at which copies are made now; 0 if none are
  */
+@Supported
 public record RepairStatus(
     long withoutCopy,
     long withOneCopy,

@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowParts the paths of the block disks that the leader finds slow; an empty one stands for
  *     the server itself or its metadata disk
  */
+@Supported
 public record ServerObservation(
     ServerId server, String host, @Nullable Boolean responds, List<String> slowParts) {
   public ServerObservation {

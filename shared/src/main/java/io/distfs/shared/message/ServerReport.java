@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessionMillis how long it is to keep a silent session; 0 if it does not say
  * @param store what repair needs to know of its blocks; null from older servers
  */
+@Supported
 public record ServerReport(
     ServerId server,
     long totalBytes,

@@ -1,10 +1,12 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.id.ServerId;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's view of a server in the cluster map. */
+@Supported
 public record ServerStatus(ServerId server, State state, boolean voter) {
   /** Whether it is neither silent nor out. */
   public boolean isUp() {
@@ -12,6 +14,7 @@ public record ServerStatus(ServerId server, State state, boolean voter) {
   }
 
   /** Whether a server's replicas count, and whether it receives new ones. */
+  @Supported
   public enum State {
     /** Responsive. */
     UP(1),

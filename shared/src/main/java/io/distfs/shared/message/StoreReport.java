@@ -1,5 +1,7 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
+
 /**
  * The part of a server's report that repair needs. Internal.
  *
@@ -11,6 +13,7 @@ package io.distfs.shared.message;
  *     none
  * @param lacksDisk whether a disk is missing or failing, so that its space is not in the report
  */
+@Supported
 public record StoreReport(
     long epoch,
     String domain,

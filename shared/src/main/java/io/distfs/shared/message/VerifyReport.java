@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import java.util.List;
 
 /**
@@ -8,6 +9,7 @@ import java.util.List;
  * @param problems at most {@link #PROBLEMS_MAX}, a sentence each with the values; empty means clean
  * @param stateHash hash over the whole replicated state, equal on all servers at the same index
  */
+@Supported
 public record VerifyReport(
     long appliedIndex, long stateHash, long inodes, long blocks, List<String> problems) {
   /** Greatest number of problems reported. */

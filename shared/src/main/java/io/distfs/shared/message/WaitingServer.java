@@ -1,5 +1,6 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replaces whose place it takes, if it is another's
  */
+@Supported
 public record WaitingServer(
     ServerId server, HostPort address, @Nullable ServerId replaces, Reason reason) {
   /** What it waits for. */
+  @Supported
   public enum Reason {
     /** It does not answer the leader. */
     START(1, "its start"),

@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.Supported;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
@@ -41,6 +42,7 @@ public final class DirectoryAttribute {
    *
    * @param from null for a default
    */
+  @Supported
   public record Line(String key, String value, @Nullable String from) {}
 
   /**
