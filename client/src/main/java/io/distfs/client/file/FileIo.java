@@ -1,0 +1,258 @@
+package io.distfs.client.file;
+
+import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.clock.Deadline;
+import io.distfs.client.content.CommittedContent;
+import io.distfs.client.file.CloseBarrier.Change;
+import io.distfs.client.rescue.Rescue;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes of regular files: their data, size and attributes. Thread-safe. {@link Files}
+ * documents each operation.
+ */
+final class FileIo {
+  /** Flags of fallocate(2), linux/falloc.h. */
+  private static final int KEEP_SIZE = 0x01;
+
+  private static final int PUNCH_HOLE = 0x02;
+  private static final int ZERO_RANGE = 0x10;
+
+  /**
+   * Data ends here at the latest, so that the end of the block that holds it is still an offset.
+   */
+  private static final long DATA_END_MAX = Long.MAX_VALUE - Extent.BLOCK_BYTES_MAX;
+
+  private static final int WRITE_BYTES_MAX = 1 << 20;
+
+  /** Share of the heap for where the bytes of open files lie; beyond it that is asked for again. */
+  private static final long MAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  private final FileParts parts;
+  private final OpenInodes open;
+  private final OpenFiles opens;
+  private final FileReader reader;
+  private final FileChanges changes;
+  private final RangeCopy copies;
+  private final WriteThrottle throttle;
+  private final CloseBarrier closed;
+  private final WriteBehind behind;
+  private final Rescue rescue;
+
+  FileIo(FileComponents components) {
+    this.parts = components.parts();
+    this.open = components.open();
+    this.opens = components.opens();
+    this.reader = components.reader();
+    this.changes = components.changes();
+    this.copies = components.copies();
+    this.throttle = components.throttle();
+    this.closed = components.closed();
+    this.behind = components.parts().behind();
+    this.rescue = components.rescue();
+  }
+
+  private void admitChange(InodeId inode) {
+    rescue.fence().admitChange(List.of(inode));
+  }
+
+  boolean isMapped(InodeId inode) {
+    return open.isMapped(inode);
+  }
+
+  int read(OpenDescriptor descriptor, long offset, ByteBuffer destination) {
+    if (offset < 0) {
+      throw new FsException(Errno.EINVAL, "offset " + offset);
+    }
+    OpenInode file = descriptor.file();
+    if (!destination.hasRemaining()) {
+      return 0;
+    }
+    file.refresh(offset);
+    if (offset >= file.content().size()) {
+      return 0;
+    }
+    return reader.read(file, offset, destination, descriptor.window());
+  }
+
+  int write(OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken) {
+    int length = source.remaining();
+    requireWithinLimit(offset, length);
+    OpenInode file = descriptor.file();
+
+    if (behind.leases().areRequired()) {
+      parts.metadata().requireServers();
+      boolean overwrites = offset >= 0 && offset < file.content().size();
+      closed.admitData(overwrites ? Change.DESTRUCTIVE : Change.ADDITIVE, file.inode());
+      behind.awaitRoom();
+      file.awaitLessThan(behind.pace().fileBytesMax());
+    }
+    long errorsBefore = file.errors().now();
+    Lock shared = changes.acquire(file.order().readLock());
+    try {
+      buffer(
+          file,
+          offset,
+          source,
+          from -> {
+            admitChange(file.inode());
+            descriptor.tellLoss(from);
+          });
+      taken.run();
+      file.publish(errorsBefore);
+    } catch (FsException e) {
+      descriptor.refused(e, errorsBefore);
+      throw e;
+    } finally {
+      shared.unlock();
+      opens.flushForgotten(file);
+    }
+    throttle.afterWrite();
+    return length;
+  }
+
+  void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
+    requireWithinLimit(offset, source.remaining());
+    OpenInode file = descriptor.file();
+    Lock shared = changes.acquire(file.order().readLock());
+    try {
+      buffer(file, offset, source, _ -> {});
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  private static void requireWithinLimit(long offset, int length) {
+    if (offset > DATA_END_MAX - length) {
+      throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
+    }
+  }
+
+  private static void buffer(
+      OpenInode file, long offset, ByteBuffer source, LongConsumer tellLoss) {
+    long at = offset;
+    while (source.hasRemaining()) {
+      int take = Math.min(WRITE_BYTES_MAX, source.remaining());
+      file.write(at, source.slice(source.position(), take), tellLoss);
+      source.position(source.position() + take);
+      at = at < 0 ? at : at + take;
+    }
+  }
+
+  long seek(OpenDescriptor descriptor, long offset, boolean forData) {
+    if (offset < 0) {
+      throw new FsException(Errno.ENXIO, "offset " + offset);
+    }
+    Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
+    descriptor.file().refresh(offset);
+    return reader.seek(descriptor.file(), offset, forData, deadline);
+  }
+
+  long copyRange(
+      OpenDescriptor source,
+      long sourceOffset,
+      OpenDescriptor target,
+      long targetOffset,
+      long length,
+      Runnable check) {
+    // Nobody holds so much; but the sum of offset and length must be a number.
+    long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
+    RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
+    admitChange(target.inode());
+    return copies.copy(range, target.file(), targetOffset, check);
+  }
+
+  void revalidate(OpenDescriptor descriptor) {
+    OpenInode file = descriptor.file();
+    if (behind.leases().areRequired()) {
+      return; // as after any call
+    }
+    long asked = parts.clock().nanos();
+    parts.attributes().learned(file.askMap(0, Long.MAX_VALUE).attributes(), asked);
+  }
+
+  Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
+    Attributes known = parts.attributes().known(inode);
+    if (change.size() == null
+        || known == null
+        || known.type() != FileType.REGULAR
+        || !behind.leases().isHeld(inode)) {
+      return setAttributes(inode, open.find(inode), change, credentials);
+    }
+    OpenInode file = open.acquire(inode); // only a file in use has a map, to predict the truncation
+    try {
+      return setAttributes(inode, file, change, credentials);
+    } finally {
+      opens.letGo(inode);
+    }
+  }
+
+  private Attributes setAttributes(
+      InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
+    admitChange(inode);
+    Attributes after =
+        changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);
+    Long size = change.size();
+    if (file == null && size != null && size == 0) {
+      open.forgive(inode); // one in use has done so itself
+    }
+    return merged(after);
+  }
+
+  Attributes setAttributes(
+      OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
+    admitChange(through.inode());
+    return merged(changes.inOrder(through.file(), change, credentials, check));
+  }
+
+  void allocate(OpenDescriptor descriptor, int mode, long offset, long length, Runnable check) {
+    if (offset < 0 || length <= 0) {
+      throw new FsException(Errno.EINVAL, "fallocate of " + length + " bytes at " + offset);
+    }
+    if (offset > Long.MAX_VALUE - length) {
+      throw new FsException(Errno.EFBIG, "fallocate of " + length + " bytes at " + offset);
+    }
+    boolean known = (mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) == 0;
+    boolean both = (mode & PUNCH_HOLE) != 0 && (mode & ZERO_RANGE) != 0;
+    if (!known || both || mode == PUNCH_HOLE) {
+      throw new FsException(Errno.EOPNOTSUPP, "fallocate mode " + mode);
+    }
+    admitChange(descriptor.inode());
+    changes.allocate(descriptor.file(), mode, offset, length, check);
+  }
+
+  Attributes merged(Attributes attributes) {
+    OpenInode file = attributes.type() == FileType.REGULAR ? open.find(attributes.inode()) : null;
+    return file == null ? attributes : file.content().merged(attributes);
+  }
+
+  @Nullable Attributes known(InodeId inode) {
+    OpenInode file = open.find(inode);
+    return file == null ? null : file.known();
+  }
+
+  /** Invalidates the maps of open files beyond {@link #MAP_BYTES_MAX}. Does not block. */
+  void limitMaps() {
+    long mapBytes = 0;
+    for (OpenInode file : open.all()) {
+      long bytes = file.content().ask(CommittedContent::heapBytes);
+      if (mapBytes + bytes > MAP_BYTES_MAX) {
+        file.content().told(CommittedContent::forgetMap);
+      } else {
+        mapBytes += bytes;
+      }
+    }
+  }
+}
