@@ -74,7 +74,7 @@ enum LeaseBug {
           List.of(edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
       case SNAPSHOT -> List.of(edit("server/lease/RecentChanges", "others <= index", "true"));
       case FLIGHT -> List.of(edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
-      case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode)", ""));
+      case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode);", ";"));
       case OVERTAKE -> List.of(edit(reads, "givenUpNanos.set(place(inode), clock.nanos());", ""));
       case OWN ->
           List.of(
@@ -85,7 +85,11 @@ enum LeaseBug {
       case LATE ->
           List.of(
               edit(reads, "&& generation.equals(now.generation)", ""),
-              edit(reads, "&& askedNanos - now.sinceNanos >= 0", ""));
+              edit(
+                  reads,
+                  "&& askedNanos - now.sinceNanos >= 0\n            && askedNanos",
+                  "&& askedNanos"),
+              edit(reads, "&& askedNanos - now.sinceNanos >= 0\n        && clock", "&& clock"));
       case REVIVE ->
           List.of(edit(keeper, "held.lapsed()", "false"), edit(table, "session.lapses++;", ""));
       case TRUST -> List.of(edit(keeper, "reply.believedMillis()", "2L * reply.believedMillis()"));
