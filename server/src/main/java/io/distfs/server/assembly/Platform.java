@@ -57,6 +57,9 @@ public interface Platform {
   /** Makes the directories of the log, before the server may vote. ENOENT if they are lost. */
   void prepareLog(Path directory, ReplicatedState state);
 
+  /** The last entry of the log, before the member is started. */
+  long storedLogEnd(Path directory);
+
   /**
    * Starts the server's member of the consensus group.
    *

@@ -154,7 +154,7 @@ public final class ServerWiring {
     RollbackGuard guard =
         new RollbackGuard(folder.layout(), self.uuid(), settings.live().get().disks());
     long appliedAtStart = state.appliedIndex();
-    Optional<String> rollback = guard.detect(appliedAtStart);
+    Optional<String> rollback = guard.detect(appliedAtStart, platform::storedLogEnd);
     if (rollback.isPresent()) {
       throw RollbackGuard.refusal(rollback.get());
     }

@@ -3,6 +3,7 @@ package io.distfs.server.assembly;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.block.medium.MappedDirectory;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
@@ -73,6 +74,11 @@ final class SystemPlatform implements Platform {
   @Override
   public void prepareLog(Path directory, ReplicatedState state) {
     JRaftEngine.prepare(directory, state);
+  }
+
+  @Override
+  public long storedLogEnd(Path directory) {
+    return RollbackGuard.storedLogEnd(directory);
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,15 +75,21 @@ public final class RollbackGuard {
    * @param appliedIndex of the stored state
    */
   public Optional<String> detect(long appliedIndex) {
+    return detect(appliedIndex, RollbackGuard::storedLogEnd);
+  }
+
+  /** As {@link #detect(long)}, with the reader of a log's directory. */
+  public Optional<String> detect(long appliedIndex, ToLongFunction<Path> storedLogEnd) {
     logEnd = appliedIndex;
     if (evidence().isPresent()) { // after a crash, the newest changes are only in the log
-      logEnd = Math.max(appliedIndex, storedLogEnd());
+      logEnd = Math.max(appliedIndex, storedLogEnd.applyAsLong(layout.raft()));
     }
     return evidence();
   }
 
-  private long storedLogEnd() {
-    try (StoppedMember member = StoppedMember.open(layout.raft())) {
+  /** The last entry of a stopped member's log; {@link Long#MAX_VALUE} if it cannot be read. */
+  public static long storedLogEnd(Path directory) {
+    try (StoppedMember member = StoppedMember.open(directory)) {
       return member == null ? 0 : member.end().index();
     } catch (FsException e) {
       LOG.debug("the Raft engine reports this, or begin() checks again: {}", e.detail());

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A rule of leases that is taken out of the product's source, and the scene that shows it. */
-enum LeaseBug {
+public enum LeaseBug {
   /** A question is answered though somebody has dirty what it reads. */
   NOFLUSH(Scene.LOOK_AT_DIRTY),
   /** The leader reads anew only once. */
@@ -54,7 +54,7 @@ enum LeaseBug {
     this.scene = scene;
   }
 
-  List<SourceEdit> edits() {
+  public List<SourceEdit> edits() {
     String table = "server/lease/LeaseTable";
     String service = "server/metadata/MetadataService";
     String reads = "client/lease/HeldLeases";
@@ -108,7 +108,8 @@ enum LeaseBug {
                   "server/lease/Writers",
                   "sessions.remove(by) != null",
                   "sessions.get(by) instanceof Long own"
-                      + " && sessions.values().removeIf(n -> n <= own)"));
+                      + " && sessions.values().removeAll("
+                      + "java.util.stream.LongStream.rangeClosed(0, own).boxed().toList())"));
     };
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * Servers that break one promise each, and what has to go wrong for clients to notice. Who leads is
  * not known, so most faults come to all servers, or to one after the other.
  */
-enum PlantedBug {
+public enum PlantedBug {
   ANSWERS_BEFORE_THE_FORCE(PlantedParts.Unforced::new, Sign.NO_ORDER) {
     @Override
     List<Fault> faults() {
@@ -59,7 +59,7 @@ enum PlantedBug {
   /** The second time no extent matches, so the live block is deleted. */
   A_REPACK_IS_APPLIED_TWICE(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
     @Override
-    List<SourceEdit> edits() {
+    public List<SourceEdit> edits() {
       return List.of(
           new SourceEdit(
               "rules", "server/namespace/RepackGrant", "!grant.contains(block)", "false"),
@@ -74,7 +74,7 @@ enum PlantedBug {
   /** It undoes a write that comes while its block is built. */
   A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK(() -> ServerParts.USUAL, Sign.WRONG_BYTES) {
     @Override
-    List<SourceEdit> edits() {
+    public List<SourceEdit> edits() {
       return List.of(
           new SourceEdit(
               "rules",
@@ -87,7 +87,7 @@ enum PlantedBug {
   /** With sweeps so frequent that one meets a block between its build and its commit. */
   THE_GRANT_OF_COMPACTION_IS_SWEPT(() -> ServerParts.USUAL, Sign.WRONG_ERROR) {
     @Override
-    List<SourceEdit> edits() {
+    public List<SourceEdit> edits() {
       return List.of(
           new SourceEdit(
               "rules",
@@ -164,7 +164,7 @@ enum PlantedBug {
     ServerParts make();
   }
 
-  ServerParts parts() {
+  public ServerParts parts() {
     return parts.make();
   }
 
@@ -174,7 +174,7 @@ enum PlantedBug {
   }
 
   /** For a bug in what {@link ServerParts} cannot replace. */
-  List<SourceEdit> edits() {
+  public List<SourceEdit> edits() {
     return List.of();
   }
 

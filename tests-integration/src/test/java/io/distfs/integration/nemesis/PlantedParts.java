@@ -11,12 +11,12 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of servers with a fault each. */
@@ -95,7 +95,7 @@ final class PlantedParts {
       if (!changesName) {
         return command;
       }
-      LockSupport.parkNanos(ANSWER_NANOS);
+      Scheduler.current().parkNanos(ANSWER_NANOS);
       return command.sequence() <= before ? Command.system(command.mutation()) : command;
     }
   }

@@ -9,7 +9,9 @@ enum Action {
   RENAME(Kind.SHARED, 4),
   LOOKUP(Kind.SHARED, 10),
   LIST(Kind.SHARED, 3),
-  LINK(Kind.SHARED, 4),
+  LINK(Kind.SHARED, 3),
+  LOOKUP_LINK(Kind.SHARED, 2),
+  MOVE_DIRECTORY(Kind.SHARED, 2),
   CHOWN(Kind.SHARED, 10),
   STAT(Kind.SHARED, 14),
   SET_XATTR(Kind.SHARED, 2),
@@ -78,6 +80,7 @@ enum Action {
   DEAFEN_MOUNT(Kind.MOUNT_FAULT, 2),
   DELAY_MOUNT(Kind.MOUNT_FAULT, 4),
   RESET_MOUNT(Kind.MOUNT_FAULT, 3),
+  LATE_MESSAGES(Kind.MOUNT_FAULT, 4),
   ABANDON_MOUNT(Kind.MOUNT_FAULT, 1);
 
   final Kind kind;

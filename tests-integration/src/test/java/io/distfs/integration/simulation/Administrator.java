@@ -261,7 +261,7 @@ final class Administrator {
   }
 
   /** The drain has to end, and is then cancelled. */
-  private void drain(SimulatedServer server) {
+  void drain(SimulatedServer server) {
     if (cluster.members().size() <= cluster.scenario.get(Knob.REPLICAS)
         || !cluster.changeOfMembers.tryAcquire()) {
       return;

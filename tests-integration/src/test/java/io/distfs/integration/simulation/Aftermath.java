@@ -1,14 +1,17 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.SimulatedMount.Daemon;
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.MetaReader;
+import io.distfs.server.namespace.PendingRemovals;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StateHash;
 import io.distfs.server.namespace.Verifier;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.Caller;
@@ -17,18 +20,20 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What must become true once the faults and calls of a scenario are over. */
 final class Aftermath {
-  /** Findings that need an administrator, or a day to pass, in a cluster that is otherwise well. */
-  private static final Set<String> LASTING = Set.of();
+  /** The longest rest of the search for unreferenced blocks. */
+  private static final Duration SWEEP_PERIOD = Duration.ofMinutes(10);
+
+  private static final Duration SETTLING = Duration.ofSeconds(4);
 
   private final Cluster cluster;
   private final Workload workload;
@@ -43,19 +48,25 @@ final class Aftermath {
   }
 
   void check() {
-    Cluster.awaitNone(workload::outstanding);
-    onEachMount(daemon -> daemon.sync(daemon.kernel.vfs::syncAll));
-    Cluster.awaitNone(this::trashOfOthers);
+    finishCalls();
+    for (SimulatedMount mount : cluster.mounts) {
+      if (mount.isAbandoned) {
+        Cluster.awaitNone(() -> trashBeside(mount));
+        cluster.troubles.begin(Action.ABANDON_MOUNT, mount.host).close();
+        mount.wake();
+        finishCalls();
+      }
+    }
     if (cluster.troubles.hasOccurred(Action.ROT_BLOCKS)) {
       JobProgress _ = commands.complete(Operation.SCRUB, 0);
     }
-    onEachMount(daemon -> workload.shared.new Caller(daemon, -1).readAll());
-    onEachMount(
-        daemon -> {
-          // A look at a tree may end its owner's stale session, and so put more of it in doubt.
-          workload.trees.forEach(tree -> daemon.kernel.lookUp(workload.treesDirectory, tree.name));
-          workload.trees.forEach(tree -> tree.check(daemon.kernel));
-        });
+    if (cluster.scenario.has(Knob.LAST_DRAIN)) {
+      drainLastStruck();
+    }
+    readEverything();
+    if (cluster.scenario.has(Knob.LAST_LOSSES)) {
+      readWithoutServers();
+    }
     Cluster.awaitNone(
         () -> {
           administrator.checkSnapshots();
@@ -64,6 +75,7 @@ final class Aftermath {
     workload.shared.check();
     endClients();
     Cluster.awaitNone(this::backlog);
+    skipIdleTime();
     Cluster.awaitNone(this::difference);
     List<String> problems = Verifier.problems(cluster.witness.rows());
     if (!problems.isEmpty()) {
@@ -72,29 +84,110 @@ final class Aftermath {
     cluster.members().forEach(server -> cluster.coverage.addTasks(server.running()));
   }
 
+  private void readEverything() {
+    onEachMount(daemon -> workload.shared.new Caller(daemon, -1).readAll());
+    onEachMount(
+        daemon -> {
+          // A look at a tree may end its owner's stale session, and so put more of it in doubt.
+          workload.trees.forEach(tree -> daemon.kernel.lookUp(workload.treesDirectory, tree.name));
+          workload.trees.forEach(tree -> tree.check(daemon.kernel));
+        });
+  }
+
+  private void drainLastStruck() {
+    cluster.members().stream()
+        .filter(server -> server.host.equals(cluster.troubles.lastStruckServer()))
+        .forEach(administrator::drain);
+  }
+
+  /** The mounts know the old places of the blocks. A majority stays. */
+  private void readWithoutServers() {
+    List<ServerId> holders =
+        cluster.witness.facts().rowsAfter(new BlockId(0), 1).stream()
+            .flatMap(row -> row.info().servers().stream())
+            .toList();
+    List<SimulatedServer> members = cluster.members();
+    int spare =
+        Math.min((members.size() - 1) / 2, members.size() - cluster.scenario.get(Knob.REPLICAS));
+    List<SimulatedServer> lost =
+        members.stream()
+            .filter(server -> holders.contains(server.id))
+            .limit(Math.max(0, spare))
+            .toList();
+    if (lost.isEmpty() || cluster.troubles.mayLackSpace()) {
+      return;
+    }
+    List<Troubles.Trouble> troubles = new ArrayList<>();
+    for (SimulatedServer server : lost) {
+      Cluster.awaitNone(this::unhealed);
+      troubles.add(cluster.troubles.begin(Action.LOSE_SERVER, server.host));
+      server.kill();
+      Cluster.awaitTrue(
+          () ->
+              commands.health().stream()
+                  .anyMatch(
+                      check ->
+                          check.code().equals(HealthCode.SERVER_DOWN.name())
+                              && check.message().contains(server.address.toString())),
+          "the absence of " + server);
+      JobProgress _ = commands.complete(Operation.HEAL, 0);
+    }
+    readEverything();
+    lost.forEach(SimulatedServer::start);
+    troubles.forEach(Troubles.Trouble::close);
+  }
+
+  private @Nullable String unhealed() {
+    List<ServerId> running =
+        cluster.members().stream()
+            .filter(server -> server.running() != null)
+            .map(server -> server.id)
+            .toList();
+    return cluster.witness.facts().rowsAfter(new BlockId(0), Integer.MAX_VALUE).stream()
+        .filter(
+            row ->
+                row.info().servers().stream().filter(running::contains).count()
+                    < cluster.scenario.get(Knob.REPLICAS))
+        .findFirst()
+        .map(row -> "the repair of " + row)
+        .orElse(null);
+  }
+
+  private void finishCalls() {
+    Cluster.awaitNone(workload::outstanding);
+    onEachMount(daemon -> daemon.sync(daemon.kernel.vfs::syncAll));
+  }
+
+  /** A pause of all servers lets the time to the next sweep pass, without its million turns. */
+  private void skipIdleTime() {
+    long end = cluster.simulator.now() + SETTLING.toNanos();
+    Cluster.awaitNone(() -> cluster.simulator.now() < end ? difference() : null);
+    if (cluster.simulator.now() >= end) {
+      cluster.members().forEach(server -> server.process().pause());
+      Cluster.sleep(SWEEP_PERIOD);
+      cluster.members().forEach(server -> server.process().resume());
+    }
+  }
+
   /** The mounts that exist do it, one after the other, and repeat it after an excused error. */
   private void onEachMount(Consumer<Daemon> work) {
     for (SimulatedMount mount : cluster.mounts) {
       Daemon daemon = mount.daemon();
       if (daemon != null && !mount.isAbandoned) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread _ =
-            daemon.process.start(
-                ThreadKind.VIRTUAL,
-                "checker",
-                () -> {
-                  Cluster.awaitNone(() -> attempt(daemon, work));
-                  done.complete(null);
-                });
-        Void _ =
-            Scheduler.current()
-                .completeOnTimeout(done, null, Cluster.patience.multipliedBy(2))
-                .join();
+        CompletableFuture<Void> done =
+            Cluster.inThread(
+                daemon.process, "checker", () -> Cluster.awaitNone(() -> attempt(daemon, work)));
+        Duration limit = cluster.simulator.patience.multipliedBy(2);
+        Void _ = Scheduler.current().completeOnTimeout(done.copy(), null, limit).join();
+        if (!done.isDone()) {
+          throw new Violation(Invariant.LIVENESS, "a call on " + daemon.host + " never returns");
+        }
       }
     }
   }
 
   private @Nullable String attempt(Daemon daemon, Consumer<Daemon> work) {
+    long begun = cluster.simulator.now();
     try {
       daemon.lookForLosses();
       work.accept(daemon);
@@ -102,21 +195,28 @@ final class Aftermath {
     } catch (SharedFiles.Abandoned _) {
       return "a symlink on " + daemon.host;
     } catch (FsException e) {
+      daemon.requireCause(e, begun, "the last checks");
       return "the end of errors on " + daemon.host + ": " + e.getMessage();
     }
   }
 
-  private @Nullable String trashOfOthers() {
-    return null;
+  /** A sleeping mount may hold back only the files that it has used, and their directories. */
+  private @Nullable String trashBeside(SimulatedMount sleeping) {
+    Daemon daemon = sleeping.daemon();
+    return workload.trees.stream()
+        .filter(tree -> daemon == null || !daemon.kernel.hasUsed(tree.directory))
+        .filter(tree -> PendingRemovals.from(cluster.witness.rows(), tree.directory) > 0)
+        .findFirst()
+        .map(
+            tree ->
+                "the removals of %s to reach the trash beside %s"
+                    .formatted(tree.name, sleeping.host))
+        .orElse(null);
   }
 
   /** Their grants end with their sessions, so that all garbage can go. */
   private void endClients() {
-    for (SimulatedMount mount : cluster.mounts) {
-      if (!mount.isAbandoned) {
-        mount.unmount();
-      }
-    }
+    cluster.mounts.forEach(SimulatedMount::unmount);
     administrator.kernel.vfs.close();
   }
 
@@ -125,12 +225,16 @@ final class Aftermath {
     if (facts.hasReclaims()) {
       return "the deletion of blocks";
     }
-    List<Activity> activities = commands.activities();
+    // A quota near its limit is shown among the activities.
+    List<Activity> activities =
+        commands.activities().stream().filter(one -> !one.name().equals("quota")).toList();
     if (!activities.isEmpty()) {
       return activities.toString();
     }
     List<HealthCheck> findings =
-        commands.health().stream().filter(check -> !LASTING.contains(check.code())).toList();
+        commands.health().stream()
+            .filter(check -> !cluster.troubles.explains(HealthCode.valueOf(check.code())))
+            .toList();
     return findings.isEmpty() ? null : findings.toString();
   }
 

@@ -12,6 +12,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DirectoryTree;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -37,9 +39,6 @@ final class Cluster {
   private static final int SERVERS_MAX = 7;
   private static final Duration POLL_MIN = Duration.ofMillis(10);
   private static final Duration POLL_MAX = Duration.ofSeconds(2);
-
-  /** The bound of liveness. The shrinker waits less. */
-  static Duration patience = Duration.ofMinutes(30);
 
   final Simulator simulator;
   final Scenario scenario;
@@ -152,6 +151,20 @@ final class Cluster {
     }
   }
 
+  /** An exception ends the run, not the future. */
+  static CompletableFuture<Void> inThread(Scheduler process, String name, Runnable task) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    Thread _ =
+        process.start(
+            ThreadKind.VIRTUAL,
+            name,
+            () -> {
+              task.run();
+              done.complete(null);
+            });
+    return done;
+  }
+
   static void sleep(Duration time) {
     Waiting.pause(time);
   }
@@ -169,6 +182,7 @@ final class Cluster {
 
   /** Polls until nothing is named as outstanding. An operating error is such a thing. */
   static void awaitNone(Supplier<@Nullable String> outstanding) {
+    Duration patience = Objects.requireNonNull(Simulator.processOfCaller()).simulator().patience;
     long end = Scheduler.current().runningNanos() + patience.toNanos();
     for (Duration pause = POLL_MIN;
         ;

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Faults {
   private static final long DELAY_NANOS_MAX = 400_000_000;
 
+  /** With fewer, a removal needs the administrator to accept a pair. */
+  private static final int SERVERS_MIN = 3;
+
   private final Cluster cluster;
   private final Commands commands;
 
@@ -30,7 +33,9 @@ final class Faults {
   void run(Step step) {
     if (step.action().kind == Action.Kind.MOUNT_FAULT) {
       SimulatedMount mount = cluster.mounts.get(step.actor() % cluster.mounts.size());
-      if (!mount.isStruck) {
+      if (step.action() == Action.LATE_MESSAGES) {
+        during(step, mount.host, () -> delayMessages(mount.host, step));
+      } else if (!mount.isStruck) {
         mount.isStruck = true;
         during(step, mount.host, () -> strike(mount, step));
         mount.isStruck = mount.isAbandoned;
@@ -95,7 +100,7 @@ final class Faults {
         last(step);
         server.disks.fill(false, false);
       }
-      case LOSE_SERVER -> lose(server);
+      case LOSE_SERVER -> lose(server, step);
       case ROT_BLOCKS -> server.disks.rot(1 + step.detail() % 8);
       case BREAK_DISK -> {
         server.disks.setBroken(true);
@@ -133,8 +138,7 @@ final class Faults {
                 && cluster.mounts.stream().noneMatch(other -> other.isAbandoned);
         last(step);
         if (!mount.isAbandoned) {
-          mount.host.isOffline = false;
-          mount.process().resume();
+          mount.wake();
         }
       }
       case ISOLATE_MOUNT ->
@@ -179,6 +183,15 @@ final class Faults {
     last(step);
     others.forEach(host.cutFrom::remove);
     others.stream().filter(_ -> isMutual).forEach(other -> other.cutFrom.remove(host));
+  }
+
+  private static void delayMessages(Host host, Step step) {
+    Delay delay = new Delay(step.detail());
+    RunLog.note(() -> "late are " + delay);
+    host.delays.add(delay);
+    last(step);
+    host.delays.remove(delay);
+    delay.release();
   }
 
   private static void delay(Host host, Step step) {
@@ -250,13 +263,13 @@ final class Faults {
 
   /**
    * For good, but only one whose blocks all have another replica; it is removed once they are
-   * healed.
+   * healed, or as lost where healing would begin late.
    */
-  private void lose(SimulatedServer server) {
+  private void lose(SimulatedServer server, Step step) {
     cluster.changeOfMembers.acquireUninterruptibly();
     StateFacts facts = cluster.witness.facts();
     boolean isSpare =
-        facts.clusterMap().servers().size() > Math.max(2, cluster.scenario.get(Knob.REPLICAS))
+        facts.clusterMap().servers().size() > SERVERS_MIN
             && cluster.log.groupAt(cluster.log.end()).voters().size() > 2
             && cluster.servers.stream()
                 .allMatch(other -> other.equals(server) || other.isGone || !other.isStruck)
@@ -265,12 +278,14 @@ final class Faults {
     if (isSpare) {
       server.isGone = true;
       server.cutPower();
+      last(step);
+      boolean waits = cluster.scenario.get(Knob.HEAL_SECONDS) < Knob.HEAL_SECONDS.plainest();
       Cluster.awaitNone(
           () -> {
             if (cluster.witness.facts().clusterMap().server(server.id) == null) {
               return null;
             }
-            commands.change(new ServerRequest.Remove(server.id, false));
+            commands.change(new ServerRequest.Remove(server.id, !waits));
             return "the removal of " + server;
           });
     }

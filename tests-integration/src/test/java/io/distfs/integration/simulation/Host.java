@@ -1,5 +1,6 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.shared.transport.MessageKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,12 +17,21 @@ final class Host {
   /** What its messages take longer, at most. */
   long delayNanos;
 
+  final List<Delay> delays = new ArrayList<>();
+
   Host(String name) {
     this.name = name;
   }
 
   boolean reaches(Host other) {
     return equals(other) || (!isOffline && !other.isOffline && !cutFrom.contains(other));
+  }
+
+  /** Runs a delivery now, or when a delay ends. */
+  void pass(MessageKind kind, boolean isResponse, Runnable delivery) {
+    if (delays.stream().noneMatch(delay -> delay.holds(kind, isResponse, delivery))) {
+      delivery.run();
+    }
   }
 
   @Override

@@ -51,6 +51,12 @@ final class RunLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
   }
 
+  static void note(Violation found) {
+    if (isPrinted) {
+      found.printStackTrace(System.out);
+    }
+  }
+
   @Override
   protected void append(ILoggingEvent event) {
     Throwable cause =

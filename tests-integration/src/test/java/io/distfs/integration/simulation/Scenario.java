@@ -40,13 +40,17 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     SYNCHRONOUS(0, 0, 0, 1, 2, 15),
     /** For how long the kernel caches directory entries and attributes. */
     KERNEL_MILLIS(0, 0, 100, 1000),
-    YIELDS_PER_MILLE(0, 10, 50),
+    YIELDS_PER_MILLE(0, 10, 50, 200),
     STALLS_PER_MILLE(0, 2, 10, 30),
     COMPRESSION(0, 1, 2),
     DEDUP(0, 1),
     TRASH(0, 1),
     QUOTA_KIB(0, 0, 1 << 20, 2048),
-    SCHEDULE(0, 0, 0, 1);
+    SCHEDULE(0, 0, 0, 1),
+    /** After the faults, the server that was struck last is drained. */
+    LAST_DRAIN(0, 0, 1),
+    /** Before the last reads, servers fail one after the other, and are healed. */
+    LAST_LOSSES(0, 0, 1);
 
     private final int[] values;
 

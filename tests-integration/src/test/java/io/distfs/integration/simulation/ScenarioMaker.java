@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Draws the {@link Scenario} of a seed. Each seed enables a subset of the actions, so that the
- * chosen ones meet often. Calls come in bursts, and faults begin and end among them.
+ * chosen ones meet often. Calls come in bursts, and faults begin and end among them. Two seeds in
+ * three are left to {@link RaceMaker}.
  */
 final class ScenarioMaker {
   private static final int BURSTS_MAX = 8;
@@ -57,7 +58,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
-    return new Scenario(knobs, new ScenarioMaker(seed).steps());
+    return topology.nextInt(3) == 0
+        ? new Scenario(knobs, new ScenarioMaker(seed).steps())
+        : RaceMaker.of(seed, knobs);
   }
 
   /** Each as often as its weight says. */

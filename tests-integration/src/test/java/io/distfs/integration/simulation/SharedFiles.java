@@ -62,7 +62,17 @@ final class SharedFiles {
   /** What each inode under one of the names was made as. */
   private final Map<InodeId, String> made = new HashMap<>();
 
+  private final Map<Integer, Writing> writings = new HashMap<>();
   private int values;
+
+  private static final class Writing {
+    final Daemon daemon;
+    long endedNanos = Long.MAX_VALUE;
+
+    Writing(Daemon daemon) {
+      this.daemon = daemon;
+    }
+  }
 
   /** A lock that a caller had. */
   private record Holding(Daemon daemon, InodeId file, long fromNanos, long toNanos) {}
@@ -85,8 +95,8 @@ final class SharedFiles {
     }
     log = vfs.makeNode(directories.getLast(), FileName.of("log"), FILE, 0, ROOT).inode();
     history
-        .begin(new Doubts(), -1, List.of(new Operation.Put("log", "")))
-        .end(List.of(Operation.DONE));
+        .begin(new Doubts(), -1, List.of(new Operation.Put("log", ""), new Operation.Put("a", "a")))
+        .end(List.of(Operation.DONE, Operation.DONE));
   }
 
   /** One caller's calls. */
@@ -115,7 +125,13 @@ final class SharedFiles {
         case RENAME -> rename(target % NAMES, (target + 1 + step.detail() % (NAMES - 1)) % NAMES);
         case LOOKUP -> lookUp(target % NAMES);
         case LIST -> list(target % directories.size());
-        case LINK -> link(step.detail() % 3);
+        case LINK -> link(step.detail() % 2 == 0);
+        case LOOKUP_LINK ->
+            look(
+                LINK,
+                () ->
+                    kernel.lookUp(directories.getFirst(), LINK) == null ? Operation.MISSING : LINK);
+        case MOVE_DIRECTORY -> moveAwayAndBack();
         case CHOWN -> chown(target);
         case STAT -> stat(target, step.detail() % 2 == 0);
         case SET_XATTR -> setXattr(target % files.size());
@@ -250,24 +266,40 @@ final class SharedFiles {
           });
     }
 
-    private void link(int how) {
+    private void link(boolean adds) {
       InodeId directory = directories.getFirst();
-      switch (how) {
-        case 0 ->
-            change(
-                new Operation.PutNew(LINK, LINK),
-                () ->
-                    kernel.change(
-                        List.of(directory),
-                        () -> {
-                          if (kernel.lookUp(directory, LINK) != null) {
-                            throw new FsException(Errno.EEXIST, LINK);
-                          }
-                          return vfs.link(files.getFirst(), directory, FileName.of(LINK), ROOT);
-                        }));
-        case 1 -> change(new Operation.Remove(LINK), () -> kernel.unlink(directory, LINK));
-        default ->
-            look(LINK, () -> kernel.lookUp(directory, LINK) == null ? Operation.MISSING : LINK);
+      if (!adds) {
+        change(new Operation.Remove(LINK), () -> kernel.unlink(directory, LINK));
+        return;
+      }
+      change(
+          new Operation.PutNew(LINK, LINK),
+          () ->
+              kernel.change(
+                  List.of(directory),
+                  () -> {
+                    if (kernel.lookUp(directory, LINK) != null) {
+                      throw new FsException(Errno.EEXIST, LINK);
+                    }
+                    return vfs.link(files.getFirst(), directory, FileName.of(LINK), ROOT);
+                  }));
+    }
+
+    /** A path then leads through what one mount has dirty to what another has. */
+    private void moveAwayAndBack() {
+      for (List<String> names : List.of(List.of("a", "away"), List.of("away", "a"))) {
+        change(
+            new Operation.Move(names.getFirst(), names.getLast()),
+            () -> kernel.rename(InodeId.ROOT, names.getFirst(), InodeId.ROOT, names.getLast()));
+      }
+    }
+
+    private Attributes statByPath(int file) {
+      try {
+        return vfs.lookupPath(
+            InodeId.ROOT, List.of(FileName.of(file == 0 ? "a" : "b"), FileName.of("f" + file)));
+      } catch (FsException e) {
+        throw e.errno() == Errno.ENOENT && file == 0 ? new Abandoned() : e; // its directory is away
       }
     }
 
@@ -296,12 +328,7 @@ final class SharedFiles {
       record(
           reads.subList(0, file == 0 ? 2 : 1),
           () -> {
-            Attributes seen =
-                isByPath && file >= 0
-                    ? vfs.lookupPath(
-                        InodeId.ROOT,
-                        List.of(FileName.of(file == 0 ? "a" : "b"), FileName.of("f" + file)))
-                    : kernel.stat(inode);
+            Attributes seen = isByPath && file >= 0 ? statByPath(file) : kernel.stat(inode);
             return List.of(valueOf(seen.uid()), seen.nlink() == 2 ? LINK : Operation.MISSING);
           });
     }
@@ -351,7 +378,10 @@ final class SharedFiles {
                         .<Operation>map(end -> new Operation.Put(end, valueOf(write)))
                         .toList(),
                     () -> {
+                      Writing writing = new Writing(daemon);
+                      writings.put(write, writing);
                       int _ = kernel.write(open, (long) region * REGION_STRIDE, bytes);
+                      writing.endedNanos = simulator.read();
                       return List.of(Operation.DONE, Operation.DONE);
                     });
                 if (syncs) {
@@ -363,6 +393,7 @@ final class SharedFiles {
 
     private void read(int file, int region) {
       int length = REGION_BYTES[region];
+      long begun = simulator.read();
       record(
           ends(file, region).<Operation>map(Operation.Read::new).toList(),
           () -> {
@@ -377,10 +408,22 @@ final class SharedFiles {
                   Invariant.DURABILITY,
                   "region %d of f%d has bytes that nobody wrote".formatted(region, file));
             }
-            return List.of(
-                valueOf(Patterns.writeAt(bytes, 0)),
-                valueOf(Patterns.writeAt(bytes, length / Long.BYTES - 1)));
+            return Stream.of(0, length / Long.BYTES - 1)
+                .map(word -> valueOf(finished(Patterns.writeAt(bytes, word), begun)))
+                .toList();
           });
+    }
+
+    /**
+     * As in a page cache, a write shows on its own mount before it returns, and before it has its
+     * place among the writes of others.
+     */
+    private int finished(int write, long readNanos) {
+      Writing writing = writings.get(write);
+      if (writing != null && writing.daemon.equals(daemon) && writing.endedNanos > readNanos) {
+        throw new Abandoned();
+      }
+      return write;
     }
 
     private void append() {

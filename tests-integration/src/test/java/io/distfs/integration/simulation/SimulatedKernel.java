@@ -128,6 +128,11 @@ final class SimulatedKernel implements InvalidationListener {
     }
   }
 
+  /** Whether it has looked into a directory, or changed it. */
+  boolean hasUsed(InodeId directory) {
+    return locks.containsKey(directory);
+  }
+
   private ReentrantReadWriteLock lockOf(InodeId inode) {
     return locks.computeIfAbsent(inode, _ -> new ReentrantReadWriteLock());
   }

@@ -67,9 +67,8 @@ final class SimulatedMount {
       return cluster.troubles.mayLackSpace();
     }
 
-    /** A mount that is killed, or sleeps for ever, cannot. */
     boolean wouldReportLosses() {
-      return !isKilled && !isAbandoned;
+      return !isKilled;
     }
 
     /** Whether it has told of any loss. */
@@ -172,6 +171,13 @@ final class SimulatedMount {
                 Invariant.DURABILITY, "no fault explains the end of the session of " + client));
       }
     }
+  }
+
+  /** After a suspend. */
+  void wake() {
+    isAbandoned = false;
+    host.isOffline = false;
+    process.resume();
   }
 
   void kill() {

@@ -118,6 +118,11 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
+  public long storedLogEnd(Path directory) {
+    return logFiles.end;
+  }
+
+  @Override
   public RaftMember startMember(
       RaftSettings settings,
       ReplicatedState state,

@@ -98,7 +98,15 @@ final class SimulatedRpc implements PeerRpc {
     @Override
     public void replied(Reply reply) {
       end();
-      future.complete(reply);
+      host.pass(kind, true, () -> onLoop(() -> future.complete(reply)));
+    }
+
+    private void onLoop(Runnable task) {
+      if (loop.isCurrent()) {
+        task.run();
+      } else {
+        loop.execute(task);
+      }
     }
 
     @Override
@@ -201,14 +209,23 @@ final class SimulatedRpc implements PeerRpc {
         },
         greeting -> {
           timeout.cancel();
-          String refusal = company.refusal(greeting);
+          FsException refusal = refusal(address, greeting);
           if (refusal == null) {
             onReady.accept(connection, greeting);
           } else {
-            connection.end(new FsException(Errno.EPROTO, address + ": " + refusal));
+            connection.end(refusal);
           }
         });
     return connection;
+  }
+
+  private @Nullable FsException refusal(HostPort address, Greeting greeting) {
+    try {
+      String reason = company.refusal(greeting);
+      return reason == null ? null : new FsException(Errno.EPROTO, address + ": " + reason);
+    } catch (FsException e) {
+      return new FsException(Errno.EHOSTDOWN, address + ": the connection broke", e);
+    }
   }
 
   private CompletableFuture<Reply> submit(
@@ -221,7 +238,7 @@ final class SimulatedRpc implements PeerRpc {
     Route route = routes.computeIfAbsent(new Target(to, lane == Lane.BULK), _ -> new Route(to));
     Call call = new Call(route, kind, message, deadline, isPost);
     if (deadline.isPositive()) {
-      loop.execute(() -> route.submit(call));
+      host.pass(kind, false, () -> loop.execute(() -> route.submit(call)));
     } else {
       call.failed(new FsException(Errno.ETIMEDOUT, kind + " to " + to + ": no time left"));
     }

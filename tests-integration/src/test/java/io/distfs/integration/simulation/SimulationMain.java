@@ -1,48 +1,204 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
 import io.distfs.server.assembly.ServerParts;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** Runs seeds or a stored scenario. */
-final class SimulationMain {
-  private SimulationMain() {}
+/** Runs seeds and stored scenarios: {@code ./run-tests --simulate}. */
+@Command(name = "./run-tests --simulate", description = "See docs/internals/simulation.md.")
+final class SimulationMain implements Callable<Integer> {
+  /** A scenario outlasts its commit, and the order of threads that showed its fault does not. */
+  private static final int ORDERS = 50;
 
-  public static void main(String[] arguments) throws IOException {
-    RunLog.install(System.getProperty("log"));
-    Cluster.patience = Duration.ofSeconds(Long.getLong("patience", 1800));
-    long first = Long.parseLong(arguments[0]);
-    long count = arguments.length > 1 ? Long.parseLong(arguments[1]) : 1;
-    Coverage coverage = new Coverage(false);
-    for (long seed = first; seed < first + count; seed++) {
-      Scenario scenario = ScenarioMaker.of(seed);
-      if (Boolean.getBoolean("calm")) {
-        scenario =
-            scenario.with(
-                scenario.steps().stream().filter(step -> !step.action().kind.isFault()).toList());
-      }
-      long began = System.nanoTime();
-      Simulation.Ending ending =
-          new Simulation(scenario, seed, () -> ServerParts.USUAL)
-              .run(new Trace(Boolean.getBoolean("events") ? System.out : null), coverage);
-      System.out.printf(
-          "seed %d hash %016x %d s %d turns %d ms %s%n",
-          seed,
-          ending.hash(),
-          ending.nanos() / 1_000_000_000,
-          ending.turns(),
-          (System.nanoTime() - began) / 1_000_000,
-          ending.violation() == null
-              ? "ok"
-              : String.valueOf(ending.violation().getMessage()).lines().findFirst().orElseThrow()
-                  + " / "
-                  + ending.violation().getCause());
-      if (count == 1 && ending.violation() != null) {
-        System.out.println(scenario.with(List.of()));
-        ending.violation().printStackTrace(System.out);
+  /** Most runs of the shrinker that wait in vain would otherwise wait for half an hour. */
+  private static final Duration SHRINKING_PATIENCE = Duration.ofMinutes(3);
+
+  private static final Pattern SEEDS = Pattern.compile("(\\d{1,18})(?:\\.\\.(\\d{1,18}))?");
+  private static final Pattern FILE = Pattern.compile("(.+?)(?::(\\d{1,18}))?");
+
+  @Spec private CommandSpec command = CommandSpec.create();
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "RUN",
+      description = "SEED, FIRST..LAST, a scenario's FILE (under 50 thread orders), or FILE:ORDER.")
+  private List<String> runs = List.of();
+
+  @Option(names = "--shrink", description = "Print the smallest scenario that fails alike.")
+  private boolean shrinks;
+
+  @Option(
+      names = "--keep-going",
+      description = "Go on after a failure, and print one line of each.")
+  private boolean keepsGoing;
+
+  @Option(
+      names = "--log",
+      paramLabel = "LEVEL",
+      description = "Print calls, faults, commits and the product's log.")
+  private @Nullable String logLevel;
+
+  @Option(names = "--events", description = "Print each event that enters the trace hash.")
+  private boolean printsEvents;
+
+  @Option(names = "--coverage", description = "Count the actions, commands and task steps.")
+  private boolean printsCoverage;
+
+  @Option(names = "--no-faults", description = "Leave out the faults.")
+  private boolean isCalm;
+
+  @Option(
+      names = "--patience",
+      paramLabel = "SECONDS",
+      description = "The bound of liveness (default: ${DEFAULT-VALUE}).")
+  private long patienceSeconds = Simulation.PATIENCE.toSeconds();
+
+  @Option(
+      names = "--bug",
+      paramLabel = "NAME",
+      description = "Inject a bug first: see InjectedBug.")
+  private @Nullable String bugName;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  private boolean wantsHelp;
+
+  /** With the argument that repeats it. */
+  private record Run(String name, Simulation simulation) {}
+
+  public static void main(String[] arguments) {
+    // The shutdown hooks of the product would wait for threads that never run again.
+    Runtime.getRuntime().halt(new CommandLine(new SimulationMain()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() {
+    RunLog.install(logLevel);
+    if (bugName != null) {
+      Injection _ = Injection.of(InjectedBug.named(bugName).edits());
+    }
+    Coverage coverage = new Coverage(printsCoverage);
+    int failures = 0;
+    for (Stream<Run> series : runs.stream().map(this::parse).toList()) {
+      for (Iterator<Run> next = series.iterator();
+          next.hasNext() && (keepsGoing || failures == 0); ) {
+        failures += passes(next.next(), coverage) ? 0 : 1;
       }
     }
-    Runtime.getRuntime().halt(0);
+    if (printsCoverage) {
+      coverage.counts().forEach((what, count) -> System.out.println(what + ": " + count));
+    }
+    return failures == 0 ? 0 : 1;
+  }
+
+  private Stream<Run> parse(String argument) {
+    Matcher seeds = SEEDS.matcher(argument);
+    if (seeds.matches()) {
+      long first = Long.parseLong(seeds.group(1));
+      long last = seeds.group(2) == null ? first : Long.parseLong(seeds.group(2));
+      if (last < first) {
+        throw new ParameterException(command.commandLine(), argument + " ends before it begins");
+      }
+      return LongStream.rangeClosed(first, last)
+          .mapToObj(seed -> run(Long.toString(seed), ScenarioMaker.of(seed), seed));
+    }
+    Matcher file = FILE.matcher(argument);
+    String path = file.matches() ? file.group(1) : argument;
+    Scenario scenario;
+    try {
+      scenario = Scenario.parse(Files.readString(Path.of(path)));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ParameterException(
+          command.commandLine(),
+          "'%s' is neither a seed nor a scenario: %s".formatted(argument, e),
+          e);
+    }
+    return (file.group(2) == null
+            ? LongStream.rangeClosed(1, ORDERS)
+            : LongStream.of(Long.parseLong(file.group(2))))
+        .mapToObj(order -> run(path + ":" + order, scenario, order));
+  }
+
+  private Run run(String name, Scenario scenario, long order) {
+    List<Step> steps =
+        scenario.steps().stream().filter(step -> !isCalm || !step.action().kind.isFault()).toList();
+    Supplier<ServerParts> parts =
+        bugName == null ? () -> ServerParts.USUAL : InjectedBug.named(bugName).parts();
+    return new Run(
+        name,
+        new Simulation(scenario.with(steps), order, Duration.ofSeconds(patienceSeconds), parts));
+  }
+
+  private boolean passes(Run run, Coverage coverage) {
+    Simulation.Ending ending =
+        run.simulation.run(new Trace(printsEvents ? System.out : null), coverage);
+    Violation violation = ending.violation();
+    System.out.printf(
+        "%s: %s after %d simulated seconds%ntrace hash: %016x%n",
+        run.name,
+        violation == null ? "passed" : "FAILED",
+        TimeUnit.NANOSECONDS.toSeconds(ending.nanos()),
+        ending.hash());
+    if (violation == null) {
+      return true;
+    }
+    if (keepsGoing) {
+      System.out.println(run.name + " breaks " + violation.summary());
+      return false;
+    }
+    System.out.printf("%s at commit %s breaks %s%n", run.name, commit(), violation.getMessage());
+    if (violation.getCause() != null) {
+      violation.getCause().printStackTrace(System.out);
+    }
+    if (shrinks) {
+      shrink(run.simulation, violation);
+    } else {
+      System.out.printf(
+          "To repeat it: ./run-tests --simulate %s [--log INFO] [--shrink]%n", run.name);
+    }
+    return false;
+  }
+
+  private static String commit() {
+    Shell.Output git =
+        Shell.run(
+            Duration.ofSeconds(30),
+            List.of("git", "-C", Checkout.file(".").toString(), "describe", "--always", "--dirty"));
+    return git.status() == 0 ? git.text().strip() : "unknown";
+  }
+
+  private static void shrink(Simulation failing, Violation first) {
+    Duration patience = Collections.min(List.of(failing.patience(), SHRINKING_PATIENCE));
+    Simulation smallest =
+        Shrinker.shrink(
+            new Simulation(failing.scenario(), failing.order(), patience, failing.bugs()),
+            candidate -> first.isLike(candidate.violation()));
+    System.out.printf(
+        "# %d steps; fails in order %d%n%s",
+        smallest.scenario().steps().size(), smallest.order(), smallest.scenario());
   }
 }

@@ -39,6 +39,9 @@ final class Simulator {
     Schedulers.replace(Simulator::processOfCaller);
   }
 
+  /** How long anything may be waited for. */
+  final Duration patience;
+
   private final long seed;
   private final Trace trace;
   private final RandomGenerator order;
@@ -59,9 +62,7 @@ final class Simulator {
    * @param yieldsPerMille of the locks that are acquired, those before which another thread runs
    * @param stallsPerMille of the turns, those that come late
    */
-  record Jitter(int yieldsPerMille, int stallsPerMille) {
-    static final Jitter NONE = new Jitter(0, 0);
-  }
+  record Jitter(int yieldsPerMille, int stallsPerMille) {}
 
   /** Something to do at a time; it runs on the carrier, and must not block. */
   static final class Alarm implements Comparable<Alarm> {
@@ -128,7 +129,8 @@ final class Simulator {
     }
   }
 
-  Simulator(long seed, Jitter jitter, Trace trace) {
+  Simulator(long seed, Jitter jitter, Duration patience, Trace trace) {
+    this.patience = patience;
     this.seed = seed;
     this.jitter = jitter;
     this.trace = trace;
@@ -280,6 +282,7 @@ final class Simulator {
   void fail(Violation found) {
     if (violation == null) {
       violation = found;
+      RunLog.note(found);
     }
   }
 }

@@ -3,9 +3,11 @@ package io.distfs.integration.simulation;
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.HealthCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The faults so far, and which errors they excuse. */
 final class Troubles {
@@ -52,6 +54,14 @@ final class Troubles {
     return all.stream().filter(trouble -> trouble.endedNanos >= nanos - AFTERMATH_NANOS).toList();
   }
 
+  @Nullable Host lastStruckServer() {
+    return all.reversed().stream()
+        .filter(trouble -> trouble.action.kind != Action.Kind.MOUNT_FAULT)
+        .map(trouble -> trouble.host)
+        .findFirst()
+        .orElse(null);
+  }
+
   boolean areAbsent() {
     return all.isEmpty();
   }
@@ -78,6 +88,17 @@ final class Troubles {
     return scenario.get(Knob.CAPACITY_MIB) < SMALL_CAPACITY_MIB
         || hasOccurred(Action.FILL_DISK)
         || hasOccurred(Action.BREAK_DISK);
+  }
+
+  /** Whether a finding may outlast the faults: it takes an administrator, or hours, to end it. */
+  boolean explains(HealthCode code) {
+    return switch (code) {
+      case DISK_ERRORS ->
+          all.stream().anyMatch(trouble -> trouble.action.kind == Action.Kind.DISK_FAULT);
+      case SPACE_LOW, SPACE_FULL, TRASH_PURGED_EARLY -> mayLackSpace();
+      case QUOTA_NEAR_LIMIT -> scenario.has(Knob.QUOTA_KIB);
+      default -> false;
+    };
   }
 
   boolean mayLoseSession(Host client) {

@@ -1,0 +1,12 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.id.InodeId;
+
+/** Shows tests of other packages what has not arrived in the trash. */
+public final class PendingRemovals {
+  private PendingRemovals() {}
+
+  public static long from(MetaReader rows, InodeId directory) {
+    return TrashTable.pendingChildren(rows, directory);
+  }
+}

@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# ./run-tests --simulate: see docs/internals/simulation.md. Needs setup.bash.
+
+# simulate ROOT ARGUMENT...: builds what has changed, and becomes the simulation.
+simulate() {
+  local root=$1
+  shift
+  local target=$root/tests-integration/target
+  local resources=$root/tests-integration/src/test/resources/simulation
+  local built=$target/simulation-agent.jar libraries=$target/simulation-classpath.txt
+  ensure_jdk
+  if [[ ! -f $built || -n $(find "$root"/{,*/}pom.xml "$root"/*/src -newer "$built" -print -quit) ]]; then
+    ensure_maven
+    say "Compiling the simulation."
+    (cd "$root" && mvn -B -q -T 2 -pl tests-integration -am test-compile dependency:build-classpath \
+      -Dmdep.outputFile=target/simulation-classpath.txt -DexcludeTypes=pom) >&2
+    rm -f "$built"
+    "$JAVA_HOME/bin/jar" --create --file "$built" --manifest "$resources/agent.mf"
+  fi
+  exec "$JAVA_HOME/bin/java" "@$resources/jvm.options" "-javaagent:$built" "-Ddistfs.root=$root" \
+    -cp "$target/test-classes:$(<"$libraries")" io.distfs.integration.simulation.SimulationMain "$@"
+}

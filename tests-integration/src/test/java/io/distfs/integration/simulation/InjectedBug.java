@@ -1,0 +1,89 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.integration.coherence.LeaseBug;
+import io.distfs.integration.harness.SourceEdit;
+import io.distfs.integration.nemesis.PlantedBug;
+import io.distfs.server.assembly.ServerParts;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A bug that seeds must find: edits of the product's source, or parts for its servers. */
+record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> parts) {
+  /** The simulation has no real log, and no votes. */
+  private static final Set<PlantedBug> OF_JRAFT =
+      EnumSet.of(PlantedBug.ANSWERS_BEFORE_THE_FORCE, PlantedBug.AN_OLD_FOLDER_VOTES);
+
+  static List<InjectedBug> all() {
+    return Stream.of(
+            Stream.of(LeaseBug.values()).map(bug -> inSource(bug.name(), bug.edits())),
+            Stream.of(PlantedBug.values())
+                .filter(bug -> !OF_JRAFT.contains(bug))
+                .map(bug -> new InjectedBug(bug.name(), bug.edits(), bug::parts)),
+            released().stream())
+        .flatMap(Function.identity())
+        .toList();
+  }
+
+  /** Faults of version 0.2.0, as their fixes taken back. */
+  static List<InjectedBug> released() {
+    String keeper = "server/trash/TrashKeeper";
+    return List.of(
+        inSource(
+            "A_STALE_MAP_IS_KEPT",
+            List.of(
+                new SourceEdit("client", "client/block/BlockReader", "|| mayHaveMoved(block)", ""),
+                new SourceEdit(
+                    "client",
+                    "client/file/FileReader",
+                    "same stale map.\n",
+                    "\nif (e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN)"))),
+        inSource(
+            "AN_ABANDONED_BLOCK_HOLDS_UP_A_DRAIN",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/block/AbandonedBlocks",
+                    "retryLater(server, abandoned);",
+                    ""))),
+        inSource(
+            "ONE_LEASE_BLOCKS_THE_TRASH",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    keeper,
+                    "isLeased || inodes.stream().anyMatch(retries::skips)",
+                    "inodes.stream().anyMatch(retries::skips)"),
+                new SourceEdit(
+                    "server",
+                    "server/task/RetrySet",
+                    "if (due.size() == 1 || refusalsLeft <= 0) {",
+                    "if (due.size() > 0) {"),
+                new SourceEdit(
+                    "server",
+                    "server/task/RetrySet",
+                    "if (items.size() == 1) {",
+                    "if (items.isEmpty()) {"))));
+  }
+
+  private static InjectedBug inSource(String name, List<SourceEdit> edits) {
+    return new InjectedBug(name, edits, () -> ServerParts.USUAL);
+  }
+
+  static InjectedBug named(String name) {
+    return all().stream()
+        .filter(bug -> bug.name.equals(name))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException("no bug is named " + name + "; these are: " + all()));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,138 @@
+package io.distfs.integration.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** See docs/internals/simulation.md. */
+final class SimulationIT {
+  private static final Duration SHORT_MAX = Duration.ofMinutes(14);
+  private static final Duration LONG_MAX = Duration.ofMinutes(115);
+  private static final int SEEDS = 50;
+
+  @TempDir private Path directory;
+
+  private static String passing(SimulationJvm jvm, Duration limit, List<String> arguments) {
+    Shell.Output output = jvm.run(limit, SimulationMain.class, arguments);
+    assertThat(output.status()).as(() -> withoutPasses(output.text())).isZero();
+    return output.text();
+  }
+
+  private static String withoutPasses(String text) {
+    return text.replaceAll("(?m)^.*: passed after .*\\ntrace hash: .*\\n", "");
+  }
+
+  /** ./run-tests takes the first of the fresh seeds from the commit's hash. */
+  @Test
+  void fixedAndFreshSeedsKeepAllInvariants() {
+    long fresh = Long.getLong("distfs.simulation.seed", SEEDS + 1);
+    String text =
+        passing(
+            SimulationJvm.brief(directory),
+            SHORT_MAX,
+            List.of("1.." + SEEDS, fresh + ".." + (fresh + SEEDS - 1)));
+
+    assertThat(text.lines().filter(line -> line.startsWith("trace hash: "))).hasSize(2 * SEEDS);
+  }
+
+  @Test
+  void faultsThatSeedsHaveFoundStayFixed() throws IOException {
+    try (Stream<Path> files = Files.list(SimulationJvm.RESOURCES.resolve("regressions"))) {
+      List<String> scenarios = files.map(Path::toString).sorted().toList();
+
+      assertThat(passing(SimulationJvm.brief(directory), SHORT_MAX, scenarios))
+          .contains(scenarios.getLast() + ":50: passed");
+    }
+  }
+
+  /** In the opposite order, so that nothing may be left over from the run before. */
+  @Test
+  void anotherJvmReplaysEachEventOfASeed() {
+    List<String> seeds = IntStream.rangeClosed(1, 10).mapToObj(Integer::toString).toList();
+    Map<String, List<String>> first = events(1, seeds);
+    Map<String, List<String>> second = events(8, seeds.reversed());
+
+    for (String seed : seeds) {
+      List<String> one = Objects.requireNonNull(first.get(seed));
+      List<String> other = Objects.requireNonNull(second.get(seed));
+      int differing = Arrays.mismatch(one.toArray(), other.toArray());
+      if (differing >= 0) {
+        assertThat(other.get(differing))
+            .as("event %d of seed %s", differing, seed)
+            .isEqualTo(one.get(differing));
+      }
+    }
+  }
+
+  /** Each list ends with the verdict. */
+  private Map<String, List<String>> events(int processors, List<String> seeds) {
+    List<String> arguments = Stream.concat(Stream.of("--events"), seeds.stream()).toList();
+    Shell.Output output =
+        SimulationJvm.brief(directory)
+            .withProcessors(processors)
+            .run(SHORT_MAX, SimulationMain.class, arguments);
+    List<String> runs = List.of(output.text().split("trace hash: .*\n", -1));
+    assertThat(runs).as("runs that have ended").hasSize(seeds.size() + 1);
+    return IntStream.range(0, seeds.size())
+        .boxed()
+        .collect(Collectors.toMap(seeds::get, i -> runs.get(i).lines().toList()));
+  }
+
+  @Test
+  void simulatedNetworkAndLogKeepTheContractOfTheRealOnes() {
+    Shell.Output output =
+        SimulationJvm.brief(directory)
+            .run(SHORT_MAX, PlatformContract.class, List.of(directory.toString()));
+
+    assertThat(output.status()).as(output.text()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void seeds1To5000KeepAllInvariants() {
+    assertThat(passing(SimulationJvm.lasting(directory), LONG_MAX, List.of("1..5000")))
+        .contains("5000: passed");
+  }
+
+  @Test
+  @Tag("full")
+  void seeds5001To10000KeepAllInvariants() {
+    assertThat(passing(SimulationJvm.lasting(directory), LONG_MAX, List.of("5001..10000")))
+        .contains("10000: passed");
+  }
+
+  @Test
+  void aBugIsFoundAndNamed() {
+    Shell.Output output =
+        SimulationJvm.brief(directory)
+            .run(SHORT_MAX, SimulationMain.class, List.of("--bug", "NOREAD", "1..20"));
+
+    assertThat(output.status()).isEqualTo(1);
+    assertThat(output.text()).containsPattern("at commit .+ breaks (coherence|durability): ");
+  }
+
+  @Test
+  @Tag("full")
+  void eachInjectedBugIsFound() {
+    List<String> names = InjectedBug.all().stream().map(InjectedBug::name).toList();
+    String text = SimulationJvm.lasting(directory).run(LONG_MAX, BugSearch.class, names).text();
+    System.out.println(text);
+
+    assertThat(names)
+        .allSatisfy(name -> assertThat(text).containsPattern("(?m)^" + name + BugSearch.FOUND));
+  }
+}
