@@ -7,16 +7,15 @@ simulate() {
   shift
   local target=$root/tests-integration/target
   local resources=$root/tests-integration/src/test/resources/simulation
-  local built=$target/simulation-agent.jar libraries=$target/simulation-classpath.txt
+  local libraries=$target/simulation-classpath.txt
   ensure_jdk
-  if [[ ! -f $built || -n $(find "$root"/{,*/}pom.xml "$root"/*/src -newer "$built" -print -quit) ]]; then
+  if [[ ! -f $libraries || -n $(find "$root"/{,*/}pom.xml "$root"/*/src -newer "$libraries" -print -quit) ]]; then
     ensure_maven
     say "Compiling the simulation."
     (cd "$root" && mvn -B -q -T 2 -pl tests-integration -am test-compile dependency:build-classpath \
       -Dmdep.outputFile=target/simulation-classpath.txt -DexcludeTypes=pom) >&2
-    rm -f "$built"
-    "$JAVA_HOME/bin/jar" --create --file "$built" --manifest "$resources/agent.mf"
+    touch "$libraries"
   fi
-  exec "$JAVA_HOME/bin/java" "@$resources/jvm.options" "-javaagent:$built" "-Ddistfs.root=$root" \
+  exec "$JAVA_HOME/bin/java" "@$resources/jvm.options" "-Ddistfs.root=$root" \
     -cp "$target/test-classes:$(<"$libraries")" io.distfs.integration.simulation.SimulationMain "$@"
 }

@@ -15,6 +15,7 @@ import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
@@ -42,6 +43,7 @@ final class BlockWriter {
   private static final Duration FORCE_LIMIT = Duration.ofSeconds(5);
 
   private static final Duration TRANSFER_SLACK = Duration.ofSeconds(2);
+  private static final Duration ABANDON_LIMIT = Duration.ofSeconds(5);
 
   /** A full server is spared the blocks it would refuse again. */
   private static final Duration FULL_TIME = Duration.ofSeconds(30);
@@ -59,14 +61,12 @@ final class BlockWriter {
   private final ServerHealth health;
   private final Placement placement;
   private final ClusterMaps maps;
-  private final AbandonedBlocks abandoned;
 
   BlockWriter(ServerCalls calls, ServerHealth health, Placement placement, ClusterMaps maps) {
     this.calls = calls;
     this.health = health;
     this.placement = placement;
     this.maps = maps;
-    this.abandoned = new AbandonedBlocks(calls, maps);
   }
 
   /** One block on its way: what does not change between attempts. */
@@ -273,8 +273,23 @@ final class BlockWriter {
 
   /** Tells servers that no command will name the block. */
   void abandon(MetaSession session, BlockId block, List<ServerId> servers) {
-    session.retire(block);
-    servers.forEach(server -> abandoned.tell(server, session, block));
+    session.giveUp(block);
+    ClusterMap map = maps.get();
+    for (ServerId server : servers) {
+      ServerInfo info = map.server(server);
+      if (info == null) {
+        continue; // replaced since the block was sent there
+      }
+      CompletableFuture<Void> _ =
+          calls
+              .abandonBlock(info.address(), new BlockAbandon(session.id(), block), ABANDON_LIMIT)
+              .whenComplete(
+                  (_, thrown) -> {
+                    if (thrown != null) {
+                      LOG.debug("server {} keeps block {} until its sweep", server, block);
+                    }
+                  });
+    }
   }
 
   private static HostPort address(ClusterMap map, ServerId server) {

@@ -132,6 +132,8 @@ final class BatchCommitter {
     for (FlushBatch.Stored each : batch.stored()) {
       if (unnamed) {
         parts.blocks().abandon(batch.session(), each.block());
+      } else if (failure != null) {
+        batch.session().giveUp(each.block().block());
       } else {
         batch.session().retire(each.block().block());
       }

@@ -114,6 +114,7 @@ final class InlineBudget {
           new Mutation.RelocateData(file.inode(), known.version(), extents, List.of(block)));
       return true;
     } catch (FsException e) {
+      session.giveUp(block.block());
       // Another client changed the file meanwhile; its data stays where it is.
       if (e.errno() == Errno.EAGAIN) {
         return false;

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -12,11 +13,21 @@ import java.util.concurrent.locks.ReentrantLock;
  * which they were submitted. Thread-safe.
  */
 final class BlockGrants {
+  /** So that one renewal covers all that a fault or a command gives up. */
+  private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final IdGrants ids;
 
   @GuardedBy("lock")
   private final TreeSet<Long> inUse = new TreeSet<>();
+
+  /** The highest id that was given up, and whose grant may be open; 0 if there is none. */
+  @GuardedBy("lock")
+  private long givenUp;
+
+  @GuardedBy("lock")
+  private long renewalDueNanos;
 
   BlockGrants(IdGrants ids) {
     this.ids = ids;
@@ -51,13 +62,50 @@ final class BlockGrants {
     }
   }
 
+  /** As {@link #retire}, of a block that servers may hold although no command references it. */
+  void giveUp(long id, long nowNanos) {
+    lock.lock();
+    try {
+      inUse.remove(id);
+      renewalDueNanos = givenUp == 0 ? nowNanos + RENEWAL_NANOS : renewalDueNanos;
+      givenUp = Math.max(givenUp, id);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * If it is time to close the grant of a block that was given up, drops the unused ids. Returns
+   * the first id above all grants then, or else 0.
+   */
+  long beginRenewal(long nowNanos) {
+    lock.lock();
+    try {
+      if (givenUp == 0 || nowNanos - renewalDueNanos < 0 || !inUse.isEmpty() || !ids.discard()) {
+        return 0;
+      }
+      renewalDueNanos = nowNanos + RENEWAL_NANOS; // for another try
+      return ids.peek();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** All grants below an id are closed, and none goes beyond it. */
+  void renewed(long end) {
+    lock.lock();
+    try {
+      givenUp = givenUp < end ? 0 : givenUp;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** No id below this one will be named by a command submitted later; 0 if nothing is known. */
   long closeBelow() {
     lock.lock();
     try {
-      long next = ids.peek();
-      long lowest = inUse.isEmpty() ? next : Math.min(next, inUse.first());
-      return lowest == Long.MAX_VALUE ? 0 : lowest;
+      return inUse.isEmpty() ? ids.peek() : inUse.first();
     } finally {
       lock.unlock();
     }

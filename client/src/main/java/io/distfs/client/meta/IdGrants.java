@@ -21,6 +21,9 @@ final class IdGrants {
   @GuardedBy("lock")
   private boolean refilling;
 
+  @GuardedBy("lock")
+  private long grantedEnd;
+
   private record Range(long first, long end) {}
 
   /** Asks for more when fewer than this many are left. */
@@ -46,12 +49,26 @@ final class IdGrants {
     }
   }
 
-  /** The next id that {@link #take} would give, or {@code Long.MAX_VALUE}. */
+  /** No lower id will be given out. */
   long peek() {
     lock.lock();
     try {
       Range range = ranges.peek();
-      return range == null ? Long.MAX_VALUE : range.first;
+      return range == null ? grantedEnd : range.first;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Drops the ids that are left, unless more are being asked for. Returns whether it has. */
+  boolean discard() {
+    lock.lock();
+    try {
+      if (!refilling) {
+        ranges.clear();
+        count = 0;
+      }
+      return !refilling;
     } finally {
       lock.unlock();
     }
@@ -80,6 +97,7 @@ final class IdGrants {
       refilling = false;
       ranges.add(new Range(granted.first(), granted.first() + granted.count()));
       count += granted.count();
+      grantedEnd = granted.first() + granted.count();
     } finally {
       lock.unlock();
     }

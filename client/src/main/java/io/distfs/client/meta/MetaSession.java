@@ -239,6 +239,30 @@ public final class MetaSession {
     blocks.retire(block.value());
   }
 
+  /** As {@link #retire}, of a block that may have been stored and may never be referenced. */
+  public void giveUp(BlockId block) {
+    blocks.giveUp(block.value(), clock.nanos());
+  }
+
+  /**
+   * Closes the grants of blocks that were given up. Until then no server may sweep such a block,
+   * and one that missed or forgot its abandonment could not be drained. Does not block.
+   */
+  void renewBlockGrant() {
+    long end =
+        pipeline.lowestHeldBlock() == Long.MAX_VALUE ? blocks.beginRenewal(clock.nanos()) : 0;
+    if (end != 0) {
+      background.execute(
+          () -> {
+            long closeBelow = closeBlocksBelow();
+            refill(
+                blocks.ids(),
+                () -> new Mutation.GrantBlocks(BLOCKS_PER_GRANT, closeBelow),
+                () -> blocks.renewed(closeBelow == end ? end : 0));
+          });
+    }
+  }
+
   /** Ends futures past their deadline. */
   void expire() {
     for (MutationPipeline.Late late : pipeline.expired()) {
@@ -332,11 +356,14 @@ public final class MetaSession {
   }
 
   void refillInodes() {
-    refill(inodes, () -> new Mutation.GrantInodes(INODES_PER_GRANT));
+    refill(inodes, () -> new Mutation.GrantInodes(INODES_PER_GRANT), () -> {});
   }
 
   private void refillBlocks() {
-    refill(blocks.ids(), () -> new Mutation.GrantBlocks(BLOCKS_PER_GRANT, closeBlocksBelow()));
+    refill(
+        blocks.ids(),
+        () -> new Mutation.GrantBlocks(BLOCKS_PER_GRANT, closeBlocksBelow()),
+        () -> {});
   }
 
   /** A grant overtakes held changes, so it must leave their ids open. */
@@ -345,7 +372,7 @@ public final class MetaSession {
     return Math.min(unused, pipeline.lowestHeldBlock());
   }
 
-  private void refill(IdGrants grants, Supplier<Mutation> request) {
+  private void refill(IdGrants grants, Supplier<Mutation> request, Runnable onGranted) {
     if (!grants.beginRefill()) {
       return;
     }
@@ -361,6 +388,7 @@ public final class MetaSession {
             (outcome, _) -> {
               if (outcome != null && outcome.result() instanceof Result.Granted granted) {
                 grants.refilled(granted);
+                onGranted.run();
               } else {
                 grants.failed();
               }

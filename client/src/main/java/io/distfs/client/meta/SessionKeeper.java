@@ -216,6 +216,7 @@ final class SessionKeeper {
     if (!asking) { // else the answers to what is past its deadline may have come meanwhile
       session.expire();
     }
+    session.renewBlockGrant();
     if (over && !asking && !session.outlastsSilence()) {
       lose(session, "no keep-alive reached the server in time");
     } else if (due) {

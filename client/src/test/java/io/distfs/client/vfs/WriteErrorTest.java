@@ -18,8 +18,7 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -216,16 +215,20 @@ class WriteErrorTest {
     client.vfs.release(file);
   }
 
-  /** Its ID lies in a grant that stays open, so the server's sweep would never delete it. */
+  /** A server that has missed the abandonment can sweep the block only then. */
   @Test
-  void serverThatMissedTheAbandoningOfABlockIsToldAgain() {
-    AtomicBoolean away = new AtomicBoolean(true);
-    AtomicInteger missed = new AtomicInteger();
+  void grantOfAnAbandonedBlockIsClosed() {
+    AtomicLong abandoned = new AtomicLong();
+    AtomicLong lastClosedGrant = new AtomicLong();
     cluster.faults =
         message -> {
-          if (message instanceof BlockAbandon && away.get()) {
-            missed.incrementAndGet();
+          if (message instanceof BlockAbandon abandon) {
+            abandoned.accumulateAndGet(abandon.block().value(), Math::max);
             return FakeCluster.Fault.LOSE_REQUEST;
+          }
+          if (message instanceof Command command
+              && command.mutation() instanceof Mutation.GrantBlocks grant) {
+            lastClosedGrant.set(grant.closeBelow() - grant.count());
           }
           return FakeCluster.Fault.NONE;
         };
@@ -233,11 +236,11 @@ class WriteErrorTest {
     Vfs.OpenFile file = client.create("f");
     client.write(file, 0, TestClient.random(1, 500_000));
     client.vfs.sync(file, false);
-    assertThat(missed).hasPositiveValue();
-    assertThat(cluster.blocks.count(1)).isGreaterThan(1);
+    assertThat(abandoned).hasPositiveValue();
 
-    away.set(false);
-    await().atMost(Duration.ofSeconds(30)).until(() -> cluster.blocks.count(1) == 1);
+    await().atMost(Duration.ofSeconds(30)).until(() -> lastClosedGrant.get() > 0);
+    client.write(file, 0, TestClient.random(2, 500_000));
+    client.vfs.sync(file, false);
     client.vfs.release(file);
   }
 

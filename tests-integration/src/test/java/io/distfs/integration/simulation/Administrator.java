@@ -126,7 +126,8 @@ final class Administrator {
               || e.errno() == Errno.EHOSTDOWN
               || e.errno() == Errno.ETIMEDOUT
               || e.errno() == Errno.EBUSY;
-      if (!isPassing || cluster.troubles.areAbsent()) {
+      boolean isBeingEmptied = step.action() == Action.EMPTY_TRASH && e.errno() == Errno.EBUSY;
+      if (!isBeingEmptied && (!isPassing || cluster.troubles.areAbsent())) {
         cluster.troubles.requireCause(e, host, begun, false, step);
       }
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What must become true once the faults and calls of a scenario are over. */
@@ -114,7 +115,7 @@ final class Aftermath {
             .filter(server -> holders.contains(server.id))
             .limit(Math.max(0, spare))
             .toList();
-    if (lost.isEmpty() || cluster.troubles.mayLackSpace()) {
+    if (lost.isEmpty() || cluster.troubles.mayLackSpace() || !cluster.scenario.healsSoon()) {
       return;
     }
     List<Troubles.Trouble> troubles = new ArrayList<>();
@@ -200,11 +201,17 @@ final class Aftermath {
     }
   }
 
-  /** A sleeping mount may hold back only the files that it has used, and their directories. */
+  /**
+   * A sleeping or killed mount may hold back only what comes from the directories that it has used.
+   */
   private @Nullable String trashBeside(SimulatedMount sleeping) {
-    Daemon daemon = sleeping.daemon();
+    List<Daemon> absent =
+        Stream.concat(
+                Stream.ofNullable(sleeping.daemon()),
+                cluster.mounts.stream().flatMap(mount -> mount.killed.stream()))
+            .toList();
     return workload.trees.stream()
-        .filter(tree -> daemon == null || !daemon.kernel.hasUsed(tree.directory))
+        .filter(tree -> absent.stream().noneMatch(daemon -> daemon.kernel.hasUsed(tree.directory)))
         .filter(tree -> PendingRemovals.from(cluster.witness.rows(), tree.directory) > 0)
         .findFirst()
         .map(
@@ -222,6 +229,10 @@ final class Aftermath {
 
   private @Nullable String backlog() {
     StateFacts facts = cluster.witness.facts();
+    if (facts.sessionCount() > 0) {
+      facts.sessions().forEach(session -> commands.evict(session.session()));
+      return "the end of all sessions";
+    }
     if (facts.hasReclaims()) {
       return "the deletion of blocks";
     }

@@ -70,7 +70,8 @@ final class CallHistory {
 
   void check() {
     List<String> violations =
-        new History(entries.stream().flatMap(Entry::calls).toList()).violations();
+        new History(AppendOrder.resolve(entries.stream().flatMap(Entry::calls).toList()))
+            .violations();
     if (!violations.isEmpty()) {
       throw new Violation(Invariant.COHERENCE, violations.getFirst());
     }

@@ -11,6 +11,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.InspectCodec;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.DiskRequest;
@@ -112,6 +114,11 @@ final class Commands {
         askSocket(leader(), MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(request));
   }
 
+  /** Begins or continues an eviction. */
+  void evict(SessionId session) {
+    ByteBuffer _ = askSocket(leader(), MessageKind.EVICT, InspectCodec.encodeEviction(session));
+  }
+
   /** Runs a job until it has ended, through any changes of the leader. */
   JobProgress complete(Operation operation, long target) {
     var job =
@@ -121,6 +128,9 @@ final class Commands {
         () -> {
           JobProgress progress = poll(job);
           last.set(progress);
+          if (progress.detail().contains("'distfs mounts evict' if it is gone")) {
+            cluster.witness.facts().staleSessions().keySet().forEach(this::evict);
+          }
           return progress.state() == JobProgress.State.RUNNING
               ? operation + ": " + progress.detail()
               : null;

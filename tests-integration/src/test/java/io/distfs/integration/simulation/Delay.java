@@ -8,29 +8,34 @@ import java.util.List;
  * Keeps one kind of request, or of response, in a mount for a while. Other messages overtake them.
  */
 final class Delay {
-  private static final List<MessageKind> KINDS =
-      List.of(
-          MessageKind.LEASED_MUTATE,
-          MessageKind.LEASED_MUTATE,
-          MessageKind.LEASED_QUERY,
-          MessageKind.LEASED_KEEP_ALIVE,
-          MessageKind.AWAIT_RECALL,
-          MessageKind.RECALLED,
-          MessageKind.AWAIT_LEASE,
-          MessageKind.BLOCK_PIECE);
 
-  private final MessageKind kind;
-  private final boolean isOfResponses;
+  private static final List<Messages> CHOICES =
+      List.of(
+          new Messages(MessageKind.MUTATE, false),
+          new Messages(MessageKind.MUTATE, true),
+          new Messages(MessageKind.LEASED_QUERY, true),
+          new Messages(MessageKind.LEASED_KEEP_ALIVE, false),
+          new Messages(MessageKind.LEASED_KEEP_ALIVE, true),
+          new Messages(MessageKind.AWAIT_RECALL, true),
+          new Messages(MessageKind.RECALLED, false),
+          new Messages(MessageKind.AWAIT_LEASE, false),
+          new Messages(MessageKind.BLOCK_PIECE, false));
+  static final int KINDS = CHOICES.size();
+
+  private final Messages late;
   private final List<Runnable> held = new ArrayList<>();
 
+  private record Messages(MessageKind kind, boolean areResponses) {}
+
   Delay(int choice) {
-    kind = KINDS.get(choice / 2 % KINDS.size());
-    isOfResponses = choice % 2 == 1;
+    late = CHOICES.get(choice % KINDS);
   }
 
-  /** Returns whether it has taken the delivery over. */
-  boolean holds(MessageKind of, boolean isResponse, Runnable delivery) {
-    return of == kind && isResponse == isOfResponses && held.add(delivery);
+  /** Returns whether it has taken the delivery over. Commands of both kinds stay in order. */
+  boolean holds(MessageKind kind, boolean isResponse, Runnable delivery) {
+    return late.equals(
+            new Messages(kind == MessageKind.LEASED_MUTATE ? MessageKind.MUTATE : kind, isResponse))
+        && held.add(delivery);
   }
 
   void release() {
@@ -39,6 +44,6 @@ final class Delay {
 
   @Override
   public String toString() {
-    return (isOfResponses ? "responses to " : "") + kind;
+    return (late.areResponses ? "responses to " : "") + late.kind;
   }
 }

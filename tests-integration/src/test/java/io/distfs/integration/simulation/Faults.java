@@ -279,13 +279,13 @@ final class Faults {
       server.isGone = true;
       server.cutPower();
       last(step);
-      boolean waits = cluster.scenario.get(Knob.HEAL_SECONDS) < Knob.HEAL_SECONDS.plainest();
+
       Cluster.awaitNone(
           () -> {
             if (cluster.witness.facts().clusterMap().server(server.id) == null) {
               return null;
             }
-            commands.change(new ServerRequest.Remove(server.id, !waits));
+            commands.change(new ServerRequest.Remove(server.id, !cluster.scenario.healsSoon()));
             return "the removal of " + server;
           });
     }

@@ -45,10 +45,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             "AN_ABANDONED_BLOCK_HOLDS_UP_A_DRAIN",
             List.of(
                 new SourceEdit(
-                    "client",
-                    "client/block/AbandonedBlocks",
-                    "retryLater(server, abandoned);",
-                    ""))),
+                    "client", "client/meta/SessionKeeper", "session.renewBlockGrant();", ""))),
         inSource(
             "ONE_LEASE_BLOCKS_THE_TRASH",
             List.of(

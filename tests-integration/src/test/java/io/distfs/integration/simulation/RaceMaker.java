@@ -53,23 +53,22 @@ import java.util.stream.Stream;
  * its cache, and so shows whether that is stale.
  */
 final class RaceMaker {
-  private static final int EPISODES_MAX = 7;
-  private static final int[] BURST_MILLIS = {10, 40, 150, 600};
+
+  private static final List<Integer> BURST_MILLIS = List.of(10, 40, 150, 600);
 
   /** Around a keep-alive, an election, an idle write lease and a read lease. */
-  private static final int[] FAULT_MILLIS = {40, 300, 1500, 2500, 4000, 4000, 7000};
+  private static final List<Integer> FAULT_MILLIS = List.of(40, 300, 1200, 2500, 3500, 5500);
+
+  private static final List<Integer> GAP_MILLIS = List.of(20, 300, 1200);
 
   private static final List<Action> OF_LEASES =
       List.of(
-          LATE_MESSAGES,
-          LATE_MESSAGES,
-          LATE_MESSAGES,
-          LATE_MESSAGES,
-          LATE_MESSAGES,
-          LATE_MESSAGES,
           CHANGE_LEADER,
           CHANGE_LEADER,
           CHANGE_LEADER,
+          CHANGE_LEADER,
+          CHANGE_LEADER,
+          ISOLATE_MOUNT,
           ISOLATE_MOUNT,
           DELAY_MOUNT,
           RESET_MOUNT,
@@ -84,118 +83,143 @@ final class RaceMaker {
           KILL_SERVER,
           CUT_POWER,
           RESET_SERVER,
-          LATE_MESSAGES,
           CHANGE_LEADER,
           DRAIN);
 
+  /** The least that shows a race of leases: more servers, and their last checks, only cost time. */
+  private static final Map<Knob, Integer> SMALL =
+      Map.of(
+          Knob.SERVERS,
+          3,
+          Knob.MOUNTS,
+          3,
+          Knob.DISKS,
+          1,
+          Knob.SESSION_SECONDS,
+          8,
+          Knob.LAST_DRAIN,
+          0,
+          Knob.LAST_LOSSES,
+          0);
+
   /** What is contended for; a target is as in {@link SharedFiles}. */
   private record Subject(
+      int episodes,
       List<Integer> targets,
       List<Action> reads,
       List<Action> writes,
       List<Action> events,
-      Map<Knob, Integer> knobs) {}
+      Map<Knob, Integer> knobs) {
+    static Subject leased(
+        List<Integer> targets, List<Action> reads, List<Action> writes, int kernelMillis) {
+      Map<Knob, Integer> knobs = new EnumMap<>(SMALL);
+      knobs.put(Knob.KERNEL_MILLIS, kernelMillis);
+      return new Subject(14, targets, reads, writes, OF_LEASES, knobs);
+    }
+  }
 
   private static final List<Subject> SUBJECTS =
       List.of(
-          new Subject(List.of(0), List.of(STAT), List.of(CHOWN), OF_LEASES, Map.of()),
-          new Subject(
-              List.of(0),
-              List.of(STAT),
-              List.of(CHOWN, CHOWN, MOVE_DIRECTORY),
-              OF_LEASES,
-              Map.of()),
-          new Subject(
+          Subject.leased(List.of(0), List.of(STAT), List.of(CHOWN), 0),
+          Subject.leased(List.of(0), List.of(STAT), List.of(CHOWN, MOVE_DIRECTORY), 0),
+          Subject.leased(
               List.of(0, 0, 2),
-              List.of(STAT, LOOKUP_LINK),
+              List.of(STAT, LOOKUP_LINK, LOOKUP_LINK),
               List.of(CHOWN, LINK, LINK),
-              OF_LEASES,
-              Map.of(Knob.KERNEL_MILLIS, 1000)),
-          new Subject(
+              1000),
+          Subject.leased(
               List.of(0, 0, 1),
               List.of(LOOKUP, LOOKUP, LIST),
               List.of(PUT, SYMLINK, UNLINK, RENAME),
-              OF_LEASES,
-              Map.of(Knob.KERNEL_MILLIS, 1000)),
+              1000),
+          Subject.leased(List.of(0, 3), List.of(READ, READ_LOG), List.of(WRITE, APPEND), 100),
           new Subject(
-              List.of(0, 3), List.of(READ, READ_LOG), List.of(WRITE, APPEND), OF_LEASES, Map.of()),
-          new Subject(
+              4,
               List.of(0),
               List.of(PEEK),
               List.of(OVERWRITE_FILE, OVERWRITE_FILE, OVERWRITE_FILE, FSYNC, FSYNC, JOURNAL_FILE),
               OF_BLOCKS,
               Map.of(Knob.LAST_DRAIN, 1)),
           new Subject(
+              4,
               List.of(0, 2),
               List.of(),
               List.of(CREATE_FILE, REMOVE_FILE, FSYNC),
-              List.of(ABANDON_MOUNT, KILL_MOUNT, CHANGE_LEADER, EMPTY_TRASH, SNAPSHOT),
+              List.of(
+                  ABANDON_MOUNT, ABANDON_MOUNT, KILL_MOUNT, CHANGE_LEADER, EMPTY_TRASH, SNAPSHOT),
               Map.of(Knob.TRASH, 1)));
 
   private final RandomGenerator calls;
   private final RandomGenerator faults;
   private final Subject subject;
-  private final Map<Knob, Integer> knobs;
+  private final int mounts;
   private final List<Step> steps = new ArrayList<>();
 
-  private RaceMaker(long seed, Map<Knob, Integer> drawn) {
+  private RaceMaker(long seed, Map<Knob, Integer> knobs) {
     calls = Simulator.stream(seed, "calls");
     faults = Simulator.stream(seed, "faults");
     subject = any(calls, SUBJECTS);
-    knobs = new EnumMap<>(drawn);
     knobs.putAll(subject.knobs);
-    if (subject.events.equals(OF_LEASES)) {
-      // More servers and their last checks would only cost time.
-      List.of(Knob.SERVERS, Knob.DISKS, Knob.LAST_DRAIN, Knob.LAST_LOSSES).forEach(knobs::remove);
-    }
+    mounts = Objects.requireNonNull(knobs.get(Knob.MOUNTS));
   }
 
   static Scenario of(long seed, Map<Knob, Integer> drawn) {
-    RaceMaker maker = new RaceMaker(seed, drawn);
+    Map<Knob, Integer> knobs = new EnumMap<>(drawn);
+    RaceMaker maker = new RaceMaker(seed, knobs);
     long at = 0;
-    for (int left = 3 + maker.calls.nextInt(EPISODES_MAX - 2); left > 0; left--) {
+    for (int left = maker.subject.episodes; left > 0; left--) {
       at = maker.addEpisode(at);
     }
-    return new Scenario(maker.knobs, maker.steps);
+    return new Scenario(knobs, maker.steps);
   }
 
   /** Returns its end. */
   private long addEpisode(long from) {
-    int burst = BURST_MILLIS[calls.nextInt(BURST_MILLIS.length)];
-    int length = FAULT_MILLIS[faults.nextInt(FAULT_MILLIS.length)];
+    int burst = any(calls, BURST_MILLIS);
+    int length = any(faults, FAULT_MILLIS);
     long struck = from + burst;
-    int mounts = Objects.requireNonNull(knobs.get(Knob.MOUNTS));
-    int victim = faults.nextInt(mounts);
-    for (int count = 1 + faults.nextInt(3); count > 0; count--) {
-      Action action = any(faults, subject.events);
-      int actor =
-          action.kind != Action.Kind.MOUNT_FAULT
-              ? faults.nextInt(8)
-              : faults.nextInt(4) > 0 ? victim : faults.nextInt(mounts);
-      long at = struck + faults.nextInt(burst / 2);
-      steps.add(
-          new Step(
-              at,
-              action,
-              actor,
-              faults.nextInt(4) > 0 ? length : faults.nextInt(length),
-              faults.nextInt(1000)));
-    }
+    long over = struck + length;
+    int first = calls.nextInt(mounts);
+    addFaults(struck, burst, length, first);
+    // Mounts that contend get few leases, so one is often alone at first.
+    boolean isAlone = calls.nextInt(3) > 0;
     for (int mount = 0; mount < mounts; mount++) {
       List<Action> role = drawRole();
-      addCalls(mount, role, from, 2 * burst, 10);
-      addCalls(mount, calls.nextBoolean() ? role : drawRole(), struck, length, 6);
-      addCalls(mount, calls.nextBoolean() ? role : drawRole(), struck + length, burst, 6);
+      boolean waits = isAlone && mount != first;
+      addCalls(
+          mount, role, waits ? struck + burst / 2 : from, waits ? burst : 2 * burst, waits ? 3 : 8);
+      addCalls(mount, calls.nextInt(4) > 0 ? role : drawRole(), struck, length, 5);
+      addCalls(mount, calls.nextBoolean() ? subject.reads : role, over, burst, 3);
     }
-    return struck + length + burst + calls.nextInt(1000);
+    long end = over + burst + any(calls, GAP_MILLIS);
+    addCalls(first, subject.reads, end - 1, 1, 2);
+    return end;
+  }
+
+  private void addFaults(long from, int burst, int length, int victim) {
+    for (int count = faults.nextInt(3); count > 0; count--) {
+      Action action = any(faults, subject.events);
+      int actor = action.kind == Action.Kind.MOUNT_FAULT ? victim : faults.nextInt(8);
+      steps.add(
+          new Step(from + faults.nextInt(burst), action, actor, length, faults.nextInt(1000)));
+    }
+    int percent = faults.nextBoolean() ? 5 : 20;
+    for (int mount = 0; mount < mounts; mount++) {
+      for (int kind = 0; kind < Delay.KINDS; kind++) {
+        if (faults.nextInt(100) < (mount == victim ? percent + 10 : percent / 2)) {
+          int millis = faults.nextInt(3) > 0 ? length : faults.nextInt(length);
+          steps.add(new Step(from - faults.nextInt(burst / 2), LATE_MESSAGES, mount, millis, kind));
+        }
+      }
+    }
   }
 
   private List<Action> drawRole() {
     return switch (calls.nextInt(8)) {
       case 0, 1, 2 -> subject.reads;
-      case 3, 4, 5 -> subject.writes;
-      case 6 -> Stream.concat(subject.reads.stream(), subject.writes.stream()).toList();
-      default -> List.of();
+      case 3, 4 -> subject.writes;
+      case 5, 6 -> List.of(any(calls, subject.writes));
+      default -> Stream.concat(subject.reads.stream(), subject.writes.stream()).toList();
     };
   }
 

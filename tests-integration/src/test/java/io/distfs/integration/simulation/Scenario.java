@@ -41,7 +41,7 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     /** For how long the kernel caches directory entries and attributes. */
     KERNEL_MILLIS(0, 0, 100, 1000),
     YIELDS_PER_MILLE(0, 10, 50, 200),
-    STALLS_PER_MILLE(0, 2, 10, 30),
+    STALLS_PER_MILLE(0, 2, 10, 60),
     COMPRESSION(0, 1, 2),
     DEDUP(0, 1),
     TRASH(0, 1),
@@ -92,6 +92,10 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
 
   boolean has(Knob knob) {
     return get(knob) != 0;
+  }
+
+  boolean healsSoon() {
+    return get(Knob.HEAL_SECONDS) < Knob.HEAL_SECONDS.plainest();
   }
 
   Scenario with(List<Step> others) {

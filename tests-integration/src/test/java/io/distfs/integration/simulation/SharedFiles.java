@@ -95,7 +95,10 @@ final class SharedFiles {
     }
     log = vfs.makeNode(directories.getLast(), FileName.of("log"), FILE, 0, ROOT).inode();
     history
-        .begin(new Doubts(), -1, List.of(new Operation.Put("log", ""), new Operation.Put("a", "a")))
+        .begin(
+            new Doubts(),
+            -1,
+            List.of(new Operation.Put(AppendOrder.LOG, ""), new Operation.Put("a", "a")))
         .end(List.of(Operation.DONE, Operation.DONE));
   }
 
@@ -429,7 +432,7 @@ final class SharedFiles {
     private void append() {
       String line = "<" + ++values + ">";
       change(
-          new Operation.Append("log", line),
+          new Operation.Append(AppendOrder.LOG, line),
           () ->
               kernel.use(
                   vfs.open(log, READ_WRITE | APPEND, ROOT),
@@ -438,7 +441,7 @@ final class SharedFiles {
 
     private void readLog() {
       look(
-          "log",
+          AppendOrder.LOG,
           () ->
               new String(
                   kernel.use(

@@ -11,6 +11,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.Identity;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class SimulatedMount {
   private static final long CACHE_BYTES = 512L << 10;
 
   final Host host;
+  final List<Daemon> killed = new ArrayList<>();
   private final Cluster cluster;
   private final Duration skew;
   private final boolean writesBehind;
@@ -44,7 +46,7 @@ final class SimulatedMount {
     int callsInFlight;
     boolean isUnmounting;
     private boolean hasLostSession;
-    private boolean isKilled;
+
     private int unsaved;
     private long lookedNanos = cluster.simulator.now();
 
@@ -68,7 +70,7 @@ final class SimulatedMount {
     }
 
     boolean wouldReportLosses() {
-      return !isKilled;
+      return !killed.contains(this);
     }
 
     /** Whether it has told of any loss. */
@@ -165,7 +167,7 @@ final class SimulatedMount {
     if (running != null && running.process.toString().equals(client)) {
       running.hasLostSession = true;
       running.doubts.lost(cluster.simulator.now(), cluster.simulator.now());
-      if (!cluster.troubles.mayLoseSession(host)) {
+      if (!isAbandoned && !cluster.troubles.mayLoseSession(host)) {
         cluster.simulator.fail(
             new Violation(
                 Invariant.DURABILITY, "no fault explains the end of the session of " + client));
@@ -182,7 +184,7 @@ final class SimulatedMount {
 
   void kill() {
     if (daemon != null) {
-      daemon.isKilled = true;
+      killed.add(daemon);
       daemon.doubts.lost(cluster.simulator.now(), Long.MAX_VALUE);
     }
     end();

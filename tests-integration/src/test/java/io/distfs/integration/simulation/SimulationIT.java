@@ -28,12 +28,8 @@ final class SimulationIT {
 
   private static String passing(SimulationJvm jvm, Duration limit, List<String> arguments) {
     Shell.Output output = jvm.run(limit, SimulationMain.class, arguments);
-    assertThat(output.status()).as(() -> withoutPasses(output.text())).isZero();
+    assertThat(output.status()).as(() -> SimulationJvm.withoutPasses(output.text())).isZero();
     return output.text();
-  }
-
-  private static String withoutPasses(String text) {
-    return text.replaceAll("(?m)^.*: passed after .*\\ntrace hash: .*\\n", "");
   }
 
   /** ./run-tests takes the first of the fresh seeds from the commit's hash. */
@@ -113,26 +109,5 @@ final class SimulationIT {
   void seeds5001To10000KeepAllInvariants() {
     assertThat(passing(SimulationJvm.lasting(directory), LONG_MAX, List.of("5001..10000")))
         .contains("10000: passed");
-  }
-
-  @Test
-  void aBugIsFoundAndNamed() {
-    Shell.Output output =
-        SimulationJvm.brief(directory)
-            .run(SHORT_MAX, SimulationMain.class, List.of("--bug", "NOREAD", "1..20"));
-
-    assertThat(output.status()).isEqualTo(1);
-    assertThat(output.text()).containsPattern("at commit .+ breaks (coherence|durability): ");
-  }
-
-  @Test
-  @Tag("full")
-  void eachInjectedBugIsFound() {
-    List<String> names = InjectedBug.all().stream().map(InjectedBug::name).toList();
-    String text = SimulationJvm.lasting(directory).run(LONG_MAX, BugSearch.class, names).text();
-    System.out.println(text);
-
-    assertThat(names)
-        .allSatisfy(name -> assertThat(text).containsPattern("(?m)^" + name + BugSearch.FOUND));
   }
 }

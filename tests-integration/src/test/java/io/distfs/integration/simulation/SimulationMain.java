@@ -49,9 +49,7 @@ final class SimulationMain implements Callable<Integer> {
   @Option(names = "--shrink", description = "Print the smallest scenario that fails alike.")
   private boolean shrinks;
 
-  @Option(
-      names = "--keep-going",
-      description = "Go on after a failure, and print one line of each.")
+  @Option(names = "--keep-going", description = "Go on after a failure.")
   private boolean keepsGoing;
 
   @Option(
@@ -75,10 +73,8 @@ final class SimulationMain implements Callable<Integer> {
       description = "The bound of liveness (default: ${DEFAULT-VALUE}).")
   private long patienceSeconds = Simulation.PATIENCE.toSeconds();
 
-  @Option(
-      names = "--bug",
-      paramLabel = "NAME",
-      description = "Inject a bug first: see InjectedBug.")
+  /** Its edited classes have to be first on the class path. */
+  @Option(names = "--bug", hidden = true)
   private @Nullable String bugName;
 
   @Option(
@@ -98,9 +94,7 @@ final class SimulationMain implements Callable<Integer> {
   @Override
   public Integer call() {
     RunLog.install(logLevel);
-    if (bugName != null) {
-      Injection _ = Injection.of(InjectedBug.named(bugName).edits());
-    }
+
     Coverage coverage = new Coverage(printsCoverage);
     int failures = 0;
     for (Stream<Run> series : runs.stream().map(this::parse).toList()) {
@@ -167,7 +161,11 @@ final class SimulationMain implements Callable<Integer> {
       return true;
     }
     if (keepsGoing) {
-      System.out.println(run.name + " breaks " + violation.summary());
+      System.out.println(
+          run.name
+              + " breaks "
+              + violation.getMessage()
+              + (violation.getCause() == null ? "" : " (" + violation.getCause() + ")"));
       return false;
     }
     System.out.printf("%s at commit %s breaks %s%n", run.name, commit(), violation.getMessage());

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ final class Simulator {
 
   /** Of a stall, as a power of two in microseconds: a quarter of a second. */
   private static final int STALL_BITS_MAX = 18;
+
+  private static final long MONITOR_WAIT_NANOS = 100_000;
+  private static final long MONITOR_WAITS_MAX = 100_000;
 
   private static final Constructor<?> BUILDER = virtualThreadBuilder();
   private static volatile @Nullable Simulator active;
@@ -53,7 +58,7 @@ final class Simulator {
   private long serial;
   private long turns;
   private @Nullable SimulatedProcess process;
-  private @Nullable SimulatedThread running;
+  private volatile @Nullable SimulatedThread running;
   private volatile @Nullable Violation violation;
 
   /**
@@ -92,6 +97,11 @@ final class Simulator {
     private final String name;
     private Runnable continuation = () -> {};
     int locksHeld;
+    private boolean isYielding;
+    private boolean isLate;
+
+    /** Set when it may go on within its turn. */
+    private volatile @Nullable Runnable resumption;
 
     private SimulatedThread(SimulatedProcess owner, String name, Runnable task) {
       this.owner = owner;
@@ -105,6 +115,10 @@ final class Simulator {
 
     @Override
     public void execute(Runnable next) {
+      if (equals(running) && !isYielding) {
+        resumption = next;
+        return;
+      }
       if (!isInside()) {
         fail(
             new Violation(
@@ -114,6 +128,47 @@ final class Simulator {
       }
       continuation = next;
       runnable.add(this);
+    }
+
+    /**
+     * Runs until it parks, yields or ends. A monitor that a thread of the JVM holds, such as the
+     * cleaner's, does not end the turn: no seed decides when that happens.
+     */
+    private void run() {
+      continuation.run();
+      for (long spins = 0; !isYielding && isAtMonitor(); spins++) {
+        Runnable next = resumption;
+        if (next != null) {
+          resumption = null;
+          next.run();
+        } else if (spins < MONITOR_WAITS_MAX) {
+          LockSupport.parkNanos(MONITOR_WAIT_NANOS);
+        } else {
+          fail(
+              new Violation(
+                  Invariant.DETERMINISM,
+                  this + " waits for a monitor at " + List.of(thread.getStackTrace())));
+          return;
+        }
+      }
+      isYielding = false;
+    }
+
+    private boolean isAtMonitor() {
+      Thread.State state = thread.getState();
+      return state == Thread.State.BLOCKED || state == Thread.State.RUNNABLE;
+    }
+
+    /** By itself. Others may run first, or time may pass. */
+    void offerTurn(BooleanSupplier isSafe) {
+      if (order.nextInt(PER_MILLE) < jitter.yieldsPerMille) {
+        boolean stalls = drawsStall();
+        if ((stalls || !runnable.isEmpty()) && isSafe.getAsBoolean()) {
+          isLate = stalls;
+          isYielding = true;
+          Thread.yield();
+        }
+      }
     }
 
     private void died(Throwable cause) {
@@ -212,14 +267,15 @@ final class Simulator {
   private void turn(SimulatedThread thread) {
     if (!thread.owner.isRunning()) {
       thread.owner.defer(() -> runnable.add(thread));
-    } else if (order.nextInt(PER_MILLE) < jitter.stallsPerMille) {
+    } else if (thread.isLate || drawsStall()) {
+      thread.isLate = false;
       after(1_000L << order.nextInt(STALL_BITS_MAX + 1), () -> runnable.add(thread));
     } else {
       now += TURN_NANOS;
       turns++;
       record(thread.name, thread.id);
       running = thread;
-      within(thread.owner, thread.continuation);
+      within(thread.owner, thread::run);
       running = null;
     }
   }
@@ -250,8 +306,8 @@ final class Simulator {
     return running;
   }
 
-  boolean drawsYield() {
-    return order.nextInt(PER_MILLE) < jitter.yieldsPerMille;
+  private boolean drawsStall() {
+    return order.nextInt(PER_MILLE) < jitter.stallsPerMille;
   }
 
   /** Nanoseconds since the run began. */

@@ -31,6 +31,10 @@ final class Troubles {
       this.host = host;
     }
 
+    private boolean takesAServerAway() {
+      return action.kind != Action.Kind.MOUNT_FAULT && action != Action.CHANGE_LEADER;
+    }
+
     @Override
     public void close() {
       endedNanos = simulator.now();
@@ -73,15 +77,14 @@ final class Troubles {
   /** One fault of another machine is survived without an error, if it leaves a majority. */
   private boolean mayCutOff(Host client, long sinceNanos) {
     List<Trouble> recent = since(sinceNanos);
-    return recent.size() > 1
+    return recent.stream().filter(Trouble::takesAServerAway).count() > 1
         || recent.stream()
             .anyMatch(
                 trouble ->
                     trouble.host.equals(client)
                         || trouble.action == Action.BLACKOUT
                         || trouble.action == Action.MUTE_SERVER
-                        || (trouble.action.kind != Action.Kind.MOUNT_FAULT
-                            && scenario.get(Knob.REPLICAS) < 3));
+                        || (trouble.takesAServerAway() && scenario.get(Knob.REPLICAS) < 3));
   }
 
   boolean mayLackSpace() {
@@ -110,7 +113,9 @@ final class Troubles {
       FsException error, Host client, long begunNanos, boolean hasLostSession, Object call) {
     boolean isExcused =
         switch (error.errno()) {
-          case ETIMEDOUT, EHOSTDOWN -> mayCutOff(client, begunNanos);
+          // The waits for several unresponsive mounts and leaders add up.
+          case ETIMEDOUT -> mayCutOff(client, begunNanos) || since(begunNanos).size() > 1;
+          case EHOSTDOWN -> mayCutOff(client, begunNanos);
           case EIO -> mayCutOff(client, begunNanos) || hasLostSession;
           case ESTALE -> hasLostSession;
           case ENOSPC -> mayLackSpace();

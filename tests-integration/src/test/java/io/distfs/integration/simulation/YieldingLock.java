@@ -20,11 +20,8 @@ final class YieldingLock extends ReentrantLock {
   public void lock() {
     SimulatedProcess process = Simulator.processOfCaller();
     Simulator.SimulatedThread caller = process == null ? null : process.simulator().running();
-    if (caller != null
-        && caller.locksHeld == 0
-        && caller.owner.simulator().drawsYield()
-        && !isInMonitor()) {
-      Thread.yield();
+    if (caller != null && caller.locksHeld == 0) {
+      caller.offerTurn(() -> !isInMonitor());
     }
     super.lock();
     count(1);

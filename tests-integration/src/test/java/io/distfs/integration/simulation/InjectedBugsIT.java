@@ -1,0 +1,60 @@
+package io.distfs.integration.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.SourceEdit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Whether the simulation's seeds would show it if the product had a bug. */
+final class InjectedBugsIT {
+  private static final Duration SEARCH_MAX = Duration.ofMinutes(14);
+  private static final String SEEDS = "1..500";
+
+  @TempDir private Path directory;
+
+  private String search(InjectedBug bug, SimulationJvm jvm, String... options) throws IOException {
+    if (!bug.edits().isEmpty()) {
+      SourceEdit.compile(bug.edits(), directory);
+    }
+    List<String> arguments =
+        Stream.concat(Stream.of("--bug", bug.name(), SEEDS), Stream.of(options)).toList();
+    String text =
+        SimulationJvm.withoutPasses(jvm.run(SEARCH_MAX, SimulationMain.class, arguments).text());
+    System.out.println(bug + ": " + text);
+    assertThat(text)
+        .containsPattern("at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
+    return text;
+  }
+
+  @Test
+  void aSimpleBugIsFoundAndShrunk() throws IOException {
+    String text = search(InjectedBug.named("NOREAD"), SimulationJvm.brief(directory), "--shrink");
+
+    assertThat(Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps())
+        .hasSizeBetween(2, 10);
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("io.distfs.integration.simulation.InjectedBug#all")
+  void eachBugIsFound(InjectedBug bug) throws IOException {
+    assertThat(search(bug, SimulationJvm.lasting(directory))).contains("To repeat it");
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.distfs.integration.simulation.InjectedBug#released")
+  void aFixCanBeTakenBack(InjectedBug bug) throws IOException {
+    SourceEdit.compile(bug.edits(), directory);
+
+    assertThat(directory).isDirectoryRecursivelyContaining("glob:**.class");
+  }
+}
