@@ -196,7 +196,9 @@ public final class Standing {
     return rpc.greet(registered.address())
         .thenAccept(
             answer -> {
-              if (isDuplicate(answer)) {
+              // Until its first start is complete, this server itself responds there without a log.
+              Introduction there = answer.introduction();
+              if (isDuplicate(answer) && (there == null || there.log() == Log.BEGUN)) {
                 onFailure.accept(end(duplicate(registered.address())));
               }
             });
