@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -446,6 +447,8 @@ public final class MetaSession {
                 } else {
                   failed(sending, to, Waiting.failure(thrown));
                 }
+              } catch (RejectedExecutionException _) {
+                LOG.debug("session {} is not resumed: the client is closed", id);
               } catch (RuntimeException | Error e) { // all behind it would wait for ever
                 LOG.error("retrying a request of session {}", id, e);
                 recover(sending.generation());
