@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What a leader knows of leases, rule by rule; {@link LeaseModelTest} has them all at once. */
+/** What a leader knows of leases, rule by rule; the simulation has them all at once. */
 class LeaseTableTest {
   private static final long SECOND = 1_000_000_000L;
   private static final LeaseTimes TIMES = new LeaseTimes(8 * SECOND, 10 * SECOND);

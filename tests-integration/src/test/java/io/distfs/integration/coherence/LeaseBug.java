@@ -47,7 +47,7 @@ public enum LeaseBug {
   /** What one writer gives up counts for another with a lower number. */
   WHOSE(Scene.NEW_LEADER_AND_TWO_WRITERS);
 
-  /** Null where it takes the model of the server's tests. */
+  /** Null where it takes the simulation. */
   final @Nullable Scene scene;
 
   LeaseBug(@Nullable Scene scene) {

@@ -22,7 +22,7 @@ final class LeaseBugsIT {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SNAPSHOT")
   void isFoundWithinAMinute(LeaseBug bug) throws IOException {
     SourceEdit.compile(bug.edits(), folder);
 

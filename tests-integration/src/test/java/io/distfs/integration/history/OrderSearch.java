@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -127,11 +128,10 @@ final class OrderSearch {
       }
       if (at.isEnd) {
         noteObstacle(at.call);
-        Taken last = order.poll();
+        Taken last = takeBack();
         if (last == null) {
           return false;
         }
-        putBack(last.begin());
         files = last.filesBefore();
         at = last.begin().after;
         continue;
@@ -148,6 +148,21 @@ final class OrderSearch {
       }
     }
     return true;
+  }
+
+  /**
+   * Takes calls back up to one that had alternatives; null if none had. A read that was explained
+   * is no better later, and trying that would double the orders for each.
+   */
+  private @Nullable Taken takeBack() {
+    for (Taken last = order.poll(); last != null; last = order.poll()) {
+      putBack(last.begin());
+      Call call = Objects.requireNonNull(last.begin().call);
+      if (call.answer() == null || !(call.operation() instanceof Operation.Read)) {
+        return last;
+      }
+    }
+    return null;
   }
 
   private void noteObstacle(Call call) {
@@ -185,7 +200,8 @@ final class OrderSearch {
   /** Another order of the same calls that led to the same files has the same future. */
   private boolean isNew(Moment next, Map<String, String> files) {
     if (tried.size() >= TRIED_MAX) {
-      throw new IllegalStateException("undecided after " + TRIED_MAX + " orders were begun");
+      throw new IllegalStateException(
+          "undecided after " + TRIED_MAX + " orders were begun, at " + obstacle);
     }
     BitSet calls = (BitSet) taken.clone();
     calls.set(next.number);

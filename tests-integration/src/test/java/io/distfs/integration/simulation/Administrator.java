@@ -27,6 +27,7 @@ import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.setting.SnapshotSchedule;
 import io.distfs.shared.transport.Identity;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +67,11 @@ final class Administrator {
             commands.state().reports().stream().filter(member -> !member.report().opening()).count()
                 == cluster.servers.size(),
         "the servers");
-    this.kernel = new SimulatedKernel(SimulatedMount.connect(cluster, host, false), Duration.ZERO);
+    this.kernel =
+        new SimulatedKernel(
+            SimulatedMount.connect(
+                cluster, new SimulatedRpc(cluster.network, host, Identity.client()), false),
+            Duration.ZERO);
   }
 
   /** Each command has a session of its own. */
@@ -101,7 +106,7 @@ final class Administrator {
                 metadata,
                 InodeId.ROOT,
                 Setting.SNAPSHOTS,
-                new SnapshotSchedule(0).with(SnapshotSchedule.Period.values()[0], 2).packed());
+                new SnapshotSchedule(0).with(SnapshotSchedule.Period.MINUTELY, 2).packed());
           }
         });
   }
@@ -257,7 +262,9 @@ final class Administrator {
 
     @Override
     public void failed(Difference entry, String reason) {
-      throw new Violation(Invariant.ERRORS, "a restore fails at " + entry + ": " + reason);
+      throw new Violation(
+          Invariant.ERRORS,
+          "a restore fails at " + new String(entry.path(), StandardCharsets.UTF_8) + ": " + reason);
     }
   }
 

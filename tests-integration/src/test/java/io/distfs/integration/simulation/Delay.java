@@ -9,33 +9,33 @@ import java.util.List;
  */
 final class Delay {
 
+  static final int OF_COMMANDS = 0;
+  static final int OF_HAND_OVERS = 1;
+
   private static final List<Messages> CHOICES =
       List.of(
-          new Messages(MessageKind.MUTATE, false),
-          new Messages(MessageKind.MUTATE, true),
-          new Messages(MessageKind.LEASED_QUERY, true),
-          new Messages(MessageKind.LEASED_KEEP_ALIVE, false),
-          new Messages(MessageKind.LEASED_KEEP_ALIVE, true),
-          new Messages(MessageKind.AWAIT_RECALL, true),
-          new Messages(MessageKind.RECALLED, false),
-          new Messages(MessageKind.AWAIT_LEASE, false),
-          new Messages(MessageKind.BLOCK_PIECE, false));
+          new Messages(false, List.of(MessageKind.MUTATE, MessageKind.LEASED_MUTATE)),
+          new Messages(false, List.of(MessageKind.RECALLED, MessageKind.AWAIT_LEASE)),
+          new Messages(false, List.of(MessageKind.LEASED_KEEP_ALIVE)),
+          new Messages(false, List.of(MessageKind.BLOCK_PIECE)),
+          new Messages(true, List.of(MessageKind.MUTATE, MessageKind.LEASED_MUTATE)),
+          new Messages(true, List.of(MessageKind.LEASED_QUERY)),
+          new Messages(true, List.of(MessageKind.LEASED_KEEP_ALIVE)),
+          new Messages(true, List.of(MessageKind.AWAIT_RECALL)));
   static final int KINDS = CHOICES.size();
 
   private final Messages late;
   private final List<Runnable> held = new ArrayList<>();
 
-  private record Messages(MessageKind kind, boolean areResponses) {}
+  private record Messages(boolean areResponses, List<MessageKind> kinds) {}
 
   Delay(int choice) {
     late = CHOICES.get(choice % KINDS);
   }
 
-  /** Returns whether it has taken the delivery over. Commands of both kinds stay in order. */
+  /** Returns whether it has taken the delivery over. */
   boolean holds(MessageKind kind, boolean isResponse, Runnable delivery) {
-    return late.equals(
-            new Messages(kind == MessageKind.LEASED_MUTATE ? MessageKind.MUTATE : kind, isResponse))
-        && held.add(delivery);
+    return late.areResponses == isResponse && late.kinds.contains(kind) && held.add(delivery);
   }
 
   void release() {
@@ -44,6 +44,6 @@ final class Delay {
 
   @Override
   public String toString() {
-    return (late.areResponses ? "responses to " : "") + late.kind;
+    return (late.areResponses ? "responses to " : "") + late.kinds;
   }
 }

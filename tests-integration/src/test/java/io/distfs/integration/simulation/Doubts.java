@@ -22,6 +22,12 @@ final class Doubts {
     syncs.add(new Span(begunNanos, endedNanos));
   }
 
+  /** Whether no fsync has succeeded since the last loss. */
+  boolean isOpen() {
+    return !losses.isEmpty()
+        && syncs.stream().noneMatch(sync -> losses.getLast().toNanos < sync.fromNanos);
+  }
+
   int count() {
     return losses.size();
   }

@@ -120,7 +120,7 @@ final class Faults {
     switch (step.action()) {
       case KILL_MOUNT, UNMOUNT -> {
         if (step.action() == Action.UNMOUNT) {
-          mount.unmount();
+          mount.unmount(Duration.ofMillis(step.detail() % 4 == 3 ? 300 : 30_000));
         } else {
           mount.host.isOffline = step.detail() % 2 == 0;
           mount.kill();

@@ -16,9 +16,11 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,6 +41,7 @@ final class OwnTree {
   private static final int PATTERNS = 6;
 
   private static final int RECORD_BYTES = 3000;
+  private static final int CHURNS = 10;
   private static final int KEEP_SIZE = 1;
   private static final int PUNCH_HOLE = 2;
   private static final Set<String> ALL = Set.of("f0", "f1", "f2", "f3");
@@ -98,6 +101,7 @@ final class OwnTree {
             edit(file, open -> kernel.write(open, offset, data), overwritten(old, offset, data));
         case APPEND_FILE -> append(file, old, data);
         case JOURNAL_FILE -> journal(file, random);
+        case CHURN_FILE -> churn(file, random);
         case TRUNCATE_FILE -> truncate(file, old, offset);
         case ALLOCATE_FILE -> allocate(file, old, offset, data.length, random.nextBoolean());
         case COPY_FILE -> copy(file, other, old);
@@ -193,6 +197,21 @@ final class OwnTree {
               }
               return true;
             });
+  }
+
+  /** Overwrites with an fsync each leave sparse blocks, and go on while those are compacted. */
+  private void churn(String file, RandomGenerator random) {
+    for (int i = 0; i < CHURNS; i++) {
+      int offset = random.nextInt(SIZE_MAX / 2);
+      byte[] data = Patterns.of(1 + random.nextInt(1000), i % 4 == 0 ? 300_000 : 70_000);
+      edit(
+          file,
+          open -> kernel.write(open, offset, data),
+          overwritten(Objects.requireNonNull(model.files().get(file)), offset, data));
+      owner.sync(() -> vfs.syncDirectory(directory));
+      compare(kernel, file);
+      Cluster.sleep(Duration.ofMillis(random.nextInt(100)));
+    }
   }
 
   private void truncate(String file, byte[] old, int size) {

@@ -2,8 +2,10 @@ package io.distfs.integration.simulation;
 
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.APPEND;
+import static io.distfs.integration.simulation.Action.APPEND_FILE;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
-import static io.distfs.integration.simulation.Action.CHOWN;
+import static io.distfs.integration.simulation.Action.CHMOD;
+import static io.distfs.integration.simulation.Action.CHURN_FILE;
 import static io.distfs.integration.simulation.Action.COMPACT;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.CUT_POWER;
@@ -19,6 +21,7 @@ import static io.distfs.integration.simulation.Action.KILL_SERVER;
 import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
 import static io.distfs.integration.simulation.Action.LINK;
 import static io.distfs.integration.simulation.Action.LIST;
+import static io.distfs.integration.simulation.Action.LOCK;
 import static io.distfs.integration.simulation.Action.LOOKUP;
 import static io.distfs.integration.simulation.Action.LOOKUP_LINK;
 import static io.distfs.integration.simulation.Action.MOVE_DIRECTORY;
@@ -36,15 +39,18 @@ import static io.distfs.integration.simulation.Action.SNAPSHOT;
 import static io.distfs.integration.simulation.Action.STAT;
 import static io.distfs.integration.simulation.Action.SYMLINK;
 import static io.distfs.integration.simulation.Action.UNLINK;
+import static io.distfs.integration.simulation.Action.UNMOUNT;
 import static io.distfs.integration.simulation.Action.WRITE;
 
 import io.distfs.integration.simulation.Scenario.Knob;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -54,12 +60,15 @@ import java.util.stream.Stream;
  */
 final class RaceMaker {
 
-  private static final List<Integer> BURST_MILLIS = List.of(10, 40, 150, 600);
+  private static final List<Integer> BURST_MILLIS = List.of(10, 20, 60, 300);
 
   /** Around a keep-alive, an election, an idle write lease and a read lease. */
   private static final List<Integer> FAULT_MILLIS = List.of(40, 300, 1200, 2500, 3500, 5500);
 
-  private static final List<Integer> GAP_MILLIS = List.of(20, 300, 1200);
+  private static final List<Integer> GAP_MILLIS = List.of(20, 100, 100, 700);
+
+  /** On average. The others are short, and so cost little. */
+  private static final int EPISODES_WITH_FAULTS = 12;
 
   private static final List<Action> OF_LEASES =
       List.of(
@@ -114,18 +123,18 @@ final class RaceMaker {
         List<Integer> targets, List<Action> reads, List<Action> writes, int kernelMillis) {
       Map<Knob, Integer> knobs = new EnumMap<>(SMALL);
       knobs.put(Knob.KERNEL_MILLIS, kernelMillis);
-      return new Subject(14, targets, reads, writes, OF_LEASES, knobs);
+      return new Subject(28, targets, reads, writes, OF_LEASES, knobs);
     }
   }
 
   private static final List<Subject> SUBJECTS =
       List.of(
-          Subject.leased(List.of(0), List.of(STAT), List.of(CHOWN), 0),
-          Subject.leased(List.of(0), List.of(STAT), List.of(CHOWN, MOVE_DIRECTORY), 0),
+          Subject.leased(List.of(0), List.of(STAT), List.of(CHMOD), 0),
+          Subject.leased(List.of(0), List.of(STAT), List.of(CHMOD, MOVE_DIRECTORY), 0),
           Subject.leased(
-              List.of(0, 0, 2),
-              List.of(STAT, LOOKUP_LINK, LOOKUP_LINK),
-              List.of(CHOWN, LINK, LINK),
+              List.of(0, 2),
+              List.of(STAT, LOOKUP_LINK, LOOKUP_LINK, LOOKUP_LINK),
+              List.of(CHMOD, CHMOD, LINK),
               1000),
           Subject.leased(
               List.of(0, 0, 1),
@@ -134,10 +143,17 @@ final class RaceMaker {
               1000),
           Subject.leased(List.of(0, 3), List.of(READ, READ_LOG), List.of(WRITE, APPEND), 100),
           new Subject(
-              4,
+              3,
               List.of(0),
               List.of(PEEK),
-              List.of(OVERWRITE_FILE, OVERWRITE_FILE, OVERWRITE_FILE, FSYNC, FSYNC, JOURNAL_FILE),
+              List.of(
+                  OVERWRITE_FILE,
+                  OVERWRITE_FILE,
+                  OVERWRITE_FILE,
+                  FSYNC,
+                  FSYNC,
+                  JOURNAL_FILE,
+                  CHURN_FILE),
               OF_BLOCKS,
               Map.of(Knob.LAST_DRAIN, 1)),
           new Subject(
@@ -147,7 +163,23 @@ final class RaceMaker {
               List.of(CREATE_FILE, REMOVE_FILE, FSYNC),
               List.of(
                   ABANDON_MOUNT, ABANDON_MOUNT, KILL_MOUNT, CHANGE_LEADER, EMPTY_TRASH, SNAPSHOT),
-              Map.of(Knob.TRASH, 1)));
+              Map.of(Knob.TRASH, 1)),
+          new Subject(
+              5,
+              List.of(0),
+              List.of(LOCK, READ_LOG),
+              List.of(LOCK, APPEND),
+              List.of(
+                  KILL_MOUNT, PAUSE_MOUNT, ISOLATE_MOUNT, UNMOUNT, ABANDON_MOUNT, CHANGE_LEADER),
+              SMALL),
+          new Subject(
+              2,
+              List.of(0, 2),
+              List.of(PEEK),
+              List.of(CREATE_FILE, APPEND_FILE),
+              OF_BLOCKS,
+              Map.of(
+                  Knob.SERVERS, 5, Knob.REPLICAS, 2, Knob.HEAL_SECONDS, 5, Knob.LAST_LOSSES, 1)));
 
   private final RandomGenerator calls;
   private final RandomGenerator faults;
@@ -176,23 +208,41 @@ final class RaceMaker {
   /** Returns its end. */
   private long addEpisode(long from) {
     int burst = any(calls, BURST_MILLIS);
-    int length = any(faults, FAULT_MILLIS);
+    boolean isCalm =
+        subject.episodes > EPISODES_WITH_FAULTS
+            && faults.nextInt(subject.episodes) >= EPISODES_WITH_FAULTS;
+    int length = isCalm ? burst : any(faults, FAULT_MILLIS);
     long struck = from + burst;
     long over = struck + length;
     int first = calls.nextInt(mounts);
-    addFaults(struck, burst, length, first);
-    // Mounts that contend get few leases, so one is often alone at first.
-    boolean isAlone = calls.nextInt(3) > 0;
-    for (int mount = 0; mount < mounts; mount++) {
-      List<Action> role = drawRole();
-      boolean waits = isAlone && mount != first;
-      addCalls(
-          mount, role, waits ? struck + burst / 2 : from, waits ? burst : 2 * burst, waits ? 3 : 8);
-      addCalls(mount, calls.nextInt(4) > 0 ? role : drawRole(), struck, length, 5);
-      addCalls(mount, calls.nextBoolean() ? subject.reads : role, over, burst, 3);
+    if (!isCalm) {
+      addFaults(struck, burst, length, first);
+      // Should a session be lost, only the calls of this episode are then in doubt.
+      for (int mount = 0; mount < mounts; mount++) {
+        addCalls(mount, List.of(FSYNC), Math.max(0, from - 10), 1, 1);
+      }
     }
-    long end = over + burst + any(calls, GAP_MILLIS);
-    addCalls(first, subject.reads, end - 1, 1, 2);
+    // Mounts that contend get few leases, so they often begin one after the other.
+    int stagger = calls.nextInt(4) > 0 ? burst : 0;
+    int countMax = calls.nextBoolean() ? 4 : 10;
+    List<List<Action>> roles = drawRoles();
+    for (int turn = 0; turn < mounts; turn++) {
+      int mount = (first + turn) % mounts;
+      List<Action> role = roles.get(turn % roles.size());
+      long begin = from + (long) turn * stagger;
+      addCalls(mount, role, begin, 1, 1);
+      addCalls(mount, role, begin, burst + burst / 4, 1 + calls.nextInt(countMax));
+      addCalls(mount, role, from + (long) mounts * stagger, burst, calls.nextInt(3));
+      addCalls(mount, role, struck + burst, length, calls.nextInt(4));
+      addCalls(
+          mount,
+          calls.nextInt(4) > 0 ? subject.reads : role,
+          over + burst,
+          burst,
+          calls.nextInt(3));
+    }
+    long end = over + 3L * burst + any(calls, GAP_MILLIS);
+    addCalls(first, subject.reads, end - 1, 1, 1);
     return end;
   }
 
@@ -203,28 +253,44 @@ final class RaceMaker {
       steps.add(
           new Step(from + faults.nextInt(burst), action, actor, length, faults.nextInt(1000)));
     }
-    int percent = faults.nextBoolean() ? 5 : 20;
-    for (int mount = 0; mount < mounts; mount++) {
-      for (int kind = 0; kind < Delay.KINDS; kind++) {
-        if (faults.nextInt(100) < (mount == victim ? percent + 10 : percent / 2)) {
-          int millis = faults.nextInt(3) > 0 ? length : faults.nextInt(length);
-          steps.add(new Step(from - faults.nextInt(burst / 2), LATE_MESSAGES, mount, millis, kind));
+    switch (faults.nextInt(5)) {
+      case 0 -> addDelay(from, burst, length, victim, Delay.OF_COMMANDS);
+      case 1 -> addDelay(from, burst, length, victim, faults.nextInt(Delay.KINDS));
+      case 2 -> {
+        for (int choice = 0; choice < mounts * Delay.KINDS; choice++) {
+          if (faults.nextInt(5) == 0) {
+            addDelay(from, burst, length, choice / Delay.KINDS, choice % Delay.KINDS);
+          }
         }
       }
+      case 3 -> { // as if one service of the leader were slow
+        int kind = faults.nextBoolean() ? Delay.OF_HAND_OVERS : faults.nextInt(Delay.KINDS);
+        IntStream.range(0, mounts).forEach(mount -> addDelay(from, burst, length, mount, kind));
+      }
+      default -> {}
     }
   }
 
-  private List<Action> drawRole() {
-    return switch (calls.nextInt(8)) {
-      case 0, 1, 2 -> subject.reads;
-      case 3, 4 -> subject.writes;
-      case 5, 6 -> List.of(any(calls, subject.writes));
-      default -> Stream.concat(subject.reads.stream(), subject.writes.stream()).toList();
-    };
+  private void addDelay(long from, int burst, int length, int mount, int kind) {
+    int millis = faults.nextInt(4) > 0 ? length + burst : faults.nextInt(length);
+    steps.add(new Step(from - faults.nextInt(burst), LATE_MESSAGES, mount, millis, kind));
   }
 
-  private void addCalls(int mount, List<Action> role, long from, int millis, int countMax) {
-    for (int count = role.isEmpty() ? 0 : calls.nextInt(countMax + 1); count > 0; count--) {
+  /** Either each mount makes another kind of call, or each reads or writes by chance. */
+  private List<List<Action>> drawRoles() {
+    List<Action> all = Stream.concat(subject.reads.stream(), subject.writes.stream()).toList();
+    if (calls.nextInt(3) == 0) {
+      List<List<Action>> roles = new ArrayList<>(all.stream().distinct().map(List::of).toList());
+      Collections.shuffle(roles, calls);
+      return roles;
+    }
+    List<List<Action>> choices =
+        List.of(subject.reads, subject.reads, subject.writes, subject.writes, subject.writes, all);
+    return Stream.generate(() -> any(calls, choices)).limit(mounts).toList();
+  }
+
+  private void addCalls(int mount, List<Action> role, long from, int millis, int count) {
+    for (int i = 0; i < count && !role.isEmpty(); i++) {
       int caller = mount * Scenario.CALLERS_PER_MOUNT + calls.nextInt(Scenario.CALLERS_PER_MOUNT);
       steps.add(
           new Step(

@@ -50,7 +50,9 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     /** After the faults, the server that was struck last is drained. */
     LAST_DRAIN(0, 0, 1),
     /** Before the last reads, servers fail one after the other, and are healed. */
-    LAST_LOSSES(0, 0, 1);
+    LAST_LOSSES(0, 0, 1),
+    /** How long the victim's tasks run before it serves, at each start. */
+    START_MILLIS(0, 0, 0, 0, 0, 300, 2500);
 
     private final int[] values;
 

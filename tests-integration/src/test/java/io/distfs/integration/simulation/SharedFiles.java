@@ -19,6 +19,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   /a/n0 /a/n1 /b/n2   names that are made, removed and renamed; the value is the inode
- *   /a/f0 /b/f1         files whose owner, xattr and regions are set
+ *   /a/f0 /b/f1         files whose mode, xattr and regions are set
  *   /a/link             a second link of f0, or none
  *   /b/log              appended to
  * </pre>
@@ -47,6 +48,7 @@ final class SharedFiles {
   /** Inline data, a part of a block, and blocks. */
   private static final int[] REGION_BYTES = {104, 4096, 20_000, 72_000, 264_000};
 
+  private static final int MODE_BITS = 07777;
   private static final int REGION_STRIDE = 300_000;
   private static final int LOG_BYTES_MAX = 64 << 10;
   private static final ByteString XATTR = ByteString.of("user.value");
@@ -62,17 +64,8 @@ final class SharedFiles {
   /** What each inode under one of the names was made as. */
   private final Map<InodeId, String> made = new HashMap<>();
 
-  private final Map<Integer, Writing> writings = new HashMap<>();
   private int values;
-
-  private static final class Writing {
-    final Daemon daemon;
-    long endedNanos = Long.MAX_VALUE;
-
-    Writing(Daemon daemon) {
-      this.daemon = daemon;
-    }
-  }
+  private int modes;
 
   /** A lock that a caller had. */
   private record Holding(Daemon daemon, InodeId file, long fromNanos, long toNanos) {}
@@ -135,7 +128,7 @@ final class SharedFiles {
                 () ->
                     kernel.lookUp(directories.getFirst(), LINK) == null ? Operation.MISSING : LINK);
         case MOVE_DIRECTORY -> moveAwayAndBack();
-        case CHOWN -> chown(target);
+        case CHMOD -> chmod(target);
         case STAT -> stat(target, step.detail() % 2 == 0);
         case SET_XATTR -> setXattr(target % files.size());
         case GET_XATTR -> getXattr(target % files.size());
@@ -165,7 +158,11 @@ final class SharedFiles {
 
     private void record(List<Operation> operations, Supplier<List<String>> call) {
       CallHistory.Entry entry = history.begin(daemon.doubts, number, operations);
-      entry.end(call.get());
+      try {
+        entry.end(call.get());
+      } finally {
+        entry.returned();
+      }
     }
 
     private void look(String name, Supplier<String> call) {
@@ -202,7 +199,13 @@ final class SharedFiles {
               file, open -> kernel.write(open, 0, Patterns.of(1, detail % 8 == 0 ? 70_000 : 100)));
       change(
           new Operation.Put(name(name), value),
-          () -> kernel.rename(directory, draft, directory, name(name)));
+          () ->
+              kernel.rename(
+                  directory,
+                  draft,
+                  directory,
+                  name(name),
+                  detail % 50 == 1 ? Mutation.Rename.WHITEOUT : 0));
     }
 
     private void symlink(int name) {
@@ -312,27 +315,28 @@ final class SharedFiles {
       return index < files.size() ? files.get(index) : directories.get(index - files.size());
     }
 
-    private void chown(int target) {
-      int owner = ++values;
+    private void chmod(int target) {
+      int mode = ++modes;
       InodeId inode = inode(target);
       change(
-          new Operation.Put("owner of " + inode, Integer.toString(owner)),
+          new Operation.Put("mode of " + inode, Integer.toString(mode)),
           () ->
               kernel.change(
                   List.of(inode),
-                  () -> vfs.setAttributes(inode, AttributeChange.ofOwner(owner, null), ROOT)));
+                  () -> vfs.setAttributes(inode, AttributeChange.ofMode(mode), ROOT)));
     }
 
     private void stat(int target, boolean isByPath) {
       InodeId inode = inode(target);
       int file = files.indexOf(inode);
       List<Operation> reads =
-          List.of(new Operation.Read("owner of " + inode), new Operation.Read(LINK));
+          List.of(new Operation.Read("mode of " + inode), new Operation.Read(LINK));
       record(
           reads.subList(0, file == 0 ? 2 : 1),
           () -> {
             Attributes seen = isByPath && file >= 0 ? statByPath(file) : kernel.stat(inode);
-            return List.of(valueOf(seen.uid()), seen.nlink() == 2 ? LINK : Operation.MISSING);
+            return List.of(
+                valueOf(seen.mode() & MODE_BITS), seen.nlink() == 2 ? LINK : Operation.MISSING);
           });
     }
 
@@ -381,10 +385,8 @@ final class SharedFiles {
                         .<Operation>map(end -> new Operation.Put(end, valueOf(write)))
                         .toList(),
                     () -> {
-                      Writing writing = new Writing(daemon);
-                      writings.put(write, writing);
                       int _ = kernel.write(open, (long) region * REGION_STRIDE, bytes);
-                      writing.endedNanos = simulator.read();
+
                       return List.of(Operation.DONE, Operation.DONE);
                     });
                 if (syncs) {
@@ -396,7 +398,7 @@ final class SharedFiles {
 
     private void read(int file, int region) {
       int length = REGION_BYTES[region];
-      long begun = simulator.read();
+
       record(
           ends(file, region).<Operation>map(Operation.Read::new).toList(),
           () -> {
@@ -412,21 +414,9 @@ final class SharedFiles {
                   "region %d of f%d has bytes that nobody wrote".formatted(region, file));
             }
             return Stream.of(0, length / Long.BYTES - 1)
-                .map(word -> valueOf(finished(Patterns.writeAt(bytes, word), begun)))
+                .map(word -> valueOf(Patterns.writeAt(bytes, word)))
                 .toList();
           });
-    }
-
-    /**
-     * As in a page cache, a write shows on its own mount before it returns, and before it has its
-     * place among the writes of others.
-     */
-    private int finished(int write, long readNanos) {
-      Writing writing = writings.get(write);
-      if (writing != null && writing.daemon.equals(daemon) && writing.endedNanos > readNanos) {
-        throw new Abandoned();
-      }
-      return write;
     }
 
     private void append() {

@@ -37,8 +37,9 @@ final class SimulatedKernel implements InvalidationListener {
   static final int READ_WRITE = 2;
   static final int TRUNCATE = 01000;
   static final int APPEND = 02000;
-  static final NewMode FILE = NewMode.of(0100644);
-  static final NewMode DIRECTORY = NewMode.of(040755);
+  // Root needs no permissions, and the mode 0 stands for no value yet.
+  static final NewMode FILE = NewMode.of(0100000);
+  static final NewMode DIRECTORY = NewMode.of(040000);
 
   /** What a mount adds to the time of an entry, for callers that run late. */
   private static final long SLACK_NANOS = 100_000_000;
@@ -149,13 +150,17 @@ final class SimulatedKernel implements InvalidationListener {
   }
 
   void rename(InodeId from, String name, InodeId to, String newName) {
+    rename(from, name, to, newName, 0);
+  }
+
+  void rename(InodeId from, String name, InodeId to, String newName, int flags) {
     boolean _ =
         change(
             List.of(from, to),
             () -> {
               requireEntry(from, name);
               InodeId _ = lookUp(to, newName);
-              vfs.rename(from, FileName.of(name), to, FileName.of(newName), 0, ROOT);
+              vfs.rename(from, FileName.of(name), to, FileName.of(newName), flags, ROOT);
               return true;
             });
   }

@@ -71,6 +71,7 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
   private long abstainsUntilNanos;
   private boolean isInstalling;
   private boolean isChangingGroup;
+  private boolean isListening;
   private boolean isStopped;
 
   /** The log and the snapshot on a server's disk. */
@@ -120,7 +121,10 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
   }
 
   private boolean isActive() {
-    return process.isRunning() && !isStopped && log.simulator.now() >= abstainsUntilNanos;
+    return process.isRunning()
+        && isListening
+        && !isStopped
+        && log.simulator.now() >= abstainsUntilNanos;
   }
 
   /** Hears from the leader. Returns whether it has the whole log. */
@@ -492,8 +496,10 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
     return files.isDamaged ? logDamage() : null;
   }
 
+  /** The server asks for it just before it serves. */
   @Override
   public RequestHandler requests() {
+    isListening = true;
     return (_, responder) ->
         responder.fail(Errno.EOPNOTSUPP, "the simulated log sends no messages");
   }

@@ -21,6 +21,9 @@ final class SimulatedMount {
   private static final long BUFFER_BYTES = 4L << 20;
   private static final long CACHE_BYTES = 512L << 10;
 
+  /** For what the close has set off in other threads. */
+  private static final Duration EXIT = Duration.ofMillis(10);
+
   final Host host;
   final List<Daemon> killed = new ArrayList<>();
   private final Cluster cluster;
@@ -45,12 +48,14 @@ final class SimulatedMount {
     final Doubts doubts = new Doubts();
     int callsInFlight;
     boolean isUnmounting;
+    private final SimulatedRpc rpc;
     private boolean hasLostSession;
 
     private int unsaved;
     private long lookedNanos = cluster.simulator.now();
 
-    private Daemon(Vfs vfs) {
+    private Daemon(Vfs vfs, SimulatedRpc rpc) {
+      this.rpc = rpc;
       kernel =
           new SimulatedKernel(vfs, Duration.ofMillis(cluster.scenario.get(Knob.KERNEL_MILLIS)));
       vfs.onInvalidate(kernel);
@@ -131,14 +136,16 @@ final class SimulatedMount {
             ThreadKind.PLATFORM,
             "main",
             () -> {
+              var rpc = new SimulatedRpc(cluster.network, host, Identity.client());
               daemon =
-                  new Daemon(Cluster.await(() -> connect(cluster, host, writesBehind), "a mount"));
+                  new Daemon(
+                      Cluster.await(() -> connect(cluster, rpc, writesBehind), "a mount"), rpc);
               onMounted.accept(daemon);
             });
   }
 
   /** A client in the caller's process. Its buffers are small, so that they fill. */
-  static Vfs connect(Cluster cluster, Host host, boolean writesBehind) {
+  static Vfs connect(Cluster cluster, SimulatedRpc rpc, boolean writesBehind) {
     String name = Scheduler.current().toString();
     var settings =
         new ClientSettings(
@@ -156,9 +163,7 @@ final class SimulatedMount {
             null,
             writesBehind,
             List.of(cluster.directory.resolve("rescue")));
-    return DistfsClient.connectOver(
-            new SimulatedRpc(cluster.network, host, Identity.client()), settings)
-        .vfs();
+    return DistfsClient.connectOver(rpc, settings).vfs();
   }
 
   /** The servers have ended the session of the client with that name. */
@@ -196,8 +201,15 @@ final class SimulatedMount {
     cluster.network.closeAbandoned();
   }
 
-  /** Lets the calls in flight end, and closes the client. */
   void unmount() {
+    unmount(ClientSettings.OPERATION_DEADLINE_DEFAULT);
+  }
+
+  /**
+   * Lets the calls in flight end, and closes the client, which may lose what it cannot send in
+   * time.
+   */
+  void unmount(Duration within) {
     Daemon running = Cluster.await(this::daemon, "the mount of " + host);
     running.isUnmounting = true;
     Cluster.awaitTrue(() -> running.callsInFlight == 0, "the calls on " + host);
@@ -206,8 +218,10 @@ final class SimulatedMount {
             ThreadKind.PLATFORM,
             "unmount",
             () -> {
-              running.kernel.vfs.close();
+              running.kernel.vfs.close(within);
+              running.rpc.close();
               running.lookForLosses();
+              Cluster.sleep(EXIT);
             });
     Cluster.awaitTrue(() -> !closing.isAlive(), "the unmount of " + host);
     end();

@@ -44,6 +44,7 @@ final class SimulatedPlatform implements Platform {
   final SimulatedDisks disks;
   final SimulatedStore.Disk metadata = new SimulatedStore.Disk();
   final SimulatedMember.LogFiles logFiles = new SimulatedMember.LogFiles();
+  Duration startDelay = Duration.ZERO;
   private final SimulatedNetwork network;
   private final SimulatedLog log;
   private final HostPort address;
@@ -101,6 +102,7 @@ final class SimulatedPlatform implements Platform {
   @Override
   public AutoCloseable listenForAdministrators(
       Path socket, Identity identity, Map<MessageKind, RequestHandler> handlers) {
+    Cluster.sleep(startDelay);
     return network.listen(
         SimulatedNetwork.adminSocket(address), process(), Reception.of(identity, handlers));
   }

@@ -100,6 +100,9 @@ final class SimulatedServer {
 
   void start() {
     server = null;
+    if (cluster.servers.indexOf(this) == cluster.scenario.get(Knob.VICTIM)) {
+      platform.startDelay = Duration.ofMillis(cluster.scenario.get(Knob.START_MILLIS));
+    }
     SimulatedProcess own = newProcess();
     Thread _ =
         own.start(

@@ -34,6 +34,10 @@ final class Simulator {
   /** Of a stall, as a power of two in microseconds: a quarter of a second. */
   private static final int STALL_BITS_MAX = 18;
 
+  /** A yield before a lock may last as long as a commit. */
+  private static final long PREEMPTION_NANOS_MAX = 8_000_000;
+
+  private static final int PREEMPTIONS_PER_STALL = 4;
   private static final long MONITOR_WAIT_NANOS = 100_000;
   private static final long MONITOR_WAITS_MAX = 100_000;
 
@@ -162,7 +166,7 @@ final class Simulator {
     /** By itself. Others may run first, or time may pass. */
     void offerTurn(BooleanSupplier isSafe) {
       if (order.nextInt(PER_MILLE) < jitter.yieldsPerMille) {
-        boolean stalls = drawsStall();
+        boolean stalls = order.nextInt(PER_MILLE) < PREEMPTIONS_PER_STALL * jitter.stallsPerMille;
         if ((stalls || !runnable.isEmpty()) && isSafe.getAsBoolean()) {
           isLate = stalls;
           isYielding = true;
@@ -267,8 +271,10 @@ final class Simulator {
   private void turn(SimulatedThread thread) {
     if (!thread.owner.isRunning()) {
       thread.owner.defer(() -> runnable.add(thread));
-    } else if (thread.isLate || drawsStall()) {
+    } else if (thread.isLate) {
       thread.isLate = false;
+      after(order.nextLong(PREEMPTION_NANOS_MAX), () -> runnable.add(thread));
+    } else if (order.nextInt(PER_MILLE) < jitter.stallsPerMille) {
       after(1_000L << order.nextInt(STALL_BITS_MAX + 1), () -> runnable.add(thread));
     } else {
       now += TURN_NANOS;
@@ -304,10 +310,6 @@ final class Simulator {
   /** Null in an alarm. */
   @Nullable SimulatedThread running() {
     return running;
-  }
-
-  private boolean drawsStall() {
-    return order.nextInt(PER_MILLE) < jitter.stallsPerMille;
   }
 
   /** Nanoseconds since the run began. */

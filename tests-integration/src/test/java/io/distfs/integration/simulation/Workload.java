@@ -132,6 +132,10 @@ final class Workload {
         daemon.requireCause(e, begun, step);
       }
       daemon.lookForLosses();
+      if (daemon.doubts.isOpen()
+          && step.action() != Action.FSYNC) { // so that later calls count again
+        call(new Step(step.atMillis(), Action.FSYNC, number, 0, 0));
+      }
     }
 
     private void carryOut(Step step) {
