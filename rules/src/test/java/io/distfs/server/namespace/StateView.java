@@ -92,9 +92,12 @@ final class StateView implements CacheView, Prediction.Leases {
     return all;
   }
 
+  /** The leader grants no write lease in the trash. */
   @Override
   public boolean mayChange(InodeId inode) {
-    return true;
+    Records records = new Records(state);
+    Inode stored = records.inode(inode);
+    return stored == null || !TrashState.holds(records, stored);
   }
 
   /** As the leader's leases say: removing a directory with snapshots is synchronous. */
