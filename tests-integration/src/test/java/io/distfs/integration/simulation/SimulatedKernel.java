@@ -14,6 +14,7 @@ import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,8 @@ final class SimulatedKernel implements InvalidationListener {
   private final Map<InodeId, Cached> attributes = new HashMap<>();
   private final Map<InodeId, Long> namedUntilNanos = new HashMap<>();
   private final Map<InodeId, ReentrantReadWriteLock> locks = new HashMap<>();
+
+  private final List<InodeId> open = new ArrayList<>();
 
   /** Attributes that were asked for before an invalidation are not cached. */
   private long invalidations;
@@ -175,11 +178,13 @@ final class SimulatedKernel implements InvalidationListener {
 
   /** Uses a file and closes it. */
   <T> T use(Vfs.OpenFile file, Function<Vfs.OpenFile, T> work) {
+    open.add(file.inode());
     try {
       T result = work.apply(file);
       vfs.closeDescriptor(file, 0);
       return result;
     } finally {
+      open.remove(file.inode());
       vfs.release(file);
     }
   }
@@ -204,11 +209,11 @@ final class SimulatedKernel implements InvalidationListener {
 
   SortedMap<String, Attributes> list(InodeId directory) {
     SortedMap<String, Attributes> all = new TreeMap<>();
-    Vfs.OpenDirectory open = vfs.openDirectory(directory);
+    Vfs.OpenDirectory stream = vfs.openDirectory(directory);
     try {
       vfs.beginListing(directory, () -> 1);
       vfs.readDirectory(
-          open,
+          stream,
           0,
           (name, _, child) -> {
             if (!FileName.isDots(name)) {
@@ -217,7 +222,7 @@ final class SimulatedKernel implements InvalidationListener {
             return true;
           });
     } finally {
-      vfs.releaseDirectory(open);
+      vfs.releaseDirectory(stream);
     }
     return all;
   }
@@ -242,7 +247,7 @@ final class SimulatedKernel implements InvalidationListener {
 
   @Override
   public OptionalLong attributesRecalled(InodeId inode) {
-    return OptionalLong.of(recalled(inode));
+    return open.contains(inode) ? OptionalLong.of(recalled(inode)) : OptionalLong.empty();
   }
 
   @Override
