@@ -83,19 +83,20 @@ public final class LeasedCalls implements MetaCalls {
     if (query instanceof Query.Prefetch prefetch) {
       return prefetch(to, prefetch, deadline);
     }
+    long asked = clock.nanos();
     if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
       // So who makes or removes files does not wait for a commit with each other name there.
       Query alone = new Query.Lookup(lookup.base(), lookup.names(), 0);
       return ask(to, alone, deadline)
           .thenCompose(
               answer ->
-                  leadsToNothingAhead(answer)
+                  leadsToNothingAhead(answer, asked)
                       ? CompletableFuture.completedFuture(answer)
-                      : whole(to, alone, answer, deadline));
+                      : whole(to, alone, answer, asked, deadline));
     }
     return writes.isAhead(Told.asked(query))
         ? askAfterCommit(to, query, deadline)
-        : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, deadline));
+        : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, asked, deadline));
   }
 
   /** A prefetch is not worth a commit: it omits what is dirty when it leaves or returns. */
@@ -125,15 +126,23 @@ public final class LeasedCalls implements MetaCalls {
         && !writes.isAhead(new Name(lookup.base(), lookup.names().getFirst()));
   }
 
-  private boolean leadsToNothingAhead(Answer answer) {
-    return answer instanceof Answer.Chain chain
-        && !writes.isAhead(chain.steps().stream().map(Attributes::inode).toList());
+  private boolean leadsToNothingAhead(Answer answer, long askedNanos) {
+    if (!(answer instanceof Answer.Chain chain)) {
+      return false;
+    }
+    List<InodeId> steps = chain.steps().stream().map(Attributes::inode).toList();
+    return !writes.isAhead(steps) && !writes.hasSettledSince(steps, askedNanos);
   }
 
+  /** Asks again if the response may lack a change that was dirty when the query left. */
   private CompletableFuture<Answer> whole(
-      HostPort to, Query query, Answer answer, Duration deadline) {
-    return writes.isAhead(Told.by(query, answer))
-        ? askAfterCommit(to, query, deadline)
+      HostPort to, Query query, Answer answer, long askedNanos, Duration deadline) {
+    Set<InodeId> told = Told.by(query, answer);
+    if (writes.isAhead(told)) {
+      return askAfterCommit(to, query, deadline);
+    }
+    return writes.hasSettledSince(told, askedNanos)
+        ? ask(to, query, deadline)
         : CompletableFuture.completedFuture(answer);
   }
 

@@ -68,6 +68,10 @@ public final class WriteLeases {
   @GuardedBy("lock")
   private final Counts<Name> dirtyNames = new Counts<>();
 
+  /** When dirty changes last got their outcomes, by the inodes' hash. */
+  @GuardedBy("lock")
+  private final long[] settledNanos = new long[PLACES];
+
   /** When leases were last taken back, by the inodes' hash: answers from before it bring none. */
   @GuardedBy("lock")
   private final long[] stoppedNanos = new long[PLACES];
@@ -119,6 +123,7 @@ public final class WriteLeases {
     this.clock = clock;
     this.burstUntilNanos = clock.nanos();
     Arrays.fill(stoppedNanos, clock.nanos());
+    Arrays.fill(settledNanos, clock.nanos());
   }
 
   /** Whether so many changes are dirty that what has to come behind would take several commits. */
@@ -286,6 +291,10 @@ public final class WriteLeases {
       dirtyChanges--;
       dirty.add(inodes, -1);
       dirtyNames.add(names, -1);
+      long now = clock.nanos();
+      for (InodeId inode : inodes) {
+        settledNanos[place(inode)] = now;
+      }
     } finally {
       lock.unlock();
     }
@@ -296,6 +305,21 @@ public final class WriteLeases {
     lock.lock();
     try {
       return dirty.hasAny(inodes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether a change of one of these may have been committed after a query that was sent then. */
+  boolean hasSettledSince(Collection<InodeId> inodes, long askedNanos) {
+    lock.lock();
+    try {
+      for (InodeId inode : inodes) {
+        if (settledNanos[place(inode)] - askedNanos > 0) {
+          return true;
+        }
+      }
+      return false;
     } finally {
       lock.unlock();
     }
