@@ -89,14 +89,17 @@ final class PlantedParts {
     private Command again(Command command) {
       long before = newest.getOrDefault(command.session(), 0L);
       newest.put(command.session(), Math.max(before, command.sequence()));
-      boolean changesName =
-          command.mutation() instanceof Mutation.Rename
-              || command.mutation() instanceof Mutation.Unlink;
+      // A mount wraps even a single change.
+      Mutation change =
+          command.mutation() instanceof Mutation.Together together && together.parts().size() == 1
+              ? together.parts().getFirst().mutation()
+              : command.mutation();
+      boolean changesName = change instanceof Mutation.Rename || change instanceof Mutation.Unlink;
       if (!changesName) {
         return command;
       }
       Scheduler.current().parkNanos(ANSWER_NANOS);
-      return command.sequence() <= before ? Command.system(command.mutation()) : command;
+      return command.sequence() <= before ? Command.system(change) : command;
     }
   }
 

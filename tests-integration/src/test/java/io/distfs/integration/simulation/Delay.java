@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps one kind of request, or of response, in a mount for a while. Other messages overtake them.
+ * Keeps one kind of request, or of response, in a host for a while. Other messages overtake them.
  */
 final class Delay {
 
@@ -29,8 +29,17 @@ final class Delay {
 
   private record Messages(boolean areResponses, List<MessageKind> kinds) {}
 
-  Delay(int choice) {
-    late = CHOICES.get(choice % KINDS);
+  private Delay(Messages late) {
+    this.late = late;
+  }
+
+  static Delay inMount(int choice) {
+    return new Delay(CHOICES.get(choice % KINDS));
+  }
+
+  /** The leader hears late that a block is compacted or copied, and the file changes meanwhile. */
+  static Delay inLeader() {
+    return new Delay(new Messages(true, List.of(MessageKind.BLOCK_BUILD, MessageKind.BLOCK_COPY)));
   }
 
   /** Returns whether it has taken the delivery over. */

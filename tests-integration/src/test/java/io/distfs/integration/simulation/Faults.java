@@ -34,7 +34,8 @@ final class Faults {
     if (step.action().kind == Action.Kind.MOUNT_FAULT) {
       SimulatedMount mount = cluster.mounts.get(step.actor() % cluster.mounts.size());
       if (step.action() == Action.LATE_MESSAGES) {
-        during(step, mount.host, () -> delayMessages(mount.host, step));
+        during(
+            step, mount.host, () -> delayMessages(mount.host, Delay.inMount(step.detail()), step));
       } else if (!mount.isStruck) {
         mount.isStruck = true;
         during(step, mount.host, () -> strike(mount, step));
@@ -64,7 +65,9 @@ final class Faults {
     if (step.action().kind == Action.Kind.DISK_FAULT) {
       return cluster.servers.get(cluster.scenario.get(Knob.VICTIM));
     }
-    return step.actor() == 0 || step.action() == Action.CHANGE_LEADER
+    return step.actor() == 0
+            || step.action() == Action.CHANGE_LEADER
+            || step.action() == Action.LATE_COPIES
         ? cluster.leader()
         : cluster.servers.get(step.actor() % cluster.servers.size());
   }
@@ -91,6 +94,7 @@ final class Faults {
       case MUTE_SERVER ->
           partition(step, server.host, step.detail() % 2 == 0 ? others : everybody(), false);
       case DELAY_SERVER -> delay(server.host, step);
+      case LATE_COPIES -> delayMessages(server.host, Delay.inLeader(), step);
       case RESET_SERVER -> resetConnections(server.host, step);
       case CHANGE_LEADER ->
           cluster.log.transfer(Objects.requireNonNull(cluster.log.leader()), null);
@@ -185,8 +189,7 @@ final class Faults {
     others.stream().filter(_ -> isMutual).forEach(other -> other.cutFrom.remove(host));
   }
 
-  private static void delayMessages(Host host, Step step) {
-    Delay delay = new Delay(step.detail());
+  private static void delayMessages(Host host, Delay delay, Step step) {
     RunLog.note(() -> "late are " + delay);
     host.delays.add(delay);
     last(step);

@@ -37,9 +37,7 @@ final class InjectedBugsIT {
 
   @Test
   void aSimpleBugIsFoundAndShrunk() throws IOException {
-    String text = search(InjectedBug.named("NOREAD"), SimulationJvm.brief(directory), "--shrink");
-
-    assertThat(Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps())
+    assertThat(shrunk(InjectedBug.named("NOREAD"), SimulationJvm.brief(directory)))
         .hasSizeBetween(2, 10);
   }
 
@@ -56,5 +54,17 @@ final class InjectedBugsIT {
     SourceEdit.compile(bug.edits(), directory);
 
     assertThat(directory).isDirectoryRecursivelyContaining("glob:**.class");
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @MethodSource("io.distfs.integration.simulation.InjectedBug#released")
+  void aFaultOfAReleaseShrinksToThirtySteps(InjectedBug bug) throws IOException {
+    assertThat(shrunk(bug, SimulationJvm.lasting(directory))).hasSizeLessThanOrEqualTo(30);
+  }
+
+  private List<Step> shrunk(InjectedBug bug, SimulationJvm jvm) throws IOException {
+    String text = search(bug, jvm, "--shrink");
+    return Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps();
   }
 }

@@ -41,7 +41,7 @@ final class OwnTree {
   private static final int PATTERNS = 6;
 
   private static final int RECORD_BYTES = 3000;
-  private static final int CHURNS = 10;
+  private static final int CHURNS = 4;
   private static final int KEEP_SIZE = 1;
   private static final int PUNCH_HOLE = 2;
   private static final Set<String> ALL = Set.of("f0", "f1", "f2", "f3");
@@ -203,7 +203,8 @@ final class OwnTree {
   private void churn(String file, RandomGenerator random) {
     for (int i = 0; i < CHURNS; i++) {
       int offset = random.nextInt(SIZE_MAX / 2);
-      byte[] data = Patterns.of(1 + random.nextInt(1000), i % 4 == 0 ? 300_000 : 70_000);
+      byte[] data =
+          Patterns.of(1 + random.nextInt(1000), i == 0 && random.nextBoolean() ? 300_000 : 70_000);
       edit(
           file,
           open -> kernel.write(open, offset, data),

@@ -18,6 +18,7 @@ import static io.distfs.integration.simulation.Action.ISOLATE_SERVER;
 import static io.distfs.integration.simulation.Action.JOURNAL_FILE;
 import static io.distfs.integration.simulation.Action.KILL_MOUNT;
 import static io.distfs.integration.simulation.Action.KILL_SERVER;
+import static io.distfs.integration.simulation.Action.LATE_COPIES;
 import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
 import static io.distfs.integration.simulation.Action.LINK;
 import static io.distfs.integration.simulation.Action.LIST;
@@ -84,16 +85,7 @@ final class RaceMaker {
           ISOLATE_SERVER,
           PAUSE_MOUNT);
   private static final List<Action> OF_BLOCKS =
-      List.of(
-          COMPACT,
-          COMPACT,
-          COMPACT,
-          KILL_SERVER,
-          KILL_SERVER,
-          CUT_POWER,
-          RESET_SERVER,
-          CHANGE_LEADER,
-          DRAIN);
+      List.of(COMPACT, KILL_SERVER, KILL_SERVER, CUT_POWER, RESET_SERVER, CHANGE_LEADER, DRAIN);
 
   /** The least that shows a race of leases: more servers, and their last checks, only cost time. */
   private static final Map<Knob, Integer> SMALL =
@@ -247,6 +239,10 @@ final class RaceMaker {
   }
 
   private void addFaults(long from, int burst, int length, int victim) {
+    if (subject.writes.contains(CHURN_FILE) && faults.nextBoolean()) {
+      steps.add(new Step(from, COMPACT, 0, 0, 0));
+      steps.add(new Step(from, LATE_COPIES, 0, length, 0));
+    }
     for (int count = faults.nextInt(3); count > 0; count--) {
       Action action = any(faults, subject.events);
       int actor = action.kind == Action.Kind.MOUNT_FAULT ? victim : faults.nextInt(8);

@@ -264,10 +264,8 @@ final class SharedFiles {
           () -> {
             Map<String, Attributes> listed = kernel.list(directories.get(directory));
             return names.stream()
-                .map(
-                    name ->
-                        valueOf(
-                            listed.get(name) instanceof Attributes found ? found.inode() : null))
+                .map(listed::get)
+                .map(found -> valueOf(found == null ? null : found.inode()))
                 .toList();
           });
     }

@@ -19,7 +19,6 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,9 +54,10 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
   private final long endAtStart;
   private final Timer commits = new Timer();
   private final Timer writes = new Timer();
-  private final Set<CompletableFuture<?>> uncommitted = new LinkedHashSet<>();
+  private final Map<Long, CompletableFuture<?>> uncommitted = new TreeMap<>();
   private final Map<Long, CompletableFuture<Object>> unapplied = new TreeMap<>();
   private final List<Barrier> barriers = new ArrayList<>();
+  private long proposals;
   private long committed;
   private long applied;
   private long term;
@@ -239,7 +239,7 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
     }
     electedTerm = 0;
     isChangingGroup = false;
-    failAll(List.copyOf(uncommitted));
+    failAll(List.copyOf(uncommitted.values()));
     uncommitted.clear();
     applier.execute(
         () -> {
@@ -250,11 +250,11 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
         });
   }
 
-  private void failAll(List<CompletableFuture<?>> proposals) {
+  private void failAll(List<CompletableFuture<?>> open) {
     FsException unknown =
         new FsException(
             Errno.EAGAIN, "the outcome of a log entry is unknown: the leader stepped down");
-    callbacks.execute(() -> proposals.forEach(proposal -> proposal.completeExceptionally(unknown)));
+    callbacks.execute(() -> open.forEach(proposal -> proposal.completeExceptionally(unknown)));
   }
 
   private void stop() {
@@ -312,7 +312,8 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
       return CompletableFuture.failedFuture(new NotLeaderException(isLeader() ? null : leader()));
     }
     CompletableFuture<Object> result = new CompletableFuture<>();
-    uncommitted.add(result);
+    long number = ++proposals;
+    uncommitted.put(number, result);
     if (equals(log.leader())) {
       log.propose(
           this,
@@ -320,7 +321,7 @@ final class SimulatedMember implements RaftMember, MemberSnapshots {
               data,
               group,
               index -> {
-                uncommitted.remove(result);
+                uncommitted.remove(number);
                 unapplied.put(index, result);
               }));
     }

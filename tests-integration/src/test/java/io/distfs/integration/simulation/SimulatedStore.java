@@ -113,7 +113,12 @@ final class SimulatedStore implements DurableMetaStore {
   @Override
   public Snapshot snapshot() {
     var _ = open();
-    return new View();
+    View view = new View();
+    Simulator.SimulatedThread reader = Simulator.caller();
+    if (reader != null) {
+      reader.mayStall();
+    }
+    return view;
   }
 
   @Override

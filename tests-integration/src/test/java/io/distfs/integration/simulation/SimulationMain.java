@@ -27,7 +27,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs seeds and stored scenarios: {@code ./run-tests --simulate}. */
-@Command(name = "./run-tests --simulate", description = "See docs/internals/simulation.md.")
+@Command(
+    name = "./run-tests --simulate",
+    mixinStandardHelpOptions = true,
+    description = "See docs/internals/simulation.md.")
 final class SimulationMain implements Callable<Integer> {
   /** A scenario outlasts its commit, and the order of threads that showed its fault does not. */
   private static final int ORDERS = 50;
@@ -76,12 +79,6 @@ final class SimulationMain implements Callable<Integer> {
   /** Its edited classes have to be first on the class path. */
   @Option(names = "--bug", hidden = true)
   private @Nullable String bugName;
-
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  private boolean wantsHelp;
 
   /** With the argument that repeats it. */
   private record Run(String name, Simulation simulation) {}

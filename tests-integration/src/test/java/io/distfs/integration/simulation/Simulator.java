@@ -11,9 +11,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +41,8 @@ final class Simulator {
   private static final long MONITOR_WAIT_NANOS = 100_000;
   private static final long MONITOR_WAITS_MAX = 100_000;
 
+  private static final StackWalker STACK = StackWalker.getInstance();
+  private static final int FRAMES_MAX = 15;
   private static final Constructor<?> BUILDER = virtualThreadBuilder();
   private static volatile @Nullable Simulator active;
 
@@ -163,16 +165,36 @@ final class Simulator {
       return state == Thread.State.BLOCKED || state == Thread.State.RUNNABLE;
     }
 
-    /** By itself. Others may run first, or time may pass. */
-    void offerTurn(BooleanSupplier isSafe) {
+    /** By itself, before a lock: others may run first, or time may pass. */
+    void mayYield() {
       if (order.nextInt(PER_MILLE) < jitter.yieldsPerMille) {
-        boolean stalls = order.nextInt(PER_MILLE) < PREEMPTIONS_PER_STALL * jitter.stallsPerMille;
-        if ((stalls || !runnable.isEmpty()) && isSafe.getAsBoolean()) {
-          isLate = stalls;
-          isYielding = true;
-          Thread.yield();
-        }
+        yieldIf(!runnable.isEmpty());
       }
+    }
+
+    /** By itself, where it might wait for a disk. */
+    void mayStall() {
+      yieldIf(false);
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // the simulator is this thread's scheduler
+    private void yieldIf(boolean isWanted) {
+      boolean stalls = order.nextInt(PER_MILLE) < PREEMPTIONS_PER_STALL * jitter.stallsPerMille;
+      if ((stalls || isWanted) && locksHeld == 0 && !isInMonitor()) {
+        isLate = stalls;
+        isYielding = true;
+        Thread.yield();
+      }
+    }
+
+    /** The JVM would wake a second caller of {@code compute}, at a time that no seed decides. */
+    private static boolean isInMonitor() {
+      return STACK.walk(
+          frames ->
+              frames
+                  .limit(FRAMES_MAX)
+                  .anyMatch(
+                      frame -> frame.getClassName().equals(ConcurrentHashMap.class.getName())));
     }
 
     private void died(Throwable cause) {
@@ -307,9 +329,10 @@ final class Simulator {
     return new SimulatedThread(owner, name, task).thread;
   }
 
-  /** Null in an alarm. */
-  @Nullable SimulatedThread running() {
-    return running;
+  /** Null in an alarm, and outside a simulation. */
+  static @Nullable SimulatedThread caller() {
+    Simulator simulator = active;
+    return simulator != null && simulator.isInside() ? simulator.running : null;
   }
 
   /** Nanoseconds since the run began. */

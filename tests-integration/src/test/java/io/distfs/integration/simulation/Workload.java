@@ -56,7 +56,7 @@ final class Workload {
                               daemon.process.start(
                                   ThreadKind.VIRTUAL,
                                   "caller" + number,
-                                  new Caller(daemon, number)))));
+                                  new Program(daemon, number)))));
     }
     cluster.witness.onExpiry(client -> cluster.mounts.forEach(mount -> mount.expired(client)));
     cluster.mounts.forEach(SimulatedMount::mount);
@@ -94,12 +94,12 @@ final class Workload {
   }
 
   /** One thread of a program. After a remount another goes on with its script. */
-  private final class Caller implements Runnable {
+  private final class Program implements Runnable {
     private final Daemon daemon;
     private final int number;
     private @Nullable OwnTree tree;
 
-    Caller(Daemon daemon, int number) {
+    Program(Daemon daemon, int number) {
       this.daemon = daemon;
       this.number = number;
     }
@@ -130,6 +130,10 @@ final class Workload {
         RunLog.note(() -> "caller " + number + " fails " + step + ": " + e.getMessage());
         cluster.simulator.record("error", e.errno().number());
         daemon.requireCause(e, begun, step);
+        if (step.action()
+            == Action.WRITE) { // its close may have reported the loss of what it had written
+          daemon.doubts.lost(begun, cluster.simulator.now());
+        }
       }
       daemon.lookForLosses();
       if (daemon.doubts.isOpen()

@@ -1,6 +1,5 @@
 package io.distfs.integration.simulation;
 
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -9,8 +8,6 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class YieldingLock extends ReentrantLock {
   private static final long serialVersionUID = 1L;
-  private static final StackWalker STACK = StackWalker.getInstance();
-  private static final int FRAMES_MAX = 12;
 
   YieldingLock(boolean isFair) {
     super(isFair);
@@ -18,10 +15,9 @@ final class YieldingLock extends ReentrantLock {
 
   @Override
   public void lock() {
-    SimulatedProcess process = Simulator.processOfCaller();
-    Simulator.SimulatedThread caller = process == null ? null : process.simulator().running();
-    if (caller != null && caller.locksHeld == 0) {
-      caller.offerTurn(() -> !isInMonitor());
+    Simulator.SimulatedThread caller = Simulator.caller();
+    if (caller != null) {
+      caller.mayYield();
     }
     super.lock();
     count(1);
@@ -47,19 +43,9 @@ final class YieldingLock extends ReentrantLock {
   }
 
   private static void count(int change) {
-    SimulatedProcess process = Simulator.processOfCaller();
-    Simulator.SimulatedThread caller = process == null ? null : process.simulator().running();
+    Simulator.SimulatedThread caller = Simulator.caller();
     if (caller != null) {
       caller.locksHeld += change;
     }
-  }
-
-  /** The JVM would wake a second caller of {@code compute}, at a time that no seed decides. */
-  private static boolean isInMonitor() {
-    return STACK.walk(
-        frames ->
-            frames
-                .limit(FRAMES_MAX)
-                .anyMatch(frame -> frame.getClassName().equals(ConcurrentHashMap.class.getName())));
   }
 }
