@@ -76,8 +76,8 @@ final class TrashRestoreIT {
                 """
                 cd home; mkdir linked; echo old >live; ln live linked/a; ln live linked/b
                 rm -r linked
-                arrived() { compgen -G "$m/.trash/*/home/linked/b" && compgen -G "$m/.trash/*/home/linked/a"; }
-                soon arrived; tree=$(echo "$m"/.trash/*/home/linked)
+                for link in a b; do soon compgen -G "$m/.trash/*/home/linked/$link"; done
+                tree=$(echo "$m"/.trash/*/home/linked)
                 python3 - "$tree" <<'EOF'
                 import os, sys
                 held = os.open('live', os.O_RDWR | os.O_APPEND)
