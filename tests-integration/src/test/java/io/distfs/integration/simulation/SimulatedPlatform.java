@@ -49,7 +49,6 @@ final class SimulatedPlatform implements Platform {
   private final SimulatedLog log;
   private final HostPort address;
   private @Nullable SimulatedStore store;
-  private @Nullable SimulatedMember member;
 
   SimulatedPlatform(
       SimulatedNetwork network, SimulatedLog log, HostPort address, SimulatedDisks disks) {
@@ -63,11 +62,6 @@ final class SimulatedPlatform implements Platform {
   /** That of the latest process. */
   @Nullable SimulatedStore store() {
     return store;
-  }
-
-  /** That of the latest process. */
-  @Nullable SimulatedMember member() {
-    return member;
   }
 
   private static SimulatedProcess process() {
@@ -130,8 +124,7 @@ final class SimulatedPlatform implements Platform {
       ReplicatedState state,
       RpcClient transport,
       Consumer<Throwable> onFailure) {
-    member = new SimulatedMember(log, host, logFiles, settings, state, onFailure);
-    return member;
+    return new SimulatedMember(log, host, logFiles, settings, state, onFailure);
   }
 
   @Override
