@@ -21,14 +21,15 @@ final class InjectedBugsIT {
 
   @TempDir private Path directory;
 
-  private String search(InjectedBug bug, SimulationJvm jvm, String... options) throws IOException {
+  private String search(InjectedBug bug, String... options) throws IOException {
     if (!bug.edits().isEmpty()) {
       SourceEdit.compile(bug.edits(), directory);
     }
     List<String> arguments =
         Stream.concat(Stream.of("--bug", bug.name(), SEEDS), Stream.of(options)).toList();
     String text =
-        SimulationJvm.withoutPasses(jvm.run(SEARCH_MAX, SimulationMain.class, arguments).text());
+        SimulationJvm.withoutPasses(
+            new SimulationJvm(directory).run(SEARCH_MAX, SimulationMain.class, arguments).text());
     System.out.println(bug + ": " + text);
     assertThat(text)
         .containsPattern("at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
@@ -37,15 +38,14 @@ final class InjectedBugsIT {
 
   @Test
   void aSimpleBugIsFoundAndShrunk() throws IOException {
-    assertThat(shrunk(InjectedBug.named("NOREAD"), SimulationJvm.brief(directory)))
-        .hasSizeBetween(2, 10);
+    assertThat(shrunk(InjectedBug.named("NOREAD"))).hasSizeBetween(2, 10);
   }
 
   @Tag("full")
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#all")
   void eachBugIsFound(InjectedBug bug) throws IOException {
-    assertThat(search(bug, SimulationJvm.lasting(directory))).contains("To repeat it");
+    assertThat(search(bug)).contains("To repeat it");
   }
 
   @ParameterizedTest
@@ -60,11 +60,11 @@ final class InjectedBugsIT {
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#released")
   void aFaultOfAReleaseShrinksToThirtySteps(InjectedBug bug) throws IOException {
-    assertThat(shrunk(bug, SimulationJvm.lasting(directory))).hasSizeLessThanOrEqualTo(30);
+    assertThat(shrunk(bug)).hasSizeLessThanOrEqualTo(30);
   }
 
-  private List<Step> shrunk(InjectedBug bug, SimulationJvm jvm) throws IOException {
-    String text = search(bug, jvm, "--shrink");
+  private List<Step> shrunk(InjectedBug bug) throws IOException {
+    String text = search(bug, "--shrink");
     return Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps();
   }
 }

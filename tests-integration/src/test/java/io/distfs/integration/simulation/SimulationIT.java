@@ -26,8 +26,8 @@ final class SimulationIT {
 
   @TempDir private Path directory;
 
-  private static String passing(SimulationJvm jvm, Duration limit, List<String> arguments) {
-    Shell.Output output = jvm.run(limit, SimulationMain.class, arguments);
+  private String passing(Duration limit, List<String> arguments) {
+    Shell.Output output = new SimulationJvm(directory).run(limit, SimulationMain.class, arguments);
     assertThat(output.status()).as(() -> SimulationJvm.withoutPasses(output.text())).isZero();
     return output.text();
   }
@@ -36,11 +36,7 @@ final class SimulationIT {
   @Test
   void fixedAndFreshSeedsKeepAllInvariants() {
     long fresh = Long.getLong("distfs.simulation.seed", SEEDS + 1);
-    String text =
-        passing(
-            SimulationJvm.brief(directory),
-            SHORT_MAX,
-            List.of("1.." + SEEDS, fresh + ".." + (fresh + SEEDS - 1)));
+    String text = passing(SHORT_MAX, List.of("1.." + SEEDS, fresh + ".." + (fresh + SEEDS - 1)));
 
     assertThat(text.lines().filter(line -> line.startsWith("trace hash: "))).hasSize(2 * SEEDS);
   }
@@ -50,8 +46,7 @@ final class SimulationIT {
     try (Stream<Path> files = Files.list(SimulationJvm.RESOURCES.resolve("regressions"))) {
       List<String> scenarios = files.map(Path::toString).sorted().toList();
 
-      assertThat(passing(SimulationJvm.brief(directory), SHORT_MAX, scenarios))
-          .contains(scenarios.getLast() + ":50: passed");
+      assertThat(passing(SHORT_MAX, scenarios)).contains(scenarios.getLast() + ":50: passed");
     }
   }
 
@@ -78,8 +73,7 @@ final class SimulationIT {
   private Map<String, List<String>> events(int processors, List<String> seeds) {
     List<String> arguments = Stream.concat(Stream.of("--events"), seeds.stream()).toList();
     Shell.Output output =
-        SimulationJvm.brief(directory)
-            .withProcessors(processors)
+        new SimulationJvm(directory, List.of("-XX:ActiveProcessorCount=" + processors))
             .run(SHORT_MAX, SimulationMain.class, arguments);
     List<String> runs = List.of(output.text().split("trace hash: .*\n", -1));
     assertThat(runs).as("runs that have ended").hasSize(seeds.size() + 1);
@@ -91,7 +85,7 @@ final class SimulationIT {
   @Test
   void simulatedNetworkAndLogKeepTheContractOfTheRealOnes() {
     Shell.Output output =
-        SimulationJvm.brief(directory)
+        new SimulationJvm(directory)
             .run(SHORT_MAX, PlatformContract.class, List.of(directory.toString()));
 
     assertThat(output.status()).as(output.text()).isZero();
@@ -100,14 +94,12 @@ final class SimulationIT {
   @Test
   @Tag("full")
   void seeds1To5000KeepAllInvariants() {
-    assertThat(passing(SimulationJvm.lasting(directory), LONG_MAX, List.of("1..5000")))
-        .contains("5000: passed");
+    assertThat(passing(LONG_MAX, List.of("1..5000"))).contains("5000: passed");
   }
 
   @Test
   @Tag("full")
   void seeds5001To10000KeepAllInvariants() {
-    assertThat(passing(SimulationJvm.lasting(directory), LONG_MAX, List.of("5001..10000")))
-        .contains("10000: passed");
+    assertThat(passing(LONG_MAX, List.of("5001..10000"))).contains("10000: passed");
   }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A JVM with the options that a simulation needs. Classes in its directory override the product's.
@@ -15,19 +14,8 @@ import java.util.stream.Stream;
 record SimulationJvm(Path directory, List<String> options) {
   static final Path RESOURCES = Checkout.file("tests-integration/src/test/resources/simulation");
 
-  /** The optimizing compiler pays off only after some hundred seeds. */
-  static SimulationJvm brief(Path directory) {
-    return new SimulationJvm(directory, List.of("-XX:TieredStopAtLevel=1"));
-  }
-
-  static SimulationJvm lasting(Path directory) {
-    return new SimulationJvm(directory, List.of());
-  }
-
-  SimulationJvm withProcessors(int count) {
-    return new SimulationJvm(
-        directory,
-        Stream.concat(options.stream(), Stream.of("-XX:ActiveProcessorCount=" + count)).toList());
+  SimulationJvm(Path directory) {
+    this(directory, List.of());
   }
 
   Shell.Output run(Duration limit, Class<?> main, List<String> arguments) {
