@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,6 +220,11 @@ public final class LateReservations {
 
   /** Returns when all taken so far are answered. */
   public void finish() {
+    finish(Waiting::until);
+  }
+
+  /** Internal: as {@link #finish()}, with a wait that may throw. They are sent all the same. */
+  public void finish(Consumer<CompletableFuture<Void>> await) {
     CompletableFuture<Void> ready;
     Pending last;
     lock.lock();
@@ -233,12 +239,15 @@ public final class LateReservations {
       lock.unlock();
     }
     boolean _ = ready.complete(null);
-    Waiting.until(last.over);
-    lock.lock();
     try {
-      awaiting--;
+      await.accept(last.over);
     } finally {
-      lock.unlock();
+      lock.lock();
+      try {
+        awaiting--;
+      } finally {
+        lock.unlock();
+      }
     }
   }
 

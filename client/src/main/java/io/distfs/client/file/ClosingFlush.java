@@ -66,7 +66,7 @@ final class ClosingFlush {
     for (OpenInode file : open.all()) {
       file.errors().nameUnreported(file.inode(), unsaved);
       long left = file.content().dirtyBytes();
-      if (left > 0) {
+      if (file.isBuffered()) {
         unsaved.add(file.inode(), left, "not committed when the client closed");
       }
     }

@@ -20,6 +20,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,7 @@ final class FileChanges {
     }
 
     if (change.size() == null && change.mtime() == null && change.atime() == null) {
-      file.content().reservations().finish(); // what was left for later comes before this
+      file.awaitReservations(); // what was left for later comes before this
       return send(inode, file, change, credentials, FileChanges::always);
     }
     return inOrder(file, change, credentials, FileChanges::always);
@@ -151,7 +152,7 @@ final class FileChanges {
         return;
       }
       file.emptyBuffer();
-      allocate(file, wish, check);
+      allocate(file, wish, step -> parts.metadata().mutate(step, check));
     } finally {
       alone.unlock();
     }
@@ -163,7 +164,10 @@ final class FileChanges {
       try {
         // The command may come behind bytes that were written later, whose time is to stay.
         Timestamp time = Timestamp.max(wish.time(), file.content().writtenAt());
-        allocate(file, new LateReservations.Wish(wish.mode(), wish.range(), time), check);
+        allocate(
+            file,
+            new LateReservations.Wish(wish.mode(), wish.range(), time),
+            step -> parts.metadata().mutatePatiently(step, check));
       } catch (FsException e) {
         file.errors().add(e, 0);
       } catch (RuntimeException | Error e) { // an Error too: others wait for the end of this
@@ -173,11 +177,13 @@ final class FileChanges {
     }
   }
 
-  private void allocate(OpenInode file, LateReservations.Wish wish, Runnable check) {
-    parts.behind().waitFor(List.of(file.inode()), () -> allocateInSteps(file, wish, check));
+  private void allocate(
+      OpenInode file, LateReservations.Wish wish, Function<Mutation, Result> send) {
+    parts.behind().waitFor(List.of(file.inode()), () -> allocateInSteps(file, wish, send));
   }
 
-  private void allocateInSteps(OpenInode file, LateReservations.Wish wish, Runnable check) {
+  private void allocateInSteps(
+      OpenInode file, LateReservations.Wish wish, Function<Mutation, Result> send) {
     boolean clears =
         (wish.mode() & (Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.ZERO_RANGE)) != 0;
     long at = wish.range().from();
@@ -185,7 +191,7 @@ final class FileChanges {
       long asked = parts.clock().nanos();
       var rest = new Ranges.Range(at, wish.range().to());
       Result.Advanced advanced =
-          allocate(file.inode(), new LateReservations.Wish(wish.mode(), rest, wish.time()), check);
+          allocate(file.inode(), new LateReservations.Wish(wish.mode(), rest, wish.time()), send);
       long end = at + advanced.done();
       // A range of no length: nothing moved, but the content counts a version.
       long from = clears ? at : end;
@@ -202,15 +208,15 @@ final class FileChanges {
    * One step. Refused for want of space only once what this client has freed is deleted, and the
    * servers know what is free: others may be writing to it, or the leader be new.
    */
-  private Result.Advanced allocate(InodeId inode, LateReservations.Wish wish, Runnable check) {
+  private Result.Advanced allocate(
+      InodeId inode, LateReservations.Wish wish, Function<Mutation, Result> send) {
     Ranges.Range range = wish.range();
     Deadline deadline = null;
     while (true) {
       Mutation step =
           new Mutation.Allocate(inode, wish.mode(), range.from(), range.bytes(), 0, wish.time());
       try {
-        if (parts.metadata().mutate(step, check) instanceof Result.Advanced advanced
-            && advanced.done() > 0) {
+        if (send.apply(step) instanceof Result.Advanced advanced && advanced.done() > 0) {
           return advanced;
         }
         throw new FsException(Errno.EPROTO, "unexpected result of fallocate");

@@ -185,7 +185,7 @@ final class OpenInode implements WriteBehind.Gathering {
    */
   void write(long offset, ByteBuffer source, LongConsumer tellLoss) {
     if (offset < 0) {
-      content.reservations().finish(); // which may move the end
+      awaitReservations(); // which may move the end
     }
     if (closedAhead) {
       // With the closed bytes gone, a failure is this writer's to hear, not the whole mount's.
@@ -386,7 +386,14 @@ final class OpenInode implements WriteBehind.Gathering {
         Waiting.until(next.over());
       }
     }
-    content.reservations().finish();
+    awaitReservations();
+  }
+
+  /** ETIMEDOUT in an outage, which the reservations themselves outlast. */
+  void awaitReservations() {
+    content
+        .reservations()
+        .finish(over -> parts.metadata().awaitDirty(over, "fallocate of inode " + inode()));
   }
 
   /** Returns when less than so much is dirty, or nothing of it is on its way. ETIMEDOUT. */
