@@ -17,6 +17,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.transport.NotLeaderException;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -53,6 +55,9 @@ public final class JRaftEngine implements RaftMember {
 
   /** A healthy follower under load is about this far behind. */
   private static final int LAG_ENTRIES_MAX = 1_000;
+
+  private static final long SNAPSHOT_RETRY_MILLIS = 20;
+  private static final int SNAPSHOT_ATTEMPTS_MAX = 500;
 
   private static final byte[] NO_CONTEXT = new byte[0];
 
@@ -404,6 +409,28 @@ public final class JRaftEngine implements RaftMember {
   /** {@inheritDoc} The log is purged up to the snapshot before this one: followers may lag. */
   @Override
   public CompletableFuture<Void> snapshot() {
+    return snapshotThrough(adapter.deliveredIndex(), SNAPSHOT_ATTEMPTS_MAX);
+  }
+
+  /** During the first batch after a snapshot, JRaft sees nothing new and reports success. */
+  private CompletableFuture<Void> snapshotThrough(long index, int attempts) {
+    return requestSnapshot()
+        .thenCompose(
+            _ -> {
+              if (snapshots.index() >= index) {
+                return CompletableFuture.completedFuture(null);
+              }
+              if (attempts == 1) {
+                throw new FsException(
+                    Errno.EBUSY, "no snapshot: entry " + index + " is still being applied");
+              }
+              return new CompletableFuture<Integer>()
+                  .completeOnTimeout(attempts - 1, SNAPSHOT_RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                  .thenComposeAsync(left -> snapshotThrough(index, left));
+            });
+  }
+
+  private CompletableFuture<Void> requestSnapshot() {
     CompletableFuture<Void> taken = new CompletableFuture<>();
     node.snapshot(
         status -> {
@@ -425,13 +452,15 @@ public final class JRaftEngine implements RaftMember {
             .daemon()
             .name("distfs-snapshot")
             .start(
-                () ->
-                    node.snapshot(
-                        status -> {
-                          if (!status.isOk()) {
-                            LOG.warn("no snapshot now: {}", status);
-                          }
-                        }));
+                () -> {
+                  var _ =
+                      snapshot()
+                          .exceptionally(
+                              failure -> {
+                                LOG.warn("log not purged: {}", Reasons.of(failure.getCause()));
+                                return null;
+                              });
+                });
   }
 
   @Override

@@ -52,6 +52,7 @@ final class StateAdapter extends StateMachineAdapter {
   private final SnapshotFiles snapshotFiles = new SnapshotFiles();
   private volatile long leadingTerm = NOT_LEADING;
   private volatile long term;
+  private volatile long deliveredIndex;
   private volatile LogId loaded = new LogId(0, 0);
   private final AtomicBoolean told = new AtomicBoolean();
 
@@ -85,6 +86,11 @@ final class StateAdapter extends StateMachineAdapter {
     return loaded;
   }
 
+  /** The last entry that JRaft has delivered. It counts it as applied only after its batch. */
+  long deliveredIndex() {
+    return deliveredIndex;
+  }
+
   SnapshotFiles snapshotFiles() {
     return snapshotFiles;
   }
@@ -94,6 +100,7 @@ final class StateAdapter extends StateMachineAdapter {
     long begun = System.nanoTime();
     while (entries.hasNext()) {
       long index = entries.getIndex();
+      deliveredIndex = index;
       // After a restart JRaft replays from the last snapshot; the state may be ahead of that.
       boolean goOn = index > state.appliedIndex() ? apply(index, entries) : skip(index, entries);
       if (!goOn) {

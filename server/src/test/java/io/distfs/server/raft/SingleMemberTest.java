@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -163,6 +164,23 @@ class SingleMemberTest {
       assertThat(member.state().words()).containsExactly("a", "b", "c");
       assertThat(member.state().loaded()).isEqualTo(1);
       assertThat(member.state().applied()).isEqualTo(1);
+    }
+  }
+
+  /** The request comes from the apply thread, so JRaft has not yet counted the entry. */
+  @Test
+  void snapshotCoversAnEntryThatWasJustApplied() throws Exception {
+    CountDownLatch goOn = new CountDownLatch(1);
+    try (Member member = start(new ToyState(goOn))) {
+      member.engine().readBarrier().get(10, SECONDS);
+      member.engine().snapshot().get(10, SECONDS);
+      CompletableFuture<Void> taken =
+          member.propose("a").thenCompose(_ -> member.engine().snapshot());
+
+      goOn.countDown();
+      taken.get(10, SECONDS);
+
+      assertThat(member.engine().snapshots().index()).isEqualTo(member.state().appliedIndex());
     }
   }
 
