@@ -5,6 +5,7 @@ import io.distfs.shared.runtime.ThreadKind;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
@@ -43,9 +44,21 @@ public final class Background implements Executor, AutoCloseable {
     begin(
         () -> {
           if (begun.compareAndSet(false, true)) {
-            task.run();
+            run(task);
           }
         });
+  }
+
+  /** The close does not wait for tasks, so one may still try to start another. */
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RejectedExecutionException e) {
+      if (!retries.isShutdown()) {
+        throw e;
+      }
+      LOG.debug("background task ended: the client is closed");
+    }
   }
 
   /** The system may have refused a thread after the task was taken: it runs all the same then. */

@@ -4,11 +4,54 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class BackgroundTest {
+  @Test
+  void taskThatStartsAnotherDuringTheCloseEndsQuietly() throws InterruptedException {
+    assertThat(
+            uncaught(
+                background -> {
+                  background.close();
+                  background.execute(() -> {});
+                }))
+        .isNotDone();
+  }
+
+  @Test
+  void rejectionBeforeTheCloseIsNotHidden() throws InterruptedException {
+    var full = new RejectedExecutionException("another pool is full");
+
+    assertThat(
+            uncaught(
+                _ -> {
+                  throw full;
+                }))
+        .isCompletedWithValue(full);
+  }
+
+  /** Runs a task to its end. The result is what its thread has died of, if anything. */
+  private static CompletableFuture<Throwable> uncaught(Consumer<Background> task)
+      throws InterruptedException {
+    CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    ThreadFactory threads =
+        Thread.ofVirtual().uncaughtExceptionHandler((_, e) -> uncaught.complete(e)).factory();
+    try (Background background = new Background(threads)) {
+      background.execute(
+          () -> {
+            thread.complete(Thread.currentThread());
+            task.accept(background);
+          });
+      assertThat(thread.join().join(Duration.ofSeconds(10))).isTrue();
+    }
+    return uncaught;
+  }
+
   @Test
   void taskThatFindsNoThreadBeginsOnceThereIsOne() {
     AtomicInteger asked = new AtomicInteger();
