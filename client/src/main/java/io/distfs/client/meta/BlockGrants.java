@@ -16,18 +16,33 @@ final class BlockGrants {
   /** So that one renewal covers all that a fault or a command gives up. */
   private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /**
+   * A server may hold a block of an open grant that no row references, unknown to the client: a
+   * failing disk undoes deletions. Only the grant's end lets the sweep remove it, and a drain end.
+   */
+  private static final long USED_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final IdGrants ids;
 
   @GuardedBy("lock")
   private final TreeSet<Long> inUse = new TreeSet<>();
 
-  /** The highest id that was given up, and whose grant may be open; 0 if there is none. */
+  /**
+   * The highest id that was given up or is old, and whose grant may be open; 0 if there is none.
+   */
   @GuardedBy("lock")
   private long givenUp;
 
   @GuardedBy("lock")
   private long renewalDueNanos;
+
+  /** The highest id that was taken since the last renewal for age; 0 if there is none. */
+  @GuardedBy("lock")
+  private long used;
+
+  @GuardedBy("lock")
+  private OptionalLong usedSinceNanos = OptionalLong.empty();
 
   BlockGrants(IdGrants ids) {
     this.ids = ids;
@@ -44,7 +59,8 @@ final class BlockGrants {
     try {
       OptionalLong id = ids.take();
       if (id.isPresent()) {
-        inUse.add(id.getAsLong());
+        used = id.getAsLong();
+        inUse.add(used);
       }
       return id;
     } finally {
@@ -75,12 +91,13 @@ final class BlockGrants {
   }
 
   /**
-   * If it is time to close the grant of a block that was given up, drops the unused ids. Returns
-   * the first id above all grants then, or else 0.
+   * If it is time to close the grant of a block that was given up or is old, drops the unused ids.
+   * Returns the first id above all grants then, or else 0.
    */
   long beginRenewal(long nowNanos) {
     lock.lock();
     try {
+      ageUsedIds(nowNanos);
       if (givenUp == 0 || nowNanos - renewalDueNanos < 0 || !inUse.isEmpty() || !ids.discard()) {
         return 0;
       }
@@ -88,6 +105,21 @@ final class BlockGrants {
       return ids.peek();
     } finally {
       lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void ageUsedIds(long nowNanos) {
+    if (used == 0) {
+      return;
+    }
+    if (usedSinceNanos.isEmpty()) {
+      usedSinceNanos = OptionalLong.of(nowNanos);
+    } else if (nowNanos - usedSinceNanos.getAsLong() >= USED_NANOS_MAX) {
+      givenUp = Math.max(givenUp, used);
+      renewalDueNanos = nowNanos;
+      used = 0;
+      usedSinceNanos = OptionalLong.empty();
     }
   }
 

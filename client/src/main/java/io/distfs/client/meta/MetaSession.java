@@ -246,8 +246,8 @@ public final class MetaSession {
   }
 
   /**
-   * Closes the grants of blocks that were given up. Until then no server may sweep such a block,
-   * and one that missed or forgot its abandonment could not be drained. Does not block.
+   * Closes the grants of blocks that were given up or are old. Until then no server may sweep such
+   * a block, and one that missed or forgot its abandonment could not be drained. Does not block.
    */
   void renewBlockGrant() {
     long end =
