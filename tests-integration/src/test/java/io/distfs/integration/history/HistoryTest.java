@@ -40,6 +40,20 @@ class HistoryTest {
     assertThat(violations()).isEmpty();
   }
 
+  /** As after a long outage, in which nearly every call has failed without an effect. */
+  @Test
+  void manyLostCallsOfWhichOneHappenedAreExplained() {
+    call(1, 2, new Operation.Put("a", "first"), DONE);
+    for (int i = 0; i < 30; i++) {
+      lost(3 + i, new Operation.Put("c", "lost" + i));
+      lost(3 + i, new Operation.Move("c", NAMES.get(i % 2)));
+    }
+    call(100, 101, new Operation.Read("a"), "first");
+    call(102, 103, new Operation.Read("b"), MISSING);
+    call(104, 105, new Operation.Read("c"), "lost29");
+    assertThat(violations()).isEmpty();
+  }
+
   @Test
   void forcedContentThatIsGoneIsFound() {
     call(1, 2, new Operation.Put("a", "1"), DONE);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +29,16 @@ final class OrderSearch {
   /** Some hundred megabytes; usual histories take some thousand. */
   private static final int TRIED_MAX = 2_000_000;
 
+  private static final int TRIED_BRIEFLY = 100_000;
+
   private final Moment front = new Moment(-1, null);
   private final Set<Tried> tried = new HashSet<>();
   private final Deque<Taken> order = new ArrayDeque<>();
   private final BitSet taken = new BitSet();
   private int endsLeft;
+
+  /** How many more calls without an answer the order may take. */
+  private int unansweredLeft;
 
   /** The call at whose end the longest order got stuck. */
   private @Nullable Call obstacle;
@@ -84,7 +90,8 @@ final class OrderSearch {
 
   private record At(long nanos, Moment moment) {}
 
-  private OrderSearch(List<Call> calls) {
+  private OrderSearch(List<Call> calls, int unansweredMax) {
+    unansweredLeft = unansweredMax;
     List<At> moments = new ArrayList<>();
     for (int number = 0; number < calls.size(); number++) {
       Call call = calls.get(number);
@@ -115,14 +122,26 @@ final class OrderSearch {
    * @throws IllegalStateException if the calls are too many, or too many of them at a time, to tell
    */
   static @Nullable Call unexplained(List<Call> calls, Map<String, String> files) {
-    OrderSearch search = new OrderSearch(calls);
-    return search.finds(files) ? null : search.obstacle;
+    // An outage leaves many calls without an answer, of which few have happened.
+    if (IntStream.of(Integer.MAX_VALUE, 0, 1, 2, 4)
+        .anyMatch(unanswered -> new OrderSearch(calls, unanswered).finds(files, TRIED_BRIEFLY))) {
+      return null;
+    }
+    OrderSearch search = new OrderSearch(calls, Integer.MAX_VALUE);
+    if (search.finds(files, TRIED_MAX)) {
+      return null;
+    }
+    if (search.tried.size() >= TRIED_MAX) {
+      throw new IllegalStateException(
+          "undecided after " + TRIED_MAX + " orders were begun, at " + search.obstacle);
+    }
+    return search.obstacle;
   }
 
-  private boolean finds(Map<String, String> filesAtFirst) {
+  private boolean finds(Map<String, String> filesAtFirst, int triedMax) {
     Map<String, String> files = filesAtFirst;
     Moment at = front.after;
-    while (endsLeft > 0) {
+    while (endsLeft > 0 && tried.size() < triedMax) {
       if (at == null || at.call == null) {
         throw new IllegalStateException("an end was lost");
       }
@@ -137,7 +156,8 @@ final class OrderSearch {
         continue;
       }
       Operation.Effect effect = at.call.operation().on(files);
-      boolean explained = at.call.answer() == null || at.call.answer().equals(effect.answer());
+      boolean explained =
+          at.call.answer() == null ? unansweredLeft > 0 : at.call.answer().equals(effect.answer());
       if (explained && !isBetterBeforeLast(at, effect) && isNew(at, effect.files())) {
         order.push(new Taken(at, files));
         take(at);
@@ -147,7 +167,7 @@ final class OrderSearch {
         at = at.after;
       }
     }
-    return true;
+    return endsLeft == 0;
   }
 
   /**
@@ -199,10 +219,6 @@ final class OrderSearch {
 
   /** Another order of the same calls that led to the same files has the same future. */
   private boolean isNew(Moment next, Map<String, String> files) {
-    if (tried.size() >= TRIED_MAX) {
-      throw new IllegalStateException(
-          "undecided after " + TRIED_MAX + " orders were begun, at " + obstacle);
-    }
     BitSet calls = (BitSet) taken.clone();
     calls.set(next.number);
     return tried.add(new Tried(calls, next.end == null ? next.number : -1, files));
@@ -214,6 +230,8 @@ final class OrderSearch {
     if (begin.end != null) {
       begin.end.takeOut();
       endsLeft--;
+    } else {
+      unansweredLeft--;
     }
   }
 
@@ -221,6 +239,8 @@ final class OrderSearch {
     if (begin.end != null) {
       begin.end.putBack();
       endsLeft++;
+    } else {
+      unansweredLeft++;
     }
     begin.putBack();
     taken.clear(begin.number);
