@@ -83,6 +83,9 @@ final class Aftermath {
       throw new Violation(Invariant.ACCOUNTING, problems.toString());
     }
     cluster.members().forEach(server -> cluster.coverage.addTasks(server.running()));
+    if (cluster.troubles.hasOccurred(Action.ROT_BLOCKS)) {
+      new LastReplicas(cluster, commands).check(workload.treesDirectory);
+    }
   }
 
   private void readEverything() {

@@ -38,6 +38,11 @@ final class Coverage {
     }
   }
 
+  void addRot(long files, long lost) {
+    counts.merge("files intact after rot everywhere", files - lost, Long::sum);
+    counts.merge("files lost to rot everywhere", lost, Long::sum);
+  }
+
   void addTasks(@Nullable ServerAssembly server) {
     if (server != null && countsTasks) {
       TASK_STEPS

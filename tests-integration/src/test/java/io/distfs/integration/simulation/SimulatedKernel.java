@@ -58,7 +58,8 @@ final class SimulatedKernel implements InvalidationListener {
   /** Attributes that were asked for before an invalidation are not cached. */
   private long invalidations;
 
-  private record Cached(Attributes inode, long untilNanos) {}
+  /** Linux stops its timeouts during a suspend. No client can mend that, so these run on. */
+  private record Cached(Attributes inode, long untilBootNanos) {}
 
   SimulatedKernel(Vfs vfs, Duration cached) {
     this.vfs = vfs;
@@ -78,7 +79,7 @@ final class SimulatedKernel implements InvalidationListener {
 
   private @Nullable InodeId find(Footprint.Entry entry) {
     Cached cached = entries.get(entry);
-    if (cached != null && clock.nanos() - cached.untilNanos < 0) {
+    if (cached != null && clock.bootNanos() - cached.untilBootNanos < 0) {
       return cached.inode.inode();
     }
     entries.remove(entry);
@@ -100,13 +101,13 @@ final class SimulatedKernel implements InvalidationListener {
   }
 
   private Cached cache(Attributes told) {
-    long asked = clock.nanos();
+    long asked = clock.bootNanos();
     return new Cached(told, asked + Math.min(cachedNanos, vfs.believedNanos(told)));
   }
 
   Attributes stat(InodeId inode) {
     Cached cached = attributes.get(inode);
-    if (cached != null && clock.nanos() - cached.untilNanos < 0) {
+    if (cached != null && clock.bootNanos() - cached.untilBootNanos < 0) {
       return cached.inode;
     }
     long before = invalidations;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client's machine, and the real client that runs there as a mount would. */
@@ -136,12 +137,19 @@ final class SimulatedMount {
             ThreadKind.PLATFORM,
             "main",
             () -> {
-              var rpc = new SimulatedRpc(cluster.network, host, Identity.client());
-              daemon =
-                  new Daemon(
-                      Cluster.await(() -> connect(cluster, rpc, writesBehind), "a mount"), rpc);
+              // A client that fails to connect closes its transport.
+              var transports = Stream.iterate(newTransport(), _ -> newTransport()).iterator();
+              daemon = Cluster.await(() -> start(transports.next()), "a mount");
               onMounted.accept(daemon);
             });
+  }
+
+  private SimulatedRpc newTransport() {
+    return new SimulatedRpc(cluster.network, host, Identity.client());
+  }
+
+  private Daemon start(SimulatedRpc rpc) {
+    return new Daemon(connect(cluster, rpc, writesBehind), rpc);
   }
 
   /** A client in the caller's process. Its buffers are small, so that they fill. */
