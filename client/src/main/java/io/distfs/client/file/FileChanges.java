@@ -147,7 +147,7 @@ final class FileChanges {
         if (file.content().reservations().add(wish)) {
           parts.background().execute(() -> sendReservations(file, check));
         }
-        file.written();
+        file.reserved();
         file.publish(errorsBefore);
         return;
       }

@@ -135,7 +135,8 @@ final class FileSync {
         && behind.isOn()
         && !file.isSmall()
         && !room.wasTight()
-        && opens.mayCloseAhead()) {
+        && opens.mayCloseAhead()
+        && !file.isReserving()) { // the barrier orders only data before later changes
       closed.close(file);
     } else {
       file.emptyBuffer();

@@ -17,6 +17,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.Mutation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -109,6 +110,17 @@ class AcknowledgedDataTest {
     commit();
     TestClient.assertReadElsewhere(cluster, "copy", LARGE);
     assertThat(vfs.unsavedFiles()).isEmpty();
+  }
+
+  /** A crash could otherwise keep later changes without the size that fallocate has set. */
+  @Test
+  void closeWaitsForAReservationThatWasWrittenBehind() {
+    Vfs.OpenFile file = client.create("reserved");
+    vfs.allocate(file, 0, 0, LARGE.length);
+
+    vfs.flush(file);
+
+    assertThat(cluster.applied()).anyMatch(Mutation.Allocate.class::isInstance);
   }
 
   @Test
