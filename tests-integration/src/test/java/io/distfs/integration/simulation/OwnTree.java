@@ -193,10 +193,22 @@ final class OwnTree {
                     () -> kernel.write(open, offset, data),
                     files ->
                         files.computeIfPresent(file, (_, old) -> overwritten(old, offset, data)));
-                owner.sync(() -> vfs.sync(open, true));
+                syncData(file, open);
               }
               return true;
             });
+  }
+
+  /** As on Linux, only its own fsync reports that an open file's write has found no space. */
+  private void syncData(String file, Vfs.OpenFile open) {
+    try {
+      owner.sync(() -> vfs.sync(open, true));
+    } catch (FsException e) {
+      if (e.errno() == Errno.ENOSPC) {
+        model.begin(Set.of(file));
+      }
+      throw e;
+    }
   }
 
   /** Overwrites with an fsync each leave sparse blocks, and go on while those are compacted. */

@@ -53,7 +53,11 @@ final class SimulationIT {
   /** In the opposite order, so that nothing may be left over from the run before. */
   @Test
   void anotherJvmReplaysEachEventOfASeed() {
-    List<String> seeds = IntStream.rangeClosed(1, 10).mapToObj(Integer::toString).toList();
+    // In 4472 a client closes in an outage, and interrupts many threads at once.
+    List<String> seeds =
+        IntStream.concat(IntStream.rangeClosed(1, 10), IntStream.of(4472))
+            .mapToObj(Integer::toString)
+            .toList();
     Map<String, List<String>> first = events(1, seeds);
     Map<String, List<String>> second = events(8, seeds.reversed());
 

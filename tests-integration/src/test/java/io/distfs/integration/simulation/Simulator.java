@@ -133,7 +133,19 @@ final class Simulator {
         return;
       }
       continuation = next;
-      runnable.add(this);
+      int index = runnable.size();
+      while (index > 0 && isInterruptedBefore(runnable.get(index - 1))) {
+        index--;
+      }
+      runnable.add(index, this);
+    }
+
+    /** An executor interrupts its threads in the hash order of their IDs, which the JVM assigns. */
+    private boolean isInterruptedBefore(SimulatedThread other) {
+      return thread.isInterrupted()
+          && other.thread.isInterrupted()
+          && name.equals(other.name)
+          && id < other.id;
     }
 
     /**
