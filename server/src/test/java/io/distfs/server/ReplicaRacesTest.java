@@ -63,6 +63,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -119,6 +120,25 @@ class ReplicaRacesTest {
     assertThatThrownBy(() -> read(block))
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isIn(Errno.EIO, Errno.ENOENT));
+  }
+
+  /** As after a power cut during a copy, which was never confirmed. */
+  @Test
+  void tornCopyIsReplacedWithoutBlamingTheDisk() throws IOException {
+    start(null);
+    released.complete(true);
+    BlockId block = client.grantBlock();
+    assertThat(upload(block, ONE, List.of(TWO))).contains(TWO);
+    rot(TWO, 3);
+
+    commit(block, List.of(ONE));
+
+    await(() -> confirmed.isDone() && row(states.getFirst(), block).isIntactOn(TWO));
+    assertThat(client.readBlock(address(TWO), block, 0, bytes.length)).isEqualTo(bytes);
+    assertThat(Objects.requireNonNull(running.get(TWO)).metrics().scrape().lines())
+        .filteredOn(line -> line.startsWith("distfs_disk_errors_total"))
+        .isNotEmpty()
+        .allMatch(line -> line.endsWith(" 0.0"));
   }
 
   private BlockId play(Bug aim) throws IOException {

@@ -42,6 +42,11 @@ final class BlockReads {
     this.counters = counters;
   }
 
+  /** Reads of the same blocks whose mismatches are not held against the disk. */
+  BlockReads uncounted() {
+    return new BlockReads(index, files, new BlockCounters());
+  }
+
   /** A block held still. */
   record Held(BlockId block, BlockFile file, int unit, int length) {}
 

@@ -65,6 +65,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   private final BlockFiles files;
   private final BlockReads reads;
   private final DeviceReads deviceReads;
+  private final DeviceReads uncountedReads;
   private final BlockRewrites rewrites;
   private final BlockLocks locks = new BlockLocks();
   private volatile Consumer<BlockId> damageListener = _ -> {};
@@ -83,6 +84,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     files = new BlockFiles(context, settings);
     reads = new BlockReads(context.index(), files, context.counters());
     deviceReads = new DeviceReads(reads);
+    uncountedReads = new DeviceReads(reads.uncounted());
     rewrites = new BlockRewrites(context, files, this);
   }
 
@@ -286,15 +288,16 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   @Override
   public @Nullable FsException damageOnDisk(BlockInfo row) {
     requireOpen();
-    try {
-      deviceReads.verify(row);
-      return null;
-    } catch (FsException e) {
-      if (e.errno() != Errno.EIO) {
-        throw e;
-      }
-      return e;
-    }
+    return deviceReads.damage(row);
+  }
+
+  /**
+   * As {@link #damageOnDisk}, for a copy that may never have been acknowledged. A power cut can
+   * tear it on a healthy disk, so a mismatch counts as no error.
+   */
+  public boolean isWholeOnDisk(BlockInfo row) {
+    requireOpen();
+    return uncountedReads.damage(row) == null;
   }
 
   /**

@@ -4,12 +4,14 @@ import io.distfs.server.block.format.Crc;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.format.LittleEndian;
 import io.distfs.server.block.format.SlotHeader;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +27,17 @@ final class DeviceReads {
     this.reads = reads;
   }
 
-  /** See {@link BlockStore#verifyOnDisk}. */
-  void verify(BlockInfo row) {
-    SlotHeader _ = reads.pinned(row.block(), held -> verify(held, row));
+  /** See {@link BlockStore#damageOnDisk}. */
+  @Nullable FsException damage(BlockInfo row) {
+    try {
+      SlotHeader _ = reads.pinned(row.block(), held -> verify(held, row));
+      return null;
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO) {
+        throw e;
+      }
+      return e;
+    }
   }
 
   private SlotHeader verify(BlockReads.Held held, BlockInfo row) {

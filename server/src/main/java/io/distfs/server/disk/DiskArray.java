@@ -173,6 +173,12 @@ public final class DiskArray implements BlockStorage {
         .orElse(null);
   }
 
+  /** See {@link BlockStore#isWholeOnDisk}. */
+  public boolean isWholeOnDisk(BlockInfo row) {
+    return fromHolder(
+        row.block(), OpenDisk::isInService, disk -> disk.call(store -> store.isWholeOnDisk(row)));
+  }
+
   /** Where a new block goes. Does not block. EEXIST if it is here, or being written. */
   public DiskChoice choose(BlockId block) {
     List<OpenDisk> open = open();

@@ -191,7 +191,7 @@ public final class DiskMover {
             if (row == null) { // not committed yet, or about to be deleted
               store.verify(block);
             }
-            return row == null || store.damageOnDisk(row) == null;
+            return row == null || store.isWholeOnDisk(row);
           });
     } catch (FsException e) {
       if (e.errno() != Errno.EIO) {

@@ -52,6 +52,9 @@ public final class ReplicaKeeper {
 
   private boolean verify(BlockInfo row) {
     try {
+      if (!row.servers().contains(self)) {
+        return store.isWholeOnDisk(row);
+      }
       store.verifyOnDisk(row);
       return true;
     } catch (FsException e) {

@@ -183,6 +183,23 @@ class DisksTest {
     disks.assertReadable(1, 4);
   }
 
+  /** As after a power cut during a move between the disks. */
+  @Test
+  void tornDuplicateIsDroppedWithoutBlamingTheDisk() throws IOException {
+    fillFirst(4);
+    disks.damage(FIRST);
+    unmountFirst();
+    disks.write(1, 4);
+    disks.damage(new BlockId(2));
+    mountFirst();
+
+    disks.moveUntil(() -> disks.array.usage().blocks() == 4);
+
+    assertThat(disks.array.disks().open())
+        .hasSize(2)
+        .allMatch(disk -> disk.store().statistics().checksumMismatches() == 0);
+  }
+
   @Test
   void drainSurvivesARestartAndHidesNoBlockFromReaders() throws IOException {
     fillFirst(100);
