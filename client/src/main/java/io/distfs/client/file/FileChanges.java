@@ -147,7 +147,7 @@ final class FileChanges {
         if (file.content().reservations().add(wish)) {
           parts.background().execute(() -> sendReservations(file, check));
         }
-        file.reserved();
+        file.written();
         file.publish(errorsBefore);
         return;
       }

@@ -136,7 +136,7 @@ final class FileSync {
         && !file.isSmall()
         && !room.wasTight()
         && opens.mayCloseAhead()
-        && !file.isReserving()) { // the barrier orders only data before later changes
+        && !isReserving(file.inode())) { // the barrier orders only data before later changes
       closed.close(file);
     } else {
       file.emptyBuffer();

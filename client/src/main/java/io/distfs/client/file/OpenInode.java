@@ -58,9 +58,6 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile boolean closedAhead;
   private volatile boolean rescued;
 
-  /** Few files ever have, and the close of the others takes no lock to find that out. */
-  private volatile boolean hasReserved;
-
   /**
    * End of the rescued appends, and the content they follow. Guarded by the lock of the content.
    */
@@ -306,17 +303,6 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Whether the rescue reports a loss of this file. */
   boolean wasRescued() {
     return rescued;
-  }
-
-  /** A reservation is written behind. */
-  void reserved() {
-    hasReserved = true;
-    written();
-  }
-
-  /** Whether a reservation that was written behind has no outcome yet. */
-  boolean isReserving() {
-    return hasReserved && content.reservations().isPending();
   }
 
   /** Something was written or reserved. */
