@@ -51,7 +51,8 @@ final class LastReplicas {
           "%s were unreadable before the scrub, and %s after it".formatted(damaged, lost));
     }
     Cluster.awaitTrue(
-        () -> isLossReported() || unreadable().isEmpty(), "health to report the loss of " + lost);
+        () -> lost.isEmpty() || isLossReported() || unreadable().isEmpty(),
+        "health to report the loss of " + lost);
   }
 
   private boolean isLossReported() {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client's machine, and the real client that runs there as a mount would. */
@@ -137,18 +136,14 @@ final class SimulatedMount {
             ThreadKind.PLATFORM,
             "main",
             () -> {
-              // A client that fails to connect closes its transport.
-              var transports = Stream.iterate(newTransport(), _ -> newTransport()).iterator();
-              daemon = Cluster.await(() -> start(transports.next()), "a mount");
+              daemon = Cluster.await(this::start, "a mount");
               onMounted.accept(daemon);
             });
   }
 
-  private SimulatedRpc newTransport() {
-    return new SimulatedRpc(cluster.network, host, Identity.client());
-  }
-
-  private Daemon start(SimulatedRpc rpc) {
+  /** With a new transport, since a client that fails to connect closes its own. */
+  private Daemon start() {
+    var rpc = new SimulatedRpc(cluster.network, host, Identity.client());
     return new Daemon(connect(cluster, rpc, writesBehind), rpc);
   }
 
