@@ -450,10 +450,10 @@ final class Ensemble implements AutoCloseable {
     long began = System.nanoTime();
     AtomicLong wanted = new AtomicLong();
     try (AdminClient admin = new AdminClient(addresses())) {
-      Awaitility.await()
+      Awaitility.await("all servers back")
           .atMost(LIMIT)
           .ignoreExceptionsInstanceOf(FsException.class)
-          .until(() -> areBack(admin.clusterState().reports(), began, wanted));
+          .until(() -> admin.clusterState().reports(), told -> areBack(told, began, wanted));
     }
   }
 
