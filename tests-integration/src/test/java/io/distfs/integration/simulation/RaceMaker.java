@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.APPEND;
 import static io.distfs.integration.simulation.Action.APPEND_FILE;
+import static io.distfs.integration.simulation.Action.BREAK_DISK;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
 import static io.distfs.integration.simulation.Action.CHMOD;
 import static io.distfs.integration.simulation.Action.CHURN_FILE;
@@ -173,6 +174,19 @@ final class RaceMaker {
               Map.of(
                   Knob.SERVERS, 5, Knob.REPLICAS, 2, Knob.HEAL_SECONDS, 5, Knob.LAST_LOSSES, 1)));
 
+  /** Slow disks keep uploads in flight, so that a fault leaves blocks that the drain must clear. */
+  private static final Subject BROKEN_UPLOADS =
+      new Subject(
+          3,
+          List.of(0, 2),
+          List.of(),
+          List.of(CREATE_FILE, CREATE_FILE, APPEND_FILE, FSYNC),
+          List.of(BREAK_DISK, BREAK_DISK, KILL_SERVER),
+          Map.of(Knob.SERVERS, 4, Knob.DISKS, 1, Knob.FSYNC_MICROS, 20_000, Knob.LAST_DRAIN, 1));
+
+  /** It has few variations, and needs fewer seeds than the other subjects. */
+  private static final int SEEDS_PER_BROKEN_UPLOADS = 20;
+
   private final RandomGenerator calls;
   private final RandomGenerator faults;
   private final Subject subject;
@@ -182,7 +196,9 @@ final class RaceMaker {
   private RaceMaker(long seed, Map<Knob, Integer> knobs) {
     calls = Simulator.stream(seed, "calls");
     faults = Simulator.stream(seed, "faults");
-    subject = any(calls, SUBJECTS);
+    boolean breaksUploads =
+        Simulator.stream(seed, "uploads").nextInt(SEEDS_PER_BROKEN_UPLOADS) == 0;
+    subject = breaksUploads ? BROKEN_UPLOADS : any(calls, SUBJECTS);
     knobs.putAll(subject.knobs);
     mounts = Objects.requireNonNull(knobs.get(Knob.MOUNTS));
   }
