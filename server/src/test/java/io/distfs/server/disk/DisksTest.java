@@ -169,14 +169,18 @@ class DisksTest {
     assertThat(one).isEmptyDirectory();
   }
 
-  @Test
-  void duplicateIsKeptWhereItVerifies() throws IOException {
+  private void duplicateWithDamageOnEachDisk() throws IOException {
     fillFirst(4);
     disks.damage(FIRST);
     unmountFirst();
     disks.write(1, 4);
     disks.damage(new BlockId(2));
     mountFirst();
+  }
+
+  @Test
+  void duplicateIsKeptWhereItVerifies() throws IOException {
+    duplicateWithDamageOnEachDisk();
     disks.assertReadable(1, 4);
 
     disks.moveUntil(() -> disks.array.usage().blocks() == 4);
@@ -186,12 +190,7 @@ class DisksTest {
   /** As after a power cut during a move between the disks. */
   @Test
   void tornDuplicateIsDroppedWithoutBlamingTheDisk() throws IOException {
-    fillFirst(4);
-    disks.damage(FIRST);
-    unmountFirst();
-    disks.write(1, 4);
-    disks.damage(new BlockId(2));
-    mountFirst();
+    duplicateWithDamageOnEachDisk();
 
     disks.moveUntil(() -> disks.array.usage().blocks() == 4);
 
