@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record RemoteSnapshot(
     RpcClient rpc, HostPort server, long reader, BooleanSupplier isCancelled) {
-  private static final int CHUNK_BYTES = 512 << 10;
+  /**
+   * Fits into a socket's default receive buffer. A larger chunk can keep the window of a slow relay
+   * closed until the sender takes the connection for dead, and each attempt fails the same way.
+   */
+  private static final int CHUNK_BYTES = 128 << 10;
+
   private static final Duration STALL_MAX = Duration.ofSeconds(10);
   private static final long CANCEL_POLL_MILLIS = 100;
 
