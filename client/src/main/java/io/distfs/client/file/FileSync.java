@@ -136,7 +136,8 @@ final class FileSync {
         && !file.isSmall()
         && !room.wasTight()
         && opens.mayCloseAhead()
-        && !isReserving(file.inode())) { // the barrier orders only data before later changes
+        // The barrier orders only data before later changes.
+        && !file.content().reservations().isPending()) {
       closed.close(file);
     } else {
       file.emptyBuffer();
