@@ -17,7 +17,7 @@ public final class Pace {
   private static final long AGE_NANOS_MAX = 1_900_000_000L;
 
   /** A pause this long ends a burst. The gaps between the commands of a script are shorter. */
-  private static final long IDLE_NANOS = 50_000_000L;
+  static final long IDLE_NANOS = 50_000_000L;
 
   private static final long HURRY_NANOS = 10_000_000_000L;
 

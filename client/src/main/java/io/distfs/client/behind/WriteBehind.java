@@ -344,7 +344,8 @@ public final class WriteBehind {
   public void tick() {
     DirtyQueue queue = queue();
     // A burst has filled its pieces long before; sent late they would all be in the next job's way.
-    long ageNanos = pace.isIdle() ? 0 : pace.leavingNanos() / (isInBurst() ? 2 : 1);
+    // Not 0 after a pause: a younger change has just ended that pause, and may begin a burst.
+    long ageNanos = pace.isIdle() ? Pace.IDLE_NANOS : pace.leavingNanos() / (isInBurst() ? 2 : 1);
     if (queue != null && queue.isDue(ageNanos)) {
       endGathering(); // a new file leaves with its content
       var _ = queue.push();

@@ -1,6 +1,7 @@
 package io.distfs.client.fake;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Timestamp;
 import java.time.Duration;
@@ -20,6 +21,13 @@ public final class HurriedClock implements ClientClock {
 
   @GuardedBy("lock")
   private int speed = 1;
+
+  private static final ScopedValue<Duration> STALL = ScopedValue.newInstance();
+
+  /** Runs a call whose thread loses the CPU for so long before each reading of the clock. */
+  public static void stalling(Duration each, Runnable call) {
+    ScopedValue.where(STALL, each).run(call);
+  }
 
   /** From now on so many of its seconds pass in one. */
   public void run(int faster) {
@@ -45,6 +53,9 @@ public final class HurriedClock implements ClientClock {
 
   @Override
   public long nanos() {
+    if (STALL.isBound()) {
+      Waiting.pause(STALL.get());
+    }
     lock.lock();
     try {
       return shownNanos + speed * (machine.nanos() - sinceNanos);

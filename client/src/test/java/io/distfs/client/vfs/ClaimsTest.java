@@ -15,6 +15,7 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -302,6 +303,18 @@ class ClaimsTest {
     }
     vfs.unlink(folder, FileName.of(client.names(folder).getFirst()), WHO);
     assertThat(cluster.attributes(burst).nlink()).isEqualTo(2);
+  }
+
+  @Test
+  void theFirstChangeAfterAPauseIsNotSentBecauseOfThatPause() {
+    InodeId burst = make(client, oldTree(0), "burst", FileType.DIRECTORY);
+    clock.run(0);
+    clock.advance(Duration.ofMillis(100));
+
+    Duration beyondATick = Duration.ofMillis(80);
+    HurriedClock.stalling(beyondATick, () -> make(client, burst, "first", FileType.DIRECTORY));
+
+    await().during(beyondATick).until(() -> cluster.attributes(burst).nlink() == 2);
   }
 
   @Test
