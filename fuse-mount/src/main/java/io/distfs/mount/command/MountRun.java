@@ -91,6 +91,7 @@ final class MountRun {
     } finally {
       boolean _ = starting.cancel(false); // unless it is complete
     }
+    KernelWarnings.of(settings.options(), System.getProperty("os.version")).ifPresent(this::warn);
     onMounted.run();
     RequestPriority.takeForSession(); // only now: a start has no claim to it
     RequestPriority.takeFromCompiler();
@@ -138,6 +139,13 @@ final class MountRun {
     } catch (FsException e) {
       List<String> _ = mount.unmount();
       throw e;
+    }
+  }
+
+  private void warn(String line) {
+    LOG.warn("{}", line);
+    if (log.file() != null) {
+      System.err.println("distfs-mount: warning: " + line);
     }
   }
 

@@ -163,6 +163,17 @@ final class MountLifecycleIT {
   }
 
   @Test
+  void blkdevWarnsOnTheTerminalAndInTheLogOfAnOlderKernel() {
+    run(
+        """
+        DISTFS_JAVA_OPTS="${DISTFS_JAVA_OPTS-} -Dos.version=6.17.0" start blkdev 2>said
+        umount -ci "$PWD/mnt"
+        grep '^distfs-mount: warning: .* only from Linux 6.18, and this is 6.17.0' said
+        grep 'WARN .* only from Linux 6.18' log
+        """);
+  }
+
+  @Test
   void mountStacksOnAVolumeAndLeavesItMounted() {
     run(
         """
