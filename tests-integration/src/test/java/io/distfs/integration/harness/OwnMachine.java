@@ -37,10 +37,16 @@ public final class OwnMachine {
    * @param main its class, of the tests
    */
   public static Shell.Output run(Duration limit, Class<?> main, List<String> arguments) {
+    List<String> program = new ArrayList<>(java(main));
+    program.addAll(arguments);
+    return run(limit, program);
+  }
+
+  /** The same for any program, given with its arguments. */
+  public static Shell.Output run(Duration limit, List<String> program) {
     List<String> command = new ArrayList<>(APART);
     command.addAll(WITHOUT_MOUNTS_OF_OTHERS);
-    command.addAll(java(main));
-    command.addAll(arguments);
+    command.addAll(program);
     return Shell.run(limit, command);
   }
 
