@@ -31,6 +31,9 @@
 # Assume that no other mount uses these files: cache for an hour, and keep locks local.
 #unshared: false
 
+# Give the root directory of a new, unused filesystem to the mounting user, as --embedded does.
+#own-root: false
+
 # How long a request waits for the servers before it fails; must outlast a failover.
 #operation-deadline: 30s
 

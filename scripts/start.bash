@@ -82,7 +82,7 @@ start_servers() {
 }
 
 start_mount() {
-  local -a source=(--servers "$(server_addresses)")
+  local -a source=(--servers "$(server_addresses)" -o own-root)
   [[ $mode != embedded ]] || source=(--embedded "$data/embedded" --listen "$(server_addresses)")
   "$root/bin/distfs-mount" "$mount_point" "${source[@]}" \
     --pid-file "$data/run/mount.pid" --log-file "$data/log/mount.log" ||

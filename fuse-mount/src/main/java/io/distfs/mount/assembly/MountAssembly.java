@@ -170,6 +170,8 @@ public final class MountAssembly {
     try {
       if (embedded != null) {
         TopFolder.giveToMaker(vfs, embedded.data());
+      } else if (settings.config().get(MountKeys.OWN_ROOT)) {
+        TopFolder.giveToMaker(vfs, Path.of("/proc/self")); // which belongs to the mounting user
       }
       monitoring = monitoring(settings, client.probe(), server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));

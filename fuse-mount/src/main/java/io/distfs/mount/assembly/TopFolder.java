@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The top folder of an embedded filesystem. Stateless. */
+/** The top folder of a new filesystem. Stateless. */
 final class TopFolder {
   /** Of an inode that nobody has changed since the filesystem was formatted. */
   private static final long VERSION_AT_FIRST = 1;

@@ -114,6 +114,15 @@ public final class MountKeys {
           "Assume that no other mount uses these files: cache for an hour, and keep locks"
               + " local.");
 
+  /** For an ordinary user who runs the servers too. */
+  public static final ConfigKey<Boolean> OWN_ROOT =
+      ConfigKey.of(
+          "own-root",
+          ConfigType.FLAG,
+          "false",
+          "Give the root directory of a new, unused filesystem to the mounting user, as"
+              + " --embedded does.");
+
   /** Deadline of an operation. */
   public static final ConfigKey<Duration> OPERATION_DEADLINE =
       ConfigKey.of(
@@ -245,6 +254,7 @@ public final class MountKeys {
           ENTRY_TIMEOUT,
           CACHE_TIMEOUT,
           UNSHARED,
+          OWN_ROOT,
           OPERATION_DEADLINE,
           WAIT,
           BLOCK_CACHE,

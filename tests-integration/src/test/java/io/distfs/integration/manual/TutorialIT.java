@@ -11,29 +11,43 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tutorial's commands unchanged, in namespaces where its fixed ports are free. */
 final class TutorialIT {
   private static final Duration LIMIT = Duration.ofMinutes(8);
   private static final String SEPARATOR = "end-of-step";
-  private static final String SETUP =
+
+  /** Standard error is shown only after a failure: on a slow machine it has progress messages. */
+  private static final String AS_USER =
       """
+      checkout=$1 home=$2 user=$3 script=$4
       ip link set lo up
       mount -t tmpfs none /run
       mount -t tmpfs none /var/log
-      cd "$1"
-      export HOME=$2 DISTFS_STATE_HOME=$2/state
+      mknod -m 666 /run/fuse c 10 229
+      mount --bind /run/fuse /dev/fuse
+      mkdir /run/checkout
+      mount --bind "$checkout" /run/checkout
+      cd /run/checkout
+      chown "$user" "$home"
+      export HOME=$home DISTFS_STATE_HOME=$home/state
+      setpriv --reuid "$user" --regid "$(id -g "$user")" --clear-groups \
+        bash -euc "$script" 2>/run/errors || { cat /run/errors; exit 1; }
       """;
 
-  @Test
-  void eachCommandSucceedsAndPrintsWhatThePageShows(@TempDir Path home) throws IOException {
+  @TempDir private Path home;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"root", "nobody"})
+  void eachCommandSucceedsAndPrintsWhatThePageShows(String user) throws IOException {
     List<ConsoleStep> steps =
         ConsoleStep.parse(Files.readString(Checkout.file("docs/guide/tutorial.md")));
     assertThat(steps).isNotEmpty();
 
-    Shell.Output ended = run(steps, home);
+    Shell.Output ended = run(steps, user);
 
     assertThat(ended.status()).as(ended.text()).isZero();
     List<String> outputs = List.of(ended.text().split(SEPARATOR + "\n", -1));
@@ -44,13 +58,14 @@ final class TutorialIT {
   }
 
   /** Without pipefail, as in the reader's shell. */
-  private static Shell.Output run(List<ConsoleStep> steps, Path home) {
+  private Shell.Output run(List<ConsoleStep> steps, String user) {
     String script =
         steps.stream()
             .map(ConsoleStep::command)
-            .collect(Collectors.joining("\necho " + SEPARATOR + "\n", SETUP, ""));
+            .collect(Collectors.joining("\necho " + SEPARATOR + "\n"));
     String checkout = Checkout.file("").toString();
     return OwnMachine.run(
-        LIMIT, List.of("bash", "-euc", script, "tutorial", checkout, home.toString()));
+        LIMIT,
+        List.of("bash", "-euc", AS_USER, "tutorial", checkout, home.toString(), user, script));
   }
 }
