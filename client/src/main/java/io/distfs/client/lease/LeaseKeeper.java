@@ -273,8 +273,8 @@ public final class LeaseKeeper {
   /** Without it the session only stops writing behind further from a limit. */
   private void declareBounded(MetaSession session) {
     var _ =
-        session
-            .submit(new Mutation.SetSessionMode(SessionMode.BOUNDED_CREATES))
+        CompletableFuture.completedFuture(new Mutation.SetSessionMode(SessionMode.BOUNDED_CREATES))
+            .thenCompose(session::submit) // which throws if the session has just ended
             .exceptionally(
                 failure -> {
                   LOG.debug("the session's mode is not set, will try again", failure);

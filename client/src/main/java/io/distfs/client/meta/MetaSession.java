@@ -168,7 +168,7 @@ public final class MetaSession {
         () -> {
           OptionalLong inode = inodes.take();
           if (inode.isEmpty()) {
-            background.execute(this::refillInodes); // the request that it waits for may have failed
+            refillInBackground(this::refillInodes); // the request that it waits for may have failed
             return null;
           }
           return make.apply(new InodeId(inode.getAsLong()));
@@ -253,7 +253,7 @@ public final class MetaSession {
     long end =
         pipeline.lowestHeldBlock() == Long.MAX_VALUE ? blocks.beginRenewal(clock.nanos()) : 0;
     if (end != 0) {
-      background.execute(
+      refillInBackground(
           () -> {
             long closeBelow = closeBlocksBelow();
             refill(
@@ -371,6 +371,18 @@ public final class MetaSession {
   private long closeBlocksBelow() {
     long unused = blocks.closeBelow(); // first: an id is retired after its change is queued
     return Math.min(unused, pipeline.lowestHeldBlock());
+  }
+
+  /** The session may end first. If it lives, the next need for ids or the next renewal retries. */
+  private void refillInBackground(Runnable refill) {
+    background.execute(
+        () -> {
+          try {
+            refill.run();
+          } catch (FsException e) {
+            LOG.debug("session {} could not request ids: {}", id, e.getMessage());
+          }
+        });
   }
 
   private void refill(IdGrants grants, Supplier<Mutation> request, Runnable onGranted) {

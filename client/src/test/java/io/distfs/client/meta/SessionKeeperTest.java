@@ -73,6 +73,28 @@ class SessionKeeperTest {
     client.close(Duration.ofSeconds(2));
   }
 
+  @Test
+  void aGrantRenewalThatFindsItsSessionEndedKillsNoThread() {
+    MetaSession session = client.session();
+    session.giveUp(session.nextBlock());
+    Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
+    Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
+    Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown));
+    try {
+      assertThat(session.end("during a renewal")).isTrue();
+      clock.advance(Duration.ofSeconds(6));
+
+      session.renewBlockGrant();
+
+      await()
+          .dontCatchUncaughtExceptions()
+          .during(Duration.ofMillis(300))
+          .untilAsserted(() -> assertThat(uncaught).isEmpty());
+    } finally {
+      Thread.setDefaultUncaughtExceptionHandler(before);
+    }
+  }
+
   private void killServersUntilTheSessionIsLost() {
     IntStream.rangeClosed(1, 3).forEach(cluster::kill);
     clock.run(1000);
