@@ -3,13 +3,13 @@ package io.distfs.cli.doctor;
 import io.distfs.cli.doctor.Findings.Code;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.libc.KernelRelease;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 /** Checks of the kernel and its limits, read from /dev and /proc below {@code root}. */
 record HostChecks(Path root, Findings findings) {
 
-  private static final int[] KERNEL_MIN = {5, 4};
   private static final long OPEN_FILES_MIN = 4096;
 
   // A large store has about 8,000 block files, each mapped twice.
@@ -94,8 +93,7 @@ record HostChecks(Path root, Findings findings) {
 
   private void kernel() throws IOException {
     Matcher release = find(root.resolve("proc/sys/kernel/osrelease"), "(\\d+)\\.(\\d+)");
-    int[] version = {Integer.parseInt(release.group(1)), Integer.parseInt(release.group(2))};
-    if (Arrays.compare(version, KERNEL_MIN) < 0) {
+    if (!KernelRelease.isAtLeast(release.group(), 5, 4)) {
       findings.warning(
           Code.KERNEL_OLD,
           "Linux " + release.group() + " is older than 5.4",

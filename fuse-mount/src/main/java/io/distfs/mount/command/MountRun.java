@@ -144,14 +144,16 @@ final class MountRun {
 
   private void warn(String line) {
     LOG.warn("{}", line);
-    if (log.file() != null) {
-      System.err.println("distfs-mount: warning: " + line);
-    }
+    repeatOnTerminal("warning: " + line);
   }
 
   /** On the terminal too: a command that hangs without a word gets killed. */
   private void sayWaiting(String line) {
     LOG.info("{}", line);
+    repeatOnTerminal(line);
+  }
+
+  private void repeatOnTerminal(String line) {
     if (log.file() != null) {
       System.err.println("distfs-mount: " + line);
     }
