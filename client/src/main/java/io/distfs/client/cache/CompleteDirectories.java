@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,7 @@ public final class CompleteDirectories {
   @Deprecated public static final int NAMES_TOTAL_MAX = 1 << 18;
 
   /** Heap of an entry without the bytes of its name. */
-  static final int ENTRY_BYTES = 136;
+  static final int ENTRY_BYTES = 144;
 
   private static final int DIRECTORY_BYTES = 320;
   private static final int AHEAD_MAX = 64;
@@ -75,7 +77,7 @@ public final class CompleteDirectories {
   public record Names(List<Entry> entries, InodeId parent) {}
 
   private static final class Directory {
-    final Map<FileName, Entry> names = new LinkedHashMap<>();
+    final Map<FileName, DirectoryEntry> names = new LinkedHashMap<>();
 
     /** The one above, while all names have their cookies; else null. */
     @Nullable InodeId parent;
@@ -91,9 +93,9 @@ public final class CompleteDirectories {
 
     /** A name that is replaced keeps its cookie. */
     long cookieFor(FileName name) {
-      Entry replaced = names.get(name);
+      DirectoryEntry replaced = names.get(name);
       if (replaced != null) {
-        return replaced.cookie;
+        return replaced.cookie();
       }
       return nextCookie == NO_COOKIE ? NO_COOKIE : nextCookie++;
     }
@@ -143,7 +145,7 @@ public final class CompleteDirectories {
       }
       Directory directory = begin(listing.directory(), listing.parent(), askedNanos);
       for (DirectoryEntry one : listing.entries()) {
-        directory.names.put(one.name(), new Entry(one.name(), one.inode(), one.cookie()));
+        directory.names.put(one.name(), one.withoutAttributes());
         entryBytes += bytesOf(one.name());
       }
       makeRoom();
@@ -154,18 +156,43 @@ public final class CompleteDirectories {
 
   /**
    * All names of a directory; null if they are more than that, or it cannot be listed from here.
+   *
+   * @deprecated unused by the client, which lists by pages
    */
+  @Deprecated
   public @Nullable Names names(InodeId inode, int countMax) {
+    Page page = page(inode, 0, countMax);
+    return page == null || !page.end
+        ? null
+        : new Names(
+            page.entries.stream()
+                .map(one -> new Entry(one.name(), one.inode(), one.cookie()))
+                .toList(),
+            page.parent);
+  }
+
+  /** Internal: entries without attributes, and whether they are the last. */
+  public record Page(List<DirectoryEntry> entries, InodeId parent, boolean end) {}
+
+  /** Internal: the entries after a cookie; null if the directory cannot be listed from here. */
+  public @Nullable Page page(InodeId inode, long cookie, int countMax) {
     lock.lock();
     try {
       Directory directory = directories.get(inode);
-      if (directory == null
-          || directory.parent == null
-          || directory.names.size() > countMax
-          || !validity.holds(inode, directory.askedNanos)) {
+      InodeId parent = parent(inode);
+      if (directory == null || parent == null) {
         return null;
       }
-      return new Names(List.copyOf(directory.names.values()), directory.parent);
+      List<DirectoryEntry> entries = new ArrayList<>();
+      for (DirectoryEntry entry : directory.names.values()) {
+        if (entry.cookie() > cookie) {
+          if (entries.size() == countMax) {
+            return new Page(entries, parent, false);
+          }
+          entries.add(entry);
+        }
+      }
+      return new Page(entries, parent, true);
     } finally {
       lock.unlock();
     }
@@ -265,8 +292,16 @@ public final class CompleteDirectories {
    * An own change made the name lead there.
    *
    * @param isInOrder whether the servers will carry out such changes as they are told of here
+   * @deprecated unused by the client; records the entry as a regular file
    */
+  @Deprecated
   public void added(InodeId parent, FileName name, InodeId inode, boolean isInOrder) {
+    added(parent, name, inode, FileType.REGULAR, isInOrder);
+  }
+
+  /** Internal: as {@link #added(InodeId, FileName, InodeId, boolean)}, with the entry's type. */
+  public void added(
+      InodeId parent, FileName name, InodeId inode, FileType type, boolean isInOrder) {
     lock.lock();
     try {
       Directory directory = directories.get(parent);
@@ -277,7 +312,7 @@ public final class CompleteDirectories {
       if (cookie == NO_COOKIE) {
         directory.parent = null;
       }
-      if (directory.names.put(name, new Entry(name, inode, cookie)) == null) {
+      if (directory.names.put(name, new DirectoryEntry(name, cookie, inode, type, null)) == null) {
         entryBytes += bytesOf(name);
       }
       if (directory.names.size() > NAMES_MAX) {

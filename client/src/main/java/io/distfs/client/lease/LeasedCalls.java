@@ -109,6 +109,8 @@ public final class LeasedCalls implements MetaCalls {
         switch (query) {
           case Query.GetFileMaps _ -> new Query.GetFileMaps(clean);
           case Query.GetListings _ -> new Query.GetListings(clean);
+          case Query.GetNames _ -> new Query.GetNames(clean);
+          case Query.GetInodes _ -> new Query.GetInodes(clean);
         };
     return ask(to, sent, deadline)
         .thenApply(

@@ -7,16 +7,20 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Query;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,7 @@ final class ListingIndex {
 
   /** What can be prefetched of an inode. */
   enum Kind {
+    ATTRIBUTES(Query.PAGE_MAX),
     MAP(Query.GetFileMaps.INODES_MAX),
     LISTING(Query.DIRECTORIES_MAX);
 
@@ -62,14 +67,14 @@ final class ListingIndex {
     final InodeId directory;
     final List<Entry> entries;
 
-    /** Whether all its maps without inline data have been requested once. */
-    boolean hasRequestedSmallMaps;
+    /** Kinds of which all its entries without inline data have been requested once. */
+    final Set<Kind> requestedSmall = EnumSet.noneOf(Kind.class);
 
     private final Map<Kind, InodeId> lastMissed = new EnumMap<>(Kind.class);
 
     private Page(InodeId directory, List<Entry> entries) {
       this.directory = directory;
-      this.entries = entries;
+      this.entries = new ArrayList<>(entries);
     }
 
     /** Records a cache miss; whether the one before it here was of another inode. */
@@ -121,9 +126,29 @@ final class ListingIndex {
     if (listed.type() == FileType.DIRECTORY) {
       return new Entry(listed.inode(), Kind.LISTING, 0);
     }
+    return known == null
+        ? new Entry(listed.inode(), Kind.ATTRIBUTES, 0)
+        : entryOf(listed.inode(), known);
+  }
+
+  private static Entry entryOf(InodeId file, @Nullable Attributes known) {
     return known != null && known.size() > 0 && known.size() <= FILE_BYTES_MAX
-        ? new Entry(listed.inode(), Kind.MAP, known.content().inlineBytes())
-        : new Entry(listed.inode(), null, 0);
+        ? new Entry(file, Kind.MAP, known.content().inlineBytes())
+        : new Entry(file, null, 0);
+  }
+
+  /** The attributes of these files were requested. Those that are missing are not tried again. */
+  void resolve(List<InodeId> files, Function<InodeId, @Nullable Attributes> cache) {
+    Set<InodeId> requested = new HashSet<>(files);
+    for (Page page :
+        files.stream().map(byEntry::get).filter(Objects::nonNull).distinct().toList()) {
+      page.entries.replaceAll(
+          entry ->
+              entry.kind == Kind.ATTRIBUTES && requested.contains(entry.inode)
+                  ? entryOf(entry.inode, cache.apply(entry.inode))
+                  : entry);
+      page.requestedSmall.remove(Kind.MAP);
+    }
   }
 
   private void evict(Page page) {
@@ -132,14 +157,27 @@ final class ListingIndex {
     bytes -= page.bytes();
   }
 
+  /** Whether adding this page would tell nothing new, judging by its first entry and its gaps. */
+  boolean covers(InodeId directory, List<DirectoryEntry> page) {
+    return hasPageOf(directory)
+        && (page.isEmpty() || byEntry.containsKey(page.getFirst().inode()))
+        && page.stream().allMatch(entry -> entry.attributes() != null);
+  }
+
   boolean hasPageOf(InodeId directory) {
     return byDirectory.containsKey(directory);
   }
 
-  /** Null also if the entry has nothing to prefetch. */
-  @Nullable Page pageWith(InodeId inode) {
+  /** Null also if the entry has nothing of that kind to prefetch. */
+  @Nullable Page pageWith(InodeId inode, Kind kind) {
     Page page = byEntry.get(inode);
-    return page == null || page.entries.get(page.indexOf(inode)).kind == null ? null : page;
+    return page == null || page.entries.get(page.indexOf(inode)).kind != kind ? null : page;
+  }
+
+  /** The directory in which an inode was listed, or null. */
+  @Nullable InodeId directoryOf(InodeId inode) {
+    Page page = byEntry.get(inode);
+    return page == null ? null : page.directory;
   }
 
   /**

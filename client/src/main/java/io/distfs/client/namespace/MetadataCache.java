@@ -39,11 +39,13 @@ import org.jspecify.annotations.Nullable;
  * Validity} decides from that whether it may still be used.
  */
 public final class MetadataCache implements CacheView, FileParts.AttributeSink {
+  private final Validity validity;
   private final AttributeCache attributes;
   private final NameCache names;
   private final CompleteDirectories complete;
   private final NameHashes hashes;
   private final XattrCache xattrs;
+  private final PartialListings partial = new PartialListings();
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
   /** A cache above this one: open files, or the kernel. */
@@ -68,6 +70,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
 
   public MetadataCache(ClientClock clock, Validity validity) {
     this.attributes = new AttributeCache(clock, validity);
+    this.validity = validity;
     this.names = new NameCache(validity);
     this.complete = new CompleteDirectories(validity);
     this.hashes = new NameHashes(validity, HeapShare.NAME_HASHES.bytes());
@@ -156,30 +159,32 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     return hashes;
   }
 
-  /** The entries after a cookie; null unless the whole directory is cached, with attributes. */
-  Answer.@Nullable Listing listing(InodeId directory, long behindCookie) {
-    CompleteDirectories.Names all = complete.names(directory, Query.PAGE_MAX);
-    Attributes own = attributes.get(directory);
-    if (all == null || own == null) {
-      return null;
-    }
-    List<DirectoryEntry> entries = new ArrayList<>(all.entries().size());
-    for (CompleteDirectories.Entry entry : all.entries()) {
-      if (entry.cookie() <= behindCookie) {
-        continue;
-      }
-      Attributes known = attributes.get(entry.inode());
-      if (known == null) {
-        return null;
-      }
-      entries.add(
-          new DirectoryEntry(entry.name(), entry.cookie(), entry.inode(), known.type(), known));
-    }
-    names.promote(directory, entries);
-    return new Answer.Listing(own, all.parent(), entries, true);
+  /** A page after a cookie; null unless the directory is cached, and the page's attributes are. */
+  Answer.@Nullable Listing listing(InodeId directory, long cookie) {
+    Answer.Listing page = names(directory, cookie, Query.PAGE_MAX);
+    return page == null || page.entries().stream().anyMatch(entry -> entry.attributes() == null)
+        ? null
+        : page;
   }
 
-  /** Whether {@link #listing} is likely to succeed; does not look at the entries. */
+  /** As {@link #listing}, with those attributes that are cached. */
+  Answer.@Nullable Listing names(InodeId directory, long cookie, int countMax) {
+    CompleteDirectories.Page page = complete.page(directory, cookie, countMax);
+    Attributes own = attributes.get(directory);
+    if (page == null || own == null) {
+      return null;
+    }
+    List<DirectoryEntry> entries = new ArrayList<>(page.entries().size());
+    for (DirectoryEntry one : page.entries()) {
+      entries.add(
+          new DirectoryEntry(
+              one.name(), one.cookie(), one.inode(), one.type(), known(one.inode())));
+    }
+    names.promote(directory, entries);
+    return new Answer.Listing(own, page.parent(), entries, page.end());
+  }
+
+  /** Whether {@link #names} is likely to succeed; does not look at the entries. */
   boolean isListed(InodeId directory) {
     return parent(directory) != null && known(directory) != null;
   }
@@ -269,13 +274,19 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     }
   }
 
-  /** Caches a page; a leased first page that is also the last makes the directory complete. */
-  void fillListing(Answer.Listing page, boolean isLeasedFirstPage, int stamp, long sentNanos) {
+  /** Caches the page after a cookie. All pages under one lease make the directory complete. */
+  void fillListing(Answer.Listing page, long cookie, int stamp, long sentNanos) {
     InodeId directory = page.directory().inode();
     learned(page.directory(), sentNanos);
     fillEntries(directory, page.entries(), stamp, sentNanos, false);
-    if (isLeasedFirstPage && page.end()) {
-      complete.listed(page, sentNanos, () -> isCurrent(directory, stamp, sentNanos));
+    PartialListings.Joined all =
+        validity.isByLease() ? partial.add(page, cookie, stamp, sentNanos) : null;
+    if (all != null) {
+      long since = all.sentNanos();
+      complete.listed(
+          new Answer.Listing(page.directory(), page.parent(), all.entries(), true),
+          since,
+          () -> isCurrent(directory, all.stamp(), since));
     }
   }
 
@@ -334,7 +345,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     boolean isInOrder = source == Source.PREDICTION;
     names.change(entry.directory(), entry.name(), target.inode(), sentNanos);
     hashes.added(entry.directory(), entry.name());
-    complete.added(entry.directory(), entry.name(), target.inode(), isInOrder);
+    complete.added(entry.directory(), entry.name(), target.inode(), target.type(), isInOrder);
     if (target.type() == FileType.DIRECTORY) {
       complete.moved(target.inode(), entry.directory(), isInOrder);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Chooses the maps, or the listings, to prefetch. The second miss in a directory starts a batch of
- * the inodes that follow, and using half of a batch starts the next one.
+ * Chooses the attributes, maps or listings to prefetch. The second miss in a directory starts a
+ * batch of the inodes that follow, and using half of a batch starts the next one.
  *
  * <p>The window is a credit: a prefetched inode costs one, a miss earns one, and a hit three. So it
  * grows during a walk, in whatever order and with however many threads, while random access wastes
@@ -85,7 +85,7 @@ final class PrefetchPolicy {
    */
   List<InodeId> miss(InodeId inode, long nowNanos) {
     resetIfIdle(nowNanos);
-    Page page = index.pageWith(inode);
+    Page page = index.pageWith(inode, kind);
     boolean followsHit = wasHit;
     wasHit = false;
     if (page == null || !(page.missed(kind, inode) || followsHit)) {
@@ -94,8 +94,8 @@ final class PrefetchPolicy {
     earn(1);
     Selection selection = new Selection();
     selection.inodes.add(inode);
-    if (kind == Kind.MAP && !page.hasRequestedSmallMaps) {
-      page.hasRequestedSmallMaps = selection.addSmallMaps(page);
+    if (kind != Kind.LISTING && !page.requestedSmall.contains(kind) && selection.addSmall(page)) {
+      page.requestedSmall.add(kind);
     }
     if (credit >= WINDOW_MIN) {
       index.walk(inode, true, selection::offer);
@@ -149,10 +149,10 @@ final class PrefetchPolicy {
     private int distance;
 
     /**
-     * Maps without inline data take no credit: they cost about as much as their listing did.
-     * Returns whether all of them fit.
+     * Attributes and maps without inline data take no credit: they cost about as much as their
+     * listing did. Returns whether all of them fit.
      */
-    boolean addSmallMaps(Page page) {
+    boolean addSmall(Page page) {
       for (Entry entry : page.entries) {
         if (inodes.size() == kind.batchMax) {
           return false;

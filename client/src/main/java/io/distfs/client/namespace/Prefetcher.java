@@ -23,6 +23,7 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the listings and file maps that {@link PrefetchPolicy} chooses, in the background and
- * only under leases. A caller waits for a request in flight that covers its inode, and sends its
- * own if that brought nothing; no failure here reaches it. Thread-safe.
+ * Fetches the listings, attributes and file maps that {@link PrefetchPolicy} chooses, in the
+ * background and only under leases. A caller waits for a request in flight that covers its inode,
+ * and sends its own if that brought nothing; no failure here reaches it. Thread-safe.
  */
 public final class Prefetcher implements MapSource {
   private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
@@ -57,6 +58,7 @@ public final class Prefetcher implements MapSource {
   private final Validity validity;
   private final Executor background;
   private final PrefetchedMaps maps;
+  private final ListingPolicy listings;
   private final Map<InodeId, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -64,16 +66,16 @@ public final class Prefetcher implements MapSource {
   private final ListingIndex index = new ListingIndex(HeapShare.LISTING_INDEX.bytes());
 
   @GuardedBy("lock")
-  private final PrefetchPolicy mapPolicy;
-
-  @GuardedBy("lock")
-  private final PrefetchPolicy listingPolicy;
+  private final Map<Kind, PrefetchPolicy> policies = new EnumMap<>(Kind.class);
 
   @GuardedBy("lock")
   private int requests;
 
   private volatile Predicate<InodeId> isMapped = _ -> false;
   private volatile long unsupportedUntilNanos;
+
+  /** A leader of version 0.2.0 knows the other prefetches, but not GetNames and GetInodes. */
+  private volatile long namesUnsupportedUntilNanos;
 
   public Prefetcher(
       MetadataClient metadata,
@@ -87,9 +89,8 @@ public final class Prefetcher implements MapSource {
     this.validity = validity;
     this.background = background;
     this.maps = new PrefetchedMaps(cache, validity);
-    this.mapPolicy = new PrefetchPolicy(Kind.MAP, index, inode -> isAvailable(Kind.MAP, inode));
-    this.listingPolicy =
-        new PrefetchPolicy(Kind.LISTING, index, inode -> isAvailable(Kind.LISTING, inode));
+    this.listings = new ListingPolicy(clock);
+    this.namesUnsupportedUntilNanos = clock.nanos();
     this.unsupportedUntilNanos = clock.nanos();
   }
 
@@ -119,6 +120,27 @@ public final class Prefetcher implements MapSource {
     return map != null && map.attributes().type() == type ? map : null;
   }
 
+  ListingPolicy listings() {
+    return listings;
+  }
+
+  /** Whether a listing may omit the attributes of files, which can be fetched in batches later. */
+  boolean omitsAttributes() {
+    return isEnabled(Kind.ATTRIBUTES) && !listings.fetchesAttributes();
+  }
+
+  /** A lookup has found an entry without attributes, which may be cached afterwards. */
+  void beforeAttributes(InodeId inode) {
+    demand(Kind.ATTRIBUTES, inode, false);
+  }
+
+  /** Caches the attributes of a page of inodes, as far as that needs no recall. Blocks. */
+  void fetchAttributes(List<InodeId> inodes) {
+    if (!inodes.isEmpty() && isEnabled(Kind.ATTRIBUTES)) {
+      send(new Query.GetInodes(inodes));
+    }
+  }
+
   /** A caller is about to list a directory, which may be cached afterwards. */
   void beforeListing(InodeId directory) {
     demand(Kind.LISTING, directory, false);
@@ -133,10 +155,11 @@ public final class Prefetcher implements MapSource {
   }
 
   /** A lookup in the directory was served from the cache. */
-  void lookedUp(InodeId directory) {
+  void lookedUp(InodeId directory, InodeId found) {
     lock.lock();
     try {
-      start(Kind.LISTING, listingPolicy.hit(directory, clock.nanos()));
+      start(Kind.LISTING, policy(Kind.LISTING).hit(directory, clock.nanos()));
+      start(Kind.ATTRIBUTES, policy(Kind.ATTRIBUTES).hit(found, clock.nanos()));
     } finally {
       lock.unlock();
     }
@@ -146,7 +169,7 @@ public final class Prefetcher implements MapSource {
   void received(InodeId directory, List<DirectoryEntry> page, boolean isFirst) {
     lock.lock();
     try {
-      if (isEnabled()) {
+      if (isEnabled(Kind.LISTING)) {
         index.add(directory, page, isFirst);
       }
     } finally {
@@ -154,12 +177,20 @@ public final class Prefetcher implements MapSource {
     }
   }
 
-  /** A listing was served from the cache, which may outlast the maps of its files. */
-  void listedFromCache(InodeId directory, List<DirectoryEntry> entries) {
+  /**
+   * A listing was served from the cache, which may outlast the attributes and maps of its files.
+   */
+  void listedFromCache(InodeId directory, List<DirectoryEntry> entries, boolean isFirst) {
     lock.lock();
     try {
-      if (!index.hasPageOf(directory)) {
-        received(directory, entries, true);
+      if (!index.covers(directory, entries)) {
+        received(directory, entries, isFirst);
+      }
+      if (listings.passesAttributes()) { // then no lookup shows their use
+        long now = clock.nanos();
+        for (DirectoryEntry entry : entries) {
+          start(Kind.ATTRIBUTES, policy(Kind.ATTRIBUTES).hit(entry.inode(), now));
+        }
       }
     } finally {
       lock.unlock();
@@ -189,7 +220,7 @@ public final class Prefetcher implements MapSource {
   }
 
   private void demand(Kind kind, InodeId inode, boolean fetchesUnlisted) {
-    if (!isEnabled()) {
+    if (!isEnabled(kind)) {
       return;
     }
     lock.lock();
@@ -207,8 +238,11 @@ public final class Prefetcher implements MapSource {
     boolean _ = awaitInFlight(inode);
   }
 
-  private boolean isEnabled() {
-    return validity.isByLease() && clock.nanos() - unsupportedUntilNanos >= 0;
+  private boolean isEnabled(Kind kind) {
+    long now = clock.nanos();
+    return validity.isByLease()
+        && now - unsupportedUntilNanos >= 0
+        && (kind != Kind.ATTRIBUTES || now - namesUnsupportedUntilNanos >= 0);
   }
 
   private boolean isAvailable(Kind kind, InodeId inode) {
@@ -216,17 +250,22 @@ public final class Prefetcher implements MapSource {
   }
 
   private boolean isCached(Kind kind, InodeId inode) {
-    return kind == Kind.MAP ? maps.contains(inode) || isMapped.test(inode) : cache.isListed(inode);
+    return switch (kind) {
+      case ATTRIBUTES -> cache.known(inode) != null;
+      case MAP -> maps.contains(inode) || isMapped.test(inode);
+      case LISTING -> cache.isListed(inode);
+    };
   }
 
   @GuardedBy("lock")
   private PrefetchPolicy policy(Kind kind) {
-    return kind == Kind.MAP ? mapPolicy : listingPolicy;
+    return policies.computeIfAbsent(
+        kind, _ -> new PrefetchPolicy(kind, index, inode -> isAvailable(kind, inode)));
   }
 
   @GuardedBy("lock")
   private void start(Kind kind, List<InodeId> batch) {
-    if (batch.isEmpty() || requests == REQUESTS_MAX || !isEnabled()) {
+    if (batch.isEmpty() || requests == REQUESTS_MAX || !isEnabled(kind)) {
       batch.forEach(policy(kind)::cancel);
       return;
     }
@@ -242,30 +281,48 @@ public final class Prefetcher implements MapSource {
   private void fetch(Kind kind, List<InodeId> batch, CompletableFuture<Void> request) {
     long sentNanos = clock.nanos();
     try {
-      switch (kind) {
-        case MAP -> fetchMaps(batch, sentNanos);
-        case LISTING -> fetchListings(batch, sentNanos);
-      }
-    } catch (FsException e) {
-      if (e.errno() == Errno.EBADMSG) {
-        unsupportedUntilNanos = clock.nanos() + RETRY_NANOS;
-      }
-      LOG.debug("prefetch of {} inodes failed: {}", batch.size(), e.getMessage());
+      send(
+          switch (kind) {
+            case ATTRIBUTES -> new Query.GetInodes(batch);
+            case MAP -> new Query.GetFileMaps(batch);
+            case LISTING ->
+                omitsAttributes() ? new Query.GetNames(batch) : new Query.GetListings(batch);
+          });
     } finally {
       finish(kind, batch, sentNanos);
       request.complete(null);
     }
   }
 
-  private void fetchMaps(List<InodeId> files, long sentNanos) {
-    if (metadata.prefetch(new Query.GetFileMaps(files)) instanceof Answer.Maps all) {
-      all.maps().forEach(map -> maps.add(map, sentNanos));
+  private void send(Query.Prefetch query) {
+    long sentNanos = clock.nanos();
+    try {
+      switch (query) {
+        case Query.GetInodes _ ->
+            fetchMaps(query).forEach(map -> cache.fillPrefetched(map.attributes(), sentNanos));
+        case Query.GetFileMaps _ -> fetchMaps(query).forEach(map -> maps.add(map, sentNanos));
+        case Query.GetListings _, Query.GetNames _ -> fetchListings(query, sentNanos);
+      }
+    } catch (FsException e) {
+      if (e.errno() == Errno.EBADMSG) {
+        long until = clock.nanos() + RETRY_NANOS;
+        switch (query) {
+          case Query.GetInodes _, Query.GetNames _ -> namesUnsupportedUntilNanos = until;
+          case Query.GetFileMaps _, Query.GetListings _ -> unsupportedUntilNanos = until;
+        }
+      }
+      LOG.debug("prefetch of {} inodes failed: {}", query.inodes().size(), e.getMessage());
     }
   }
 
-  private void fetchListings(List<InodeId> directories, long sentNanos) {
+  private List<FileMap> fetchMaps(Query.Prefetch query) {
+    return metadata.prefetch(query) instanceof Answer.Maps all ? all.maps() : List.of();
+  }
+
+  private void fetchListings(Query.Prefetch query, long sentNanos) {
+    List<InodeId> directories = query.inodes();
     int[] stamps = directories.stream().mapToInt(cache::stamp).toArray();
-    if (metadata.prefetch(new Query.GetListings(directories)) instanceof Answer.Listings all) {
+    if (metadata.prefetch(query) instanceof Answer.Listings all) {
       for (Answer.Listing listing : all.listings()) {
         InodeId directory = listing.directory().inode();
         cache.fillPrefetched(listing, stamps[directories.indexOf(directory)], sentNanos);
@@ -278,6 +335,9 @@ public final class Prefetcher implements MapSource {
     lock.lock();
     try {
       requests--;
+      if (kind == Kind.ATTRIBUTES) {
+        index.resolve(batch, cache::known);
+      }
       policy(kind).completed(clock.nanos() - sentNanos);
       for (InodeId inode : batch) {
         inFlight.remove(inode);

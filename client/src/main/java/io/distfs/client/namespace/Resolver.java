@@ -9,6 +9,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * response fills the cache. Thread-safe; blocks its callers.
  */
 public final class Resolver {
+  /** A walk needs the attributes of subdirectories; for more than four a listing brings them. */
+  private static final int NAMES_ONLY_LINKS_MAX = 2 + 4;
+
   private final MetadataClient metadata;
   private final MetadataCache cache;
   private final ClientClock clock;
@@ -47,18 +51,35 @@ public final class Resolver {
     return cache;
   }
 
+  /** When listings carry attributes. */
+  public ListingPolicy listings() {
+    return prefetcher.listings();
+  }
+
   /** The inode a name leads to. ENOENT, ENOTDIR. */
   public Attributes lookup(InodeId parent, FileName name) {
     lastSearched = parent;
+    Attributes found = find(parent, name);
+    if (found.type() != FileType.DIRECTORY) {
+      listings().used();
+    }
+    return found;
+  }
+
+  private Attributes find(InodeId parent, FileName name) {
     Attributes cached = cached(parent, name);
     if (cached == null && prefetcher.awaitInFlight(parent)) {
+      cached = cached(parent, name);
+    }
+    if (cached == null && cache.entry(parent, name) instanceof NameCache.Known.Found listed) {
+      prefetcher.beforeAttributes(listed.inode());
       cached = cached(parent, name);
     }
     if (cached == null) {
       return ask(parent, List.of(name));
     }
     pages.known(parent, name);
-    prefetcher.lookedUp(parent);
+    prefetcher.lookedUp(parent, cached.inode());
     return cached;
   }
 
@@ -101,22 +122,51 @@ public final class Resolver {
    * and a directory that is all known is not asked for.
    */
   public Answer.Listing list(InodeId directory, long cookie, int entries) {
+    listings().used();
+    return list(directory, cookie, entries, true);
+  }
+
+  /** As {@link #list}, but entries may lack their attributes. Only under leases. */
+  public Answer.Listing listNames(InodeId directory, long cookie, int entries) {
+    return list(directory, cookie, entries, false);
+  }
+
+  private Answer.Listing list(
+      InodeId directory, long cookie, int entries, boolean needsAttributes) {
     if (cookie == 0) {
       prefetcher.beforeListing(directory);
     }
-    Answer.Listing known = validity.isByLease() ? cache.listing(directory, cookie) : null;
+    if (!validity.isByLease()) {
+      return fetch(new Query.ReadDirectory(directory, cookie, entries, true));
+    }
+    int count = cookie == 0 ? Query.PAGE_MAX : entries;
+    Answer.Listing known =
+        needsAttributes ? cache.listing(directory, cookie) : cache.names(directory, cookie, count);
     if (known != null) {
-      prefetcher.listedFromCache(directory, known.entries());
+      prefetcher.listedFromCache(directory, known.entries(), cookie == 0);
       return known;
     }
-    boolean isKept = cookie == 0 && validity.isByLease();
-    int stamp = cache.stamp(directory);
+    Attributes own =
+        needsAttributes || !prefetcher.omitsAttributes() ? null : cache.known(directory);
+    boolean withAttributes = own == null || own.nlink() > NAMES_ONLY_LINKS_MAX;
+    return fetch(new Query.ReadDirectory(directory, cookie, count, withAttributes));
+  }
+
+  private Answer.Listing fetch(Query.ReadDirectory query) {
+    int stamp = cache.stamp(query.directory());
     long asked = clock.nanos();
-    Answer.Listing listing =
-        page(new Query.ReadDirectory(directory, cookie, isKept ? Query.PAGE_MAX : entries, true));
-    cache.fillListing(listing, isKept, stamp, asked);
-    prefetcher.received(directory, listing.entries(), cookie == 0);
+    Answer.Listing listing = page(query);
+    cache.fillListing(listing, query.cookie(), stamp, asked);
+    prefetcher.received(query.directory(), listing.entries(), query.cookie() == 0);
     return listing;
+  }
+
+  /** Whether a directory has an entry after this cookie. */
+  public boolean hasEntryAfter(InodeId directory, long cookie) {
+    Answer.Listing known = validity.isByLease() ? cache.names(directory, cookie, 1) : null;
+    Answer.Listing next =
+        known != null ? known : page(new Query.ReadDirectory(directory, cookie, 1, false));
+    return !next.entries().isEmpty();
   }
 
   /** An inode and those that a program is likely to visit next, if known. Sends no request. */
@@ -141,7 +191,7 @@ public final class Resolver {
       throw new FsException(Errno.EPROTO, "unexpected response to listings of " + directories);
     }
     for (int i = 0; i < all.listings().size(); i++) {
-      cache.fillListing(all.listings().get(i), validity.isByLease(), stamps[i], asked);
+      cache.fillListing(all.listings().get(i), 0, stamps[i], asked);
     }
     return all.listings();
   }

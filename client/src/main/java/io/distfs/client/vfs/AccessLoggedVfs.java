@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -421,19 +422,38 @@ public final class AccessLoggedVfs implements Vfs {
 
   @Override
   public void readDirectory(OpenDirectory directory, long cookie, EntrySink entries) {
+    logListing(
+        directory,
+        cookie,
+        count ->
+            inner.readDirectory(
+                directory,
+                cookie,
+                (name, at, attributes) -> count.test(entries.accept(name, at, attributes))));
+  }
+
+  @Override
+  public void readDirectory(
+      OpenDirectory directory, long cookie, EntrySink entries, NameSink names) {
+    logListing(
+        directory,
+        cookie,
+        count ->
+            inner.readDirectory(
+                directory,
+                cookie,
+                (name, at, attributes) -> count.test(entries.accept(name, at, attributes)),
+                (name, at, inode, type) -> count.test(names.accept(name, at, inode, type))));
+  }
+
+  /** The listing passes each result of a sink through the predicate, which counts the entries. */
+  private void logListing(
+      OpenDirectory directory, long cookie, Consumer<Predicate<Boolean>> listing) {
     AtomicInteger taken = new AtomicInteger();
-    EntrySink counting =
-        (name, at, attributes) -> {
-          boolean accepted = entries.accept(name, at, attributes);
-          if (accepted) {
-            taken.incrementAndGet();
-          }
-          return accepted;
-        };
     String _ =
         log.logged(
             () -> {
-              inner.readDirectory(directory, cookie, counting);
+              listing.accept(isTaken -> isTaken && taken.incrementAndGet() > 0);
               return taken + " entries";
             },
             result -> result,

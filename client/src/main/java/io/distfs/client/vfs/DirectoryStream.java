@@ -2,12 +2,12 @@ package io.distfs.client.vfs;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
-import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
@@ -21,12 +21,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open directory: gives out entries in the order of their cookies, fetched in pages with their
- * attributes. Thread-safe. The pages fetched last are kept, since the kernel reads them in parts
- * and programs seek back. They are believed no longer than names and attributes are elsewhere, for
- * the kernel takes an entry as it takes the answer to a lookup: an old page would bring back
- * removed names and old permissions. What is left of it is then fetched anew, as all is after a
- * rewind.
+ * An open directory: gives out entries in the order of their cookies, fetched in pages.
+ * Thread-safe. The pages fetched last are kept, since the kernel reads them in parts and programs
+ * seek back. They are believed no longer than names and attributes are elsewhere, for the kernel
+ * takes an entry as it takes the answer to a lookup: an old page would bring back removed names and
+ * old permissions. What is left of it is then fetched anew, as all is after a rewind.
  *
  * <p>New names get cookies behind all others, so a reader that renames what it is given could
  * follow its own new names for ever. A pass that takes many pages therefore ends where the
@@ -57,7 +56,6 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   private static final long END_UNKNOWN = Long.MAX_VALUE;
 
   private final InodeId inode;
-  private final MetadataClient metadata;
   private final Resolver resolver;
   private final ClientClock clock;
   private final UnaryOperator<Attributes> merge;
@@ -66,6 +64,9 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   /** Given up where memory is short: anybody may open folders by the thousand and keep them so. */
   @GuardedBy("lock")
   private SoftReference<List<Page>> kept = new SoftReference<>(null);
+
+  /** Of the latest reader. Any page serves any reader; the wrong kind costs requests. */
+  private volatile boolean needsAttributes;
 
   /**
    * A part of a pass.
@@ -102,13 +103,8 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   private record Question(long after, int entries, int stamp, long askedNanos) {}
 
   DirectoryStream(
-      InodeId inode,
-      MetadataClient metadata,
-      Resolver resolver,
-      ClientClock clock,
-      UnaryOperator<Attributes> merge) {
+      InodeId inode, Resolver resolver, ClientClock clock, UnaryOperator<Attributes> merge) {
     this.inode = inode;
-    this.metadata = metadata;
     this.resolver = resolver;
     this.clock = clock;
     this.merge = merge;
@@ -119,10 +115,15 @@ final class DirectoryStream implements Vfs.OpenDirectory {
     return inode;
   }
 
-  /** Gives entries behind the cookie to the sink until it refuses one or none are left. */
-  void read(long cookie, Vfs.EntrySink sink) {
+  /**
+   * Gives entries behind the cookie to the sink until it refuses one or none are left.
+   *
+   * @param names takes entries without their attributes; null if the caller needs them all
+   */
+  void read(long cookie, Vfs.EntrySink sink, Vfs.@Nullable NameSink names) {
     long begunNanos = clock.nanos();
     long at = cookie;
+    needsAttributes = names == null;
     Page page = cookie == 0 ? fetched(0) : page(cookie);
     if (at < DOT_COOKIE) {
       if (!sink.accept(DOT, DOT_COOKIE, page.listing.directory())) {
@@ -139,16 +140,24 @@ final class DirectoryStream implements Vfs.OpenDirectory {
       }
       at = DOT_DOT_COOKIE;
     }
-    readNames(page, at, begunNanos, sink);
+    readNames(page, at, begunNanos, sink, names);
   }
 
-  private void readNames(Page first, long cookie, long begunNanos, Vfs.EntrySink sink) {
+  private void readNames(
+      Page first, long cookie, long begunNanos, Vfs.EntrySink sink, Vfs.@Nullable NameSink names) {
     Page page = first;
     long at = cookie;
     while (true) {
       boolean believed = true;
       for (DirectoryEntry entry : page.listing.entries()) {
         if (entry.cookie() <= at || entry.cookie() > page.lastCookie) {
+          continue;
+        }
+        if (names != null) {
+          if (!offer(entry, sink, names)) {
+            return;
+          }
+          at = entry.cookie();
           continue;
         }
         boolean isNew = page.question.askedNanos - begunNanos >= 0;
@@ -168,6 +177,23 @@ final class DirectoryStream implements Vfs.OpenDirectory {
       Page next = believed ? keptFor(at) : null;
       page = next == null ? fetched(at) : next;
     }
+  }
+
+  /** Attributes go along only as a lookup would return them: the kernel takes them as one. */
+  private boolean offer(DirectoryEntry entry, Vfs.EntrySink sink, Vfs.NameSink names) {
+    boolean isFile = entry.type() != FileType.DIRECTORY;
+    Attributes known =
+        isFile && !resolver.listings().passesAttributes()
+            ? null
+            : resolver.cache().target(inode, entry.name());
+    boolean isTaken =
+        known != null && known.inode().equals(entry.inode())
+            ? sink.accept(entry.name().bytes(), entry.cookie(), merge.apply(known))
+            : names.accept(entry.name().bytes(), entry.cookie(), entry.inode(), entry.type());
+    if (isTaken && isFile) {
+      resolver.listings().listed();
+    }
+    return isTaken;
   }
 
   /** The directory's attributes as they came with the page fetched last, null before that. */
@@ -262,10 +288,13 @@ final class DirectoryStream implements Vfs.OpenDirectory {
     }
     long lastCookie = before == null ? END_UNKNOWN : before.lastCookie;
     if (lastCookie == END_UNKNOWN && number >= PAGES_BEFORE_END) {
-      lastCookie = LastCookie.search(cookie, this::isFollowed);
+      lastCookie = LastCookie.search(cookie, after -> resolver.hasEntryAfter(inode, after));
     }
     Question question = new Question(cookie, entries, resolver.cache().stamp(inode), clock.nanos());
-    Answer.Listing listing = resolver.list(inode, cookie, entries);
+    Answer.Listing listing =
+        needsAttributes
+            ? resolver.list(inode, cookie, entries)
+            : resolver.listNames(inode, cookie, entries);
     List<DirectoryEntry> listed = List.copyOf(listing.entries());
     if (!listing.end() && listed.isEmpty()) {
       throw new FsException(Errno.EPROTO, "empty page of inode " + inode + " that is not the last");
@@ -279,10 +308,5 @@ final class DirectoryStream implements Vfs.OpenDirectory {
         sought,
         end,
         listing.end() ? Math.min(end, lastCookie) : lastCookie);
-  }
-
-  private boolean isFollowed(long cookie) {
-    Answer answer = metadata.query(new Query.ReadDirectory(inode, cookie, 1, false));
-    return answer instanceof Answer.Listing listing && !listing.entries().isEmpty();
   }
 }

@@ -29,6 +29,7 @@ import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.PeerRpc;
@@ -551,10 +552,22 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void readDirectory(OpenDirectory directory, long cookie, EntrySink sink) {
+    list(directory, cookie, sink, null);
+  }
+
+  @Override
+  public void readDirectory(OpenDirectory directory, long cookie, EntrySink sink, NameSink names) {
+    // In a snapshot the inode number depends on the attributes.
+    boolean needsAttributes = !leases.isByLease() || SnapshotIds.isVirtual(directory.inode());
+    list(directory, cookie, sink, needsAttributes ? null : names);
+  }
+
+  private void list(
+      OpenDirectory directory, long cookie, EntrySink sink, @Nullable NameSink names) {
     if (!(directory instanceof DirectoryStream stream)) {
       throw new IllegalArgumentException("not a directory opened here: " + directory);
     }
-    stream.read(cookie, numbers.watching(stream.inode(), sink));
+    stream.read(cookie, numbers.watching(stream.inode(), sink), names);
     Attributes listed = cookie == 0 ? stream.listed() : null;
     if (listed != null) {
       Timestamp _ = access.read(listed, null);

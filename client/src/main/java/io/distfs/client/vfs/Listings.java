@@ -51,7 +51,7 @@ final class Listings {
         close(inode);
       }
     }
-    return new DirectoryStream(inode, metadata, resolver, clock, merge);
+    return new DirectoryStream(inode, resolver, clock, merge);
   }
 
   void close(InodeId inode) {

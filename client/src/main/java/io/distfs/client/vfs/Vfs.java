@@ -9,6 +9,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
@@ -385,6 +386,14 @@ public interface Vfs extends AutoCloseable {
    */
   void readDirectory(OpenDirectory directory, long cookie, EntrySink sink);
 
+  /**
+   * As {@link #readDirectory(OpenDirectory, long, EntrySink)}, but any entry may go to {@code
+   * names} instead. Under leases that is cheaper, unless the caller then looks up every entry.
+   */
+  default void readDirectory(OpenDirectory directory, long cookie, EntrySink sink, NameSink names) {
+    readDirectory(directory, cookie, sink);
+  }
+
   /** syncfs(2): returns when everything written through this mount before is durable. */
   default void syncAll() {
     throw unsupported("syncfs");
@@ -472,5 +481,13 @@ public interface Vfs extends AutoCloseable {
      * @return false if there is no room: the entry was not taken
      */
     boolean accept(byte[] name, long cookie, Attributes attributes);
+  }
+
+  /** Takes entries of a listing without their attributes. */
+  @FunctionalInterface
+  @Supported
+  interface NameSink {
+    /** As {@link EntrySink#accept}. */
+    boolean accept(byte[] name, long cookie, InodeId inode, FileType type);
   }
 }

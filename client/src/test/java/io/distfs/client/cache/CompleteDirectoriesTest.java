@@ -6,6 +6,7 @@ import io.distfs.client.cache.CompleteDirectories.Absence;
 import io.distfs.client.fake.FakeClock;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class CompleteDirectoriesTest {
     for (int i = 2; i < 100; i++) {
       FileName name = FileName.of("f" + i);
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.CERTAIN);
-      directories.added(DIRECTORY, name, new InodeId(8), false);
+      directories.added(DIRECTORY, name, new InodeId(8), FileType.REGULAR, false);
       directories.changed(version(i), clock.nanos());
       assertThat(directories.absence(DIRECTORY, name)).isEqualTo(Absence.UNKNOWN);
       clock.advance(Duration.ofMillis(900));
@@ -98,7 +99,7 @@ class CompleteDirectoriesTest {
   private void fill(InodeId directory, int names) {
     directories.made(attributes(directory, 1), InodeId.ROOT, clock.nanos());
     for (int i = 0; i < names; i++) {
-      directories.added(directory, FileName.of("f" + i), new InodeId(8), false);
+      directories.added(directory, FileName.of("f" + i), new InodeId(8), FileType.REGULAR, false);
     }
   }
 

@@ -47,18 +47,18 @@ final class DirectoryOperations {
     OpenDirectory directory = reading(exchange);
     DirectoryPage page =
         new DirectoryPage(exchange.body(), exchange.intAt(READ_SIZE), vfs::inodeNumber);
-    vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add);
+    vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add, page::addName);
     boolean _ = exchange.reply(page.used());
   }
 
-  /** Each entry but "." and ".." is one the kernel holds from then on, as after a lookup. */
+  /** Each entry with a node is one the kernel holds from then on, as after a lookup. */
   void readWithAttributes(Exchange exchange) {
     OpenDirectory directory = reading(exchange);
     DirectoryPlusPage page =
         new DirectoryPlusPage(exchange, exchange.intAt(READ_SIZE), replies, lookups);
     boolean taken = false;
     try {
-      vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add);
+      vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add, page::addName);
       taken = exchange.reply(page.used());
     } finally {
       if (!taken) {

@@ -4,6 +4,8 @@ import static io.distfs.mount.direct.KernelStructs.DIRENT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
 import java.util.function.ToLongFunction;
 
 /**
@@ -35,12 +37,20 @@ final class DirectoryPage {
 
   /** Adds an entry; false if it does not fit. */
   boolean add(byte[] name, long cookie, Attributes attributes) {
+    return put(name, cookie, numbers.applyAsLong(attributes), attributes.type());
+  }
+
+  boolean addName(byte[] name, long cookie, InodeId inode, FileType type) {
+    return put(name, cookie, inode.value(), type);
+  }
+
+  private boolean put(byte[] name, long cookie, long number, FileType type) {
     long bytes = bytes(name);
     if (used + bytes > capacity) {
       return false;
     }
-    write(place, used, name, cookie, attributes);
-    putNumber(place, used, numbers.applyAsLong(attributes));
+    write(place, used, name, cookie, type);
+    putNumber(place, used, number);
     used += bytes;
     return true;
   }
@@ -51,12 +61,12 @@ final class DirectoryPage {
   }
 
   /** Lays an entry out. */
-  static void write(Fields place, long offset, byte[] name, long cookie, Attributes attributes) {
+  static void write(Fields place, long offset, byte[] name, long cookie, FileType type) {
     long padding = offset + bytes(name) - ALIGNMENT;
     place.putLong(padding, 0);
     place.putLong(offset + OFF, cookie);
     place.putInt(offset + NAME_LENGTH, name.length);
-    place.putInt(offset + TYPE, attributes.type().directoryType());
+    place.putInt(offset + TYPE, type.directoryType());
     place.put(offset + DIRENT.byteSize(), name);
   }
 

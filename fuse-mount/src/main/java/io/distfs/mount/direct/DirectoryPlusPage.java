@@ -3,6 +3,8 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
 
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
 
 /**
  * The answer to one READDIRPLUS while it is filled: {@code struct fuse_direntplus}, an entry and a
@@ -32,19 +34,31 @@ final class DirectoryPlusPage {
 
   /** Adds an entry; false if it does not fit. */
   boolean add(byte[] name, long cookie, Attributes attributes) {
+    long entry = used;
+    if (!put(name, cookie, replies.inodeNumber(attributes), attributes.type())) {
+      return false;
+    }
+    if (!isDots(name)) {
+      replies.writeListed(place, entry, parent, attributes);
+      lookups.given();
+      given++;
+    }
+    return true;
+  }
+
+  boolean addName(byte[] name, long cookie, InodeId inode, FileType type) {
+    return put(name, cookie, inode.value(), type);
+  }
+
+  /** With node ID 0, for which the kernel creates no dentry. */
+  private boolean put(byte[] name, long cookie, long number, FileType type) {
     long bytes = ENTRY_OUT.byteSize() + DirectoryPage.bytes(name);
     if (used + bytes > capacity) {
       return false;
     }
-    if (isDots(name)) {
-      place.clear(used, ENTRY_OUT.byteSize()); // no node: nothing to hold
-    } else {
-      replies.writeListed(place, used, parent, attributes);
-      lookups.given();
-      given++;
-    }
-    DirectoryPage.write(place, used + ENTRY_OUT.byteSize(), name, cookie, attributes);
-    DirectoryPage.putNumber(place, used + ENTRY_OUT.byteSize(), replies.inodeNumber(attributes));
+    place.clear(used, ENTRY_OUT.byteSize());
+    DirectoryPage.write(place, used + ENTRY_OUT.byteSize(), name, cookie, type);
+    DirectoryPage.putNumber(place, used + ENTRY_OUT.byteSize(), number);
     used += bytes;
     return true;
   }

@@ -52,7 +52,7 @@ final class DirectoryOperations {
           long address = Scratch.address();
           DirectoryPage page =
               new DirectoryPage(address, Math.min(size, Scratch.BYTES), vfs::inodeNumber);
-          vfs.readDirectory(directory, cookie, page::add);
+          vfs.readDirectory(directory, cookie, page::add, page::addName);
           replies.data(request, address, page.used());
         });
   }

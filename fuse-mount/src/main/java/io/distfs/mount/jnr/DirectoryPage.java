@@ -1,6 +1,8 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
 import java.util.function.ToLongFunction;
 
 /**
@@ -33,16 +35,24 @@ final class DirectoryPage {
 
   /** Adds an entry; false if it does not fit. */
   boolean add(byte[] name, long cookie, Attributes attributes) {
+    return put(name, cookie, numbers.applyAsLong(attributes), attributes.type());
+  }
+
+  boolean addName(byte[] name, long cookie, InodeId inode, FileType type) {
+    return put(name, cookie, inode.value(), type);
+  }
+
+  private boolean put(byte[] name, long cookie, long number, FileType type) {
     long bytes = (NAME + name.length + ALIGNMENT - 1L) / ALIGNMENT * ALIGNMENT;
     if (used + bytes > capacity) {
       return false;
     }
     long entry = address + used;
     Memory.clear(entry, bytes);
-    Memory.putLong(entry, numbers.applyAsLong(attributes));
+    Memory.putLong(entry, number);
     Memory.putLong(entry + 8, cookie);
     Memory.putInt(entry + 16, name.length);
-    Memory.putInt(entry + 20, attributes.type().directoryType());
+    Memory.putInt(entry + 20, type.directoryType());
     Memory.putBytes(entry + NAME, name);
     used += bytes;
     return true;

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Lease;
@@ -102,10 +103,10 @@ final class DirectoryReader {
   }
 
   /** Omitted directories count toward the limit too, so that it bounds the work. */
-  static Answer listSmall(Records records, Query.GetListings query) {
+  static Answer listSmall(Records records, List<InodeId> directories, boolean withAttributes) {
     List<Answer.Listing> listings = new ArrayList<>();
     int inodes = 0;
-    for (InodeId id : query.inodes()) {
+    for (InodeId id : directories) {
       Inode directory = records.inode(id);
       if (directory == null || !directory.isDirectory()) {
         continue;
@@ -117,7 +118,9 @@ final class DirectoryReader {
       }
       if (found.size() <= Query.GetListings.ENTRIES_MAX) {
         List<DirectoryEntry> entries =
-            found.stream().map(one -> entry(records, one, true)).toList();
+            found.stream()
+                .map(one -> entry(records, one, withAttributes || one.type() == FileType.DIRECTORY))
+                .toList();
         listings.add(
             new Answer.Listing(
                 directory.attributes(), new InodeId(directory.parent), entries, true));

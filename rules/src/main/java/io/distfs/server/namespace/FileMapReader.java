@@ -52,6 +52,17 @@ final class FileMapReader {
     return new Answer.Maps(maps);
   }
 
+  static Answer readAttributes(Records records, Query.GetInodes query) {
+    List<FileMap> maps = new ArrayList<>();
+    for (InodeId id : query.inodes()) {
+      Inode inode = records.inode(id);
+      if (inode != null && inode.orphanSequence == 0) {
+        maps.add(new FileMap(inode.attributes(), List.of(), List.of(), 0));
+      }
+    }
+    return new Answer.Maps(maps);
+  }
+
   private static FileMap fromStart(Records records, Inode inode) {
     if (inode.isSymlink()) {
       Segment target = new InlineSegment(0, inode.target);

@@ -47,7 +47,9 @@ public final class NamespaceReader {
         case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ChangedDirectories changed -> ChangeReader.read(records.reader(), changed);
-        case Query.GetListings get -> DirectoryReader.listSmall(records, get);
+        case Query.GetListings get -> DirectoryReader.listSmall(records, get.inodes(), true);
+        case Query.GetNames get -> DirectoryReader.listSmall(records, get.inodes(), false);
+        case Query.GetInodes get -> FileMapReader.readAttributes(records, get);
         case Query.GetFileMaps get -> FileMapReader.readAll(records, get);
         case Query.ReadLink read -> readLink(read);
         case Query.GetXattr get -> getXattr(get);

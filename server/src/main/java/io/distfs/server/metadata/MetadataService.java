@@ -352,7 +352,11 @@ public final class MetadataService {
     int steps =
         switch (asked.query()) {
           case Query.Lookup lookup -> lookup.names().size();
-          case Query.ReadDirectory _, Query.ReadDirectories _, Query.GetListings _ -> 1;
+          case Query.ReadDirectory _,
+              Query.ReadDirectories _,
+              Query.GetListings _,
+              Query.GetNames _ ->
+              1;
           default -> 0;
         };
     ask(asked, responder, replier, steps + 1, isBold);

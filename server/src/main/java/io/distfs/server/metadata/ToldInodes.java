@@ -25,9 +25,8 @@ final class ToldInodes {
       case Query.ReadDirectory _ when answer instanceof Answer.Listing listing -> of(listing);
       case Query.AfterNextChange next -> of(next.read(), answer);
       case Query.ReadDirectories _ when answer instanceof Answer.Listings all -> of(all);
-      case Query.GetListings _ when answer instanceof Answer.Listings all -> of(all);
-      case Query.GetFileMaps _ when answer instanceof Answer.Maps all ->
-          Ordered.copyOf(all.inodes());
+      case Query.Prefetch _ when answer instanceof Answer.Listings all -> of(all);
+      case Query.Prefetch _ when answer instanceof Answer.Maps all -> Ordered.copyOf(all.inodes());
       case Query.GetAttributes one -> of(one.inode(), answer);
       case Query.ReadLink one -> of(one.inode(), answer);
       case Query.GetXattr one -> of(one.inode(), answer);

@@ -112,6 +112,23 @@ public sealed interface Query {
     }
   }
 
+  /** As {@link GetListings}, but only subdirectories come with attributes. */
+  record GetNames(List<InodeId> inodes) implements Prefetch {
+    public GetNames {
+      inodes = List.copyOf(inodes);
+    }
+  }
+
+  /**
+   * The attributes of up to {@link #PAGE_MAX} inodes: {@link Answer.Maps}, each with an end of 0.
+   * Omits missing inodes.
+   */
+  record GetInodes(List<InodeId> inodes) implements Prefetch {
+    public GetInodes {
+      inodes = List.copyOf(inodes);
+    }
+  }
+
   /** readlink: answer {@link Answer.Bytes}; EINVAL if not a symlink. */
   record ReadLink(InodeId inode) implements Query {}
 

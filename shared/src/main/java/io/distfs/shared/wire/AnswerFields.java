@@ -54,12 +54,12 @@ final class AnswerFields {
   }
 
   static void write(WireWriter writer, Answer.Maps maps) {
-    writer.count16("maps", maps.maps().size(), Query.GetFileMaps.INODES_MAX);
+    writer.count16("maps", maps.maps().size(), Query.PAGE_MAX);
     Decoding.writeAll(writer, maps.maps(), FileMapCodec::write);
   }
 
   static Answer.Maps readMaps(WireReader reader) {
-    int count = reader.count16("maps", Query.GetFileMaps.INODES_MAX, AttributesCodec.BYTES);
+    int count = reader.count16("maps", Query.PAGE_MAX, AttributesCodec.BYTES);
     return new Answer.Maps(Decoding.readAll(reader, count, FileMapCodec::read));
   }
 

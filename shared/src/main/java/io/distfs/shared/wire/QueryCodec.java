@@ -39,6 +39,8 @@ public final class QueryCodec {
   private static final int AFTER_NEXT_CHANGE = 22;
   private static final int GET_FILE_MAPS = 70;
   private static final int GET_LISTINGS = 71;
+  private static final int GET_NAMES = 72;
+  private static final int GET_INODES = 73;
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -87,6 +89,8 @@ public final class QueryCodec {
       case Query.GetFileMaps get ->
           writePrefetch(writer, GET_FILE_MAPS, get, Query.GetFileMaps.INODES_MAX);
       case Query.GetListings get -> writePrefetch(writer, GET_LISTINGS, get, Query.DIRECTORIES_MAX);
+      case Query.GetNames get -> writePrefetch(writer, GET_NAMES, get, Query.DIRECTORIES_MAX);
+      case Query.GetInodes get -> writePrefetch(writer, GET_INODES, get, Query.PAGE_MAX);
       case Query.ReadLink read -> inode(writer, READ_LINK, read.inode());
       case Query.GetXattr get -> {
         inode(writer, GET_XATTR, get.inode());
@@ -162,6 +166,8 @@ public final class QueryCodec {
       case CHANGED_DIRECTORIES -> TreeCodec.readQuery(reader);
       case GET_FILE_MAPS -> new Query.GetFileMaps(readInodes(reader, Query.GetFileMaps.INODES_MAX));
       case GET_LISTINGS -> new Query.GetListings(readInodes(reader, Query.DIRECTORIES_MAX));
+      case GET_NAMES -> new Query.GetNames(readInodes(reader, Query.DIRECTORIES_MAX));
+      case GET_INODES -> new Query.GetInodes(readInodes(reader, Query.PAGE_MAX));
       case READ_LINK -> new Query.ReadLink(IdCodec.readInode(reader));
       case GET_XATTR ->
           new Query.GetXattr(

@@ -95,6 +95,8 @@ final class ReplySamples {
         new Query.AfterNextChange(new Query.ReadDirectory(DIRECTORY_ID, 16, 128, false)));
     all.put("get-file-maps", new Query.GetFileMaps(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("get-listings", new Query.GetListings(List.of(new InodeId(34), InodeId.ROOT)));
+    all.put("get-names", new Query.GetNames(List.of(new InodeId(34), InodeId.ROOT)));
+    all.put("get-inodes", new Query.GetInodes(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("read-link", new Query.ReadLink(FILE_ID));
     all.put("get-xattr", new Query.GetXattr(FILE_ID, ByteString.of("user.k")));
     all.put("list-xattrs", new Query.ListXattrs(FILE_ID));
