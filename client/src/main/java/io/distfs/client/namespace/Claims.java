@@ -3,6 +3,7 @@ package io.distfs.client.namespace;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.ClaimPolicy.Scope;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -26,9 +27,6 @@ final class Claims {
   /** Names that are taken closer to each other are taken by a program. */
   private static final long IN_ROW_NANOS = 250_000_000L;
 
-  /** After a claim that was in vain: others use these files, or they go in another order. */
-  private static final long REST_NANOS = 1_000_000_000L;
-
   /** So many names in a row are more than the files of a lock. */
   private static final int ROW_MIN = 4;
 
@@ -45,6 +43,8 @@ final class Claims {
   private final WriteBehind behind;
   private final Resolver resolver;
   private final ClientClock clock;
+  private final DirectoryClaims directories;
+  private final ClaimPolicy policy;
   private final AtomicLong row = new AtomicLong();
 
   /** Directories in which this row goes from one directory to the next. */
@@ -54,11 +54,7 @@ final class Claims {
   private volatile @Nullable Place lastClaimed;
   private volatile long rowSinceNanos;
   private volatile long lastNanos;
-  private volatile long restUntilNanos;
   private volatile @Nullable InodeId lastParent;
-
-  /** Separate, so that a directory that other mounts use does not stop the claims of files. */
-  private volatile long parentRestUntilNanos;
 
   private record Place(InodeId directory, InodeId above) {
     boolean isBeside(@Nullable Place other) {
@@ -66,13 +62,18 @@ final class Claims {
     }
   }
 
-  Claims(MetadataClient metadata, WriteBehind behind, Resolver resolver, ClientClock clock) {
+  Claims(
+      MetadataClient metadata,
+      WriteBehind behind,
+      Resolver resolver,
+      ClientClock clock,
+      DirectoryClaims directories) {
     this.metadata = metadata;
     this.behind = behind;
     this.resolver = resolver;
     this.clock = clock;
-    this.restUntilNanos = clock.nanos();
-    this.parentRestUntilNanos = restUntilNanos;
+    this.directories = directories;
+    this.policy = directories.policy();
   }
 
   /** A name is about to be taken. ETIMEDOUT. */
@@ -93,7 +94,7 @@ final class Claims {
       walked.add(parent);
     }
     // Within one directory the first change has brought its lease, if that was free.
-    boolean wantsParent = !parent.equals(lastParent) && now - parentRestUntilNanos >= 0;
+    boolean wantsParent = !parent.equals(lastParent) && policy.allows(Scope.PARENTS);
     lastParent = parent;
     ClaimWalk newest = walk;
     InodeId unleased = unleased(victim, parent, wantsParent);
@@ -101,14 +102,22 @@ final class Claims {
       newest.await(unleased);
       unleased = unleased(victim, parent, wantsParent);
     }
+    if (victim.inode().equals(unleased)) {
+      directories.changing(parent, victim);
+      unleased = unleased(victim, parent, wantsParent);
+    } else {
+      policy.hit(victim.inode());
+    }
     long count = row.incrementAndGet();
-    if (unleased != null && now - restUntilNanos >= 0 && (count >= ROW_MIN || behind.isInBurst())) {
+    if (unleased != null
+        && policy.allows(Scope.REMOVED_FILES)
+        && (count >= ROW_MIN || behind.isInBurst())) {
       double growth = Math.min(GROWTH, (double) AHEAD_NANOS / Math.max(1, now - rowSinceNanos));
       claim(parent, victim, (int) Math.min(count * growth, COUNT_MAX));
       if (!behind.leases().isHeld(victim.inode())) {
-        restUntilNanos = clock.nanos() + REST_NANOS;
+        policy.failed(Scope.REMOVED_FILES);
       } else if (!behind.leases().isHeld(unleased)) {
-        parentRestUntilNanos = clock.nanos() + REST_NANOS;
+        policy.failed(Scope.PARENTS);
       }
     }
     lastNanos = clock.nanos();

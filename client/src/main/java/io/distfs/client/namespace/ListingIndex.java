@@ -174,12 +174,6 @@ final class ListingIndex {
     return page == null || page.entries.get(page.indexOf(inode)).kind != kind ? null : page;
   }
 
-  /** The directory in which an inode was listed, or null. */
-  @Nullable InodeId directoryOf(InodeId inode) {
-    Page page = byEntry.get(inode);
-    return page == null ? null : page.directory;
-  }
-
   /**
    * Visits an entry and those after it in depth-first order, until the visitor returns false.
    *

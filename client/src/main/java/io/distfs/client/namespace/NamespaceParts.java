@@ -21,7 +21,9 @@ public record NamespaceParts(
     cache.subscribe(new OpenFileSubscriber(files));
     XattrValues xattrs = new XattrValues(metadata, cache, clock);
     Mutator mutator = new Mutator(metadata, cache, files, behind, clock);
-    Claims claims = new Claims(metadata, behind, resolver, clock);
+    DirectoryClaims directories =
+        new DirectoryClaims(metadata, behind.leases(), resolver, new ClaimPolicy(clock));
+    Claims claims = new Claims(metadata, behind, resolver, clock, directories);
     return new NamespaceParts(
         resolver,
         xattrs,
@@ -32,7 +34,7 @@ public record NamespaceParts(
             xattrs,
             files,
             behind,
-            new UpdateClaims(metadata, behind, resolver, clock)));
+            new UpdateClaims(metadata, behind, resolver, clock, directories)));
   }
 
   private record OpenFileSubscriber(Files files) implements MetadataCache.Subscriber {

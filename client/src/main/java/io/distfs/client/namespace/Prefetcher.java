@@ -136,8 +136,15 @@ public final class Prefetcher implements MapSource {
 
   /** Caches the attributes of a page of inodes, as far as that needs no recall. Blocks. */
   void fetchAttributes(List<InodeId> inodes) {
-    if (!inodes.isEmpty() && isEnabled(Kind.ATTRIBUTES)) {
-      send(new Query.GetInodes(inodes));
+    List<InodeId> missing = inodes.stream().filter(inode -> cache.known(inode) == null).toList();
+    if (!missing.isEmpty() && isEnabled(Kind.ATTRIBUTES)) {
+      send(new Query.GetInodes(missing));
+    }
+    lock.lock();
+    try {
+      index.resolve(inodes, cache::known);
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -14,6 +14,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,9 @@ public final class Resolver {
   private final Prefetcher prefetcher;
   private final PagePolicy pages = new PagePolicy();
   private final Misses misses = new Misses();
-  private volatile InodeId lastSearched = InodeId.ROOT;
+  private volatile Found lastFound = new Found(InodeId.ROOT, InodeId.ROOT);
+
+  private record Found(InodeId directory, InodeId inode) {}
 
   public Resolver(
       MetadataClient metadata,
@@ -58,8 +61,8 @@ public final class Resolver {
 
   /** The inode a name leads to. ENOENT, ENOTDIR. */
   public Attributes lookup(InodeId parent, FileName name) {
-    lastSearched = parent;
     Attributes found = find(parent, name);
+    lastFound = new Found(parent, found.inode());
     if (found.type() != FileType.DIRECTORY) {
       listings().used();
     }
@@ -169,11 +172,31 @@ public final class Resolver {
     return !next.entries().isEmpty();
   }
 
+  /** A page that waits for no writer of its files, and so may lack their attributes. */
+  Answer.Listing pageOfNames(InodeId directory, long cookie) {
+    Answer.Listing known = cache.names(directory, cookie, Query.PAGE_MAX);
+    return known != null
+        ? known
+        : fetch(new Query.ReadDirectory(directory, cookie, Query.PAGE_MAX, false));
+  }
+
+  /** The attributes of a page of inodes, without those that would take a recall. */
+  List<Attributes> uncontended(List<InodeId> inodes) {
+    prefetcher.fetchAttributes(inodes);
+    return inodes.stream().map(cache::known).filter(Objects::nonNull).toList();
+  }
+
+  /** Where the last lookup has found this inode; null if it has found another. */
+  @Nullable InodeId directoryOf(InodeId inode) {
+    Found last = lastFound;
+    return last.inode.equals(inode) ? last.directory : null;
+  }
+
   /** An inode and those that a program is likely to visit next, if known. Sends no request. */
   List<InodeId> walkFrom(InodeId first, int countMax) {
     List<InodeId> walk = prefetcher.walkFrom(first, countMax);
     // A directory that this client has filled is cached without ever having been listed.
-    Answer.Listing own = walk.isEmpty() ? cache.listing(lastSearched, 0) : null;
+    Answer.Listing own = walk.isEmpty() ? cache.listing(lastFound.directory, 0) : null;
     if (own == null) {
       return walk;
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.ClaimPolicy.Scope;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -36,9 +37,6 @@ final class UpdateClaims {
   /** A pause this long ends a run. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** After a claim that failed: other mounts use these files. */
-  private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** Distinct inodes that make a run. A database and its journals are fewer. */
   private static final int RUN_MIN = 4;
 
@@ -49,6 +47,8 @@ final class UpdateClaims {
   private final WriteBehind behind;
   private final Resolver resolver;
   private final ClientClock clock;
+  private final DirectoryClaims directories;
+  private final ClaimPolicy policy;
 
   /** Inodes of the last claim that have not been changed yet. */
   private final Set<InodeId> unused = ConcurrentHashMap.newKeySet();
@@ -61,19 +61,25 @@ final class UpdateClaims {
 
   private volatile boolean changesDirectories;
   private volatile long lastNanos;
-  private volatile long backoffUntilNanos;
 
-  UpdateClaims(MetadataClient metadata, WriteBehind behind, Resolver resolver, ClientClock clock) {
+  UpdateClaims(
+      MetadataClient metadata,
+      WriteBehind behind,
+      Resolver resolver,
+      ClientClock clock,
+      DirectoryClaims directories) {
     this.metadata = metadata;
     this.behind = behind;
     this.resolver = resolver;
     this.clock = clock;
-    this.backoffUntilNanos = clock.nanos();
+    this.directories = directories;
+    this.policy = directories.policy();
   }
 
   /** The content or attributes of an inode are about to change. ETIMEDOUT. */
   void changing(InodeId inode) {
     if (behind.leases().has(inode)) {
+      policy.hit(inode);
       if (unused.remove(inode)) {
         usedCount.incrementAndGet();
         lastNanos = clock.nanos();
@@ -81,10 +87,18 @@ final class UpdateClaims {
       return;
     }
     Attributes known = behind.isOn() ? resolver.cache().known(inode) : null;
-    if (known == null
-        || SnapshotIds.isVirtual(inode)
-        || !continuesRun(known)
-        || clock.nanos() - backoffUntilNanos < 0) {
+    if (known == null || SnapshotIds.isVirtual(inode)) {
+      return;
+    }
+    boolean isRun = continuesRun(known);
+    if (!policy.allows(Scope.UPDATED_FILES)) {
+      return;
+    }
+    InodeId directory = resolver.directoryOf(inode);
+    if (directory != null) {
+      directories.changing(directory, known);
+    }
+    if (!isRun || behind.leases().has(inode)) {
       return;
     }
     try {
@@ -139,7 +153,7 @@ final class UpdateClaims {
     metadata.requireServers();
     Outcome _ = metadata.outcome(metadata.session().submit(new Mutation.Claim(wanted)), "claim");
     if (wanted.stream().noneMatch(one -> behind.leases().isHeld(one.inode()))) {
-      backoffUntilNanos = clock.nanos() + BACKOFF_NANOS;
+      policy.failed(Scope.UPDATED_FILES);
     }
   }
 }
