@@ -8,6 +8,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
@@ -140,10 +141,12 @@ public final class CachedBlocks implements AutoCloseable {
   }
 
   private boolean isSmallMiss(Target target) {
-    BlockId block = target.block.block();
     return target.destination.remaining() < SpanPlanner.LARGE_BYTES
-        && ahead.find(block, target.offset) == null
-        && !cache.has(block, target.offset);
+        && isMissing(target.block.block(), target.offset);
+  }
+
+  private boolean isMissing(BlockId block, int offset) {
+    return ahead.find(block, offset) == null && !cache.has(block, offset);
   }
 
   void exportPools(Metrics metrics) {
@@ -173,7 +176,24 @@ public final class CachedBlocks implements AutoCloseable {
         missing.add(new BlockSlice(slice.block(), from, slice.end() - from));
       }
     }
-    for (List<SpanPlanner.Range> ranges : SpanPlanner.plan(missing)) {
+    return begin(SpanPlanner.plan(missing));
+  }
+
+  /**
+   * Begins to fetch whole files once half of their bytes are missing, so that they share requests.
+   */
+  void prefetchFiles(List<FileMap> files) {
+    List<BlockSlice> all = files.stream().flatMap(SpanPlanner::slices).toList();
+    List<BlockSlice> missing =
+        all.stream().filter(slice -> isMissing(slice.block().block(), slice.offset())).toList();
+    if (2 * missing.stream().mapToLong(BlockSlice::length).sum()
+        >= all.stream().mapToLong(BlockSlice::length).sum()) {
+      boolean _ = begin(SpanPlanner.planTogether(missing));
+    }
+  }
+
+  private boolean begin(List<List<SpanPlanner.Range>> spans) {
+    for (List<SpanPlanner.Range> ranges : spans) {
       SpansAhead.Begun begun = ahead.begin(ranges, Scheduler.current().nanos());
       if (begun == null) {
         return false;

@@ -44,7 +44,7 @@ record FileComponents(
             rescue,
             prefetched);
     var open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
-    var reader = new FileReader(parts);
+    var reader = new FileReader(parts, prefetched);
     var changes = new FileChanges(parts, space, room);
     var opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());
     var copies = new RangeCopy(parts, changes, reader);

@@ -14,6 +14,7 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.message.VectorRead;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,8 +43,10 @@ final class FileReader {
   private static final byte[] ZEROS = new byte[16 << 10];
 
   private final FileParts parts;
+  private final MapSource prefetched;
 
-  FileReader(FileParts parts) {
+  FileReader(FileParts parts, MapSource prefetched) {
+    this.prefetched = prefetched;
     this.parts = parts;
   }
 
@@ -83,6 +86,9 @@ final class FileReader {
         Duration spent = end == null ? Duration.ZERO : patience.minus(end.leftAtMost(patience));
         fill(plan, offset, destination, sequential, spent);
         destination.position(position + plan.length());
+        if (window != null) {
+          prefetchNextFiles(file, window, plan.length());
+        }
         return plan.length();
       } catch (FsException e) {
         // Also before giving up: the next read must not fail on the same stale map.
@@ -107,6 +113,16 @@ final class FileReader {
     }
     throw new FsException(
         Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read");
+  }
+
+  /** Smaller files come with their maps, and larger ones have enough readahead of their own. */
+  private void prefetchNextFiles(OpenInode file, ReadWindow window, int bytesRead) {
+    long size = file.content().size();
+    if (size > InlineSegment.BYTES_MAX
+        && size <= VectorRead.BYTES_MAX
+        && window.completes(bytesRead, size)) {
+      parts.cached().prefetchFiles(prefetched.mapsAfter(file.inode(), size));
+    }
   }
 
   /** Damaged replicas may have been replaced elsewhere. An outage has used up its time already. */

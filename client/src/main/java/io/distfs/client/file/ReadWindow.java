@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,8 @@ final class ReadWindow {
   private static final long MAP_WAIT_MILLIS_MAX = 1000;
 
   private final OpenInode file;
+  private final boolean isEnabled;
+  private final AtomicLong readBytes = new AtomicLong();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -56,6 +59,7 @@ final class ReadWindow {
 
   ReadWindow(OpenInode file, int bytesMax) {
     this.file = file;
+    this.isEnabled = bytesMax > 0;
     this.policy = new Readahead(bytesMax);
   }
 
@@ -74,6 +78,15 @@ final class ReadWindow {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Counts a read; whether with it as much has been read as the file holds. False without
+   * readahead.
+   */
+  boolean completes(int bytes, long size) {
+    long before = readBytes.getAndAdd(bytes);
+    return isEnabled && before < size && before + bytes >= size;
   }
 
   /** Prefetches from a read on, as far as the map is known and buffers are free. Does not wait. */

@@ -1,8 +1,11 @@
 package io.distfs.client.file;
 
 import io.distfs.client.block.BlockSlice;
+import io.distfs.client.content.CommittedContent;
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.VectorRead;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +38,37 @@ final class SpanPlanner {
 
   /** Spans that cover all slices, roughly in the order of their first use. */
   static List<List<Range>> plan(List<BlockSlice> needed) {
+    return batch(ranges(needed), LARGE_BYTES, CachedBlocks.SPAN_BYTES);
+  }
+
+  /** As {@link #plan} for many files that no reader waits for yet: large ranges share spans too. */
+  static List<List<Range>> planTogether(List<BlockSlice> needed) {
+    // With its last range, and rounded to the stored units, a span must fit into a vectored read.
+    return batch(ranges(needed), 2 * LARGE_BYTES, 5 * LARGE_BYTES);
+  }
+
+  /** All that a file has in blocks. */
+  static Stream<BlockSlice> slices(FileMap file) {
+    Map<BlockId, BlockInfo> blocks =
+        new CommittedContent.Placed(file.segments(), file.blocks()).blocksById();
+    return file.segments().stream()
+        .mapMulti(
+            (segment, slices) -> {
+              if (segment instanceof Extent extent
+                  && blocks.get(extent.block()) instanceof BlockInfo block) {
+                slices.accept(new BlockSlice(block, extent.blockOffset(), extent.length()));
+              }
+            });
+  }
+
+  private static List<Range> ranges(List<BlockSlice> needed) {
     Map<BlockId, List<BlockSlice>> byBlock = new LinkedHashMap<>();
     for (BlockSlice slice : needed) {
       byBlock.computeIfAbsent(slice.block().block(), _ -> new ArrayList<>()).add(slice);
     }
     List<Range> ranges = new ArrayList<>();
     byBlock.values().forEach(slices -> ranges.addAll(merge(slices)));
-    return batch(ranges);
+    return ranges;
   }
 
   private static List<Range> merge(List<BlockSlice> ofOneBlock) {
@@ -77,18 +105,16 @@ final class SpanPlanner {
     return new BlockSlice(block, from, to - from);
   }
 
-  private static List<List<Range>> batch(List<Range> ranges) {
+  private static List<List<Range>> batch(List<Range> ranges, int aloneBytes, int fullBytes) {
     List<List<Range>> spans = new ArrayList<>();
     List<Range> open = null;
     int openBytes = 0;
     for (Range range : ranges) {
-      if (range.slice.length() >= LARGE_BYTES) {
+      if (range.slice.length() >= aloneBytes) {
         spans.add(List.of(range));
         continue;
       }
-      if (open == null
-          || open.size() == VectorRead.RANGES_MAX
-          || openBytes >= CachedBlocks.SPAN_BYTES) {
+      if (open == null || open.size() == VectorRead.RANGES_MAX || openBytes >= fullBytes) {
         open = new ArrayList<>();
         openBytes = 0;
         spans.add(open);

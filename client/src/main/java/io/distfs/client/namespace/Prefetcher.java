@@ -69,6 +69,9 @@ public final class Prefetcher implements MapSource {
   private final Map<Kind, PrefetchPolicy> policies = new EnumMap<>(Kind.class);
 
   @GuardedBy("lock")
+  private final FileRun run;
+
+  @GuardedBy("lock")
   private int requests;
 
   private volatile Predicate<InodeId> isMapped = _ -> false;
@@ -89,6 +92,7 @@ public final class Prefetcher implements MapSource {
     this.validity = validity;
     this.background = background;
     this.maps = new PrefetchedMaps(cache, validity);
+    this.run = new FileRun(index, maps::get);
     this.listings = new ListingPolicy(clock);
     this.namesUnsupportedUntilNanos = clock.nanos();
     this.unsupportedUntilNanos = clock.nanos();
@@ -104,6 +108,16 @@ public final class Prefetcher implements MapSource {
     FileMap map = map(inode, FileType.REGULAR);
     maps.remove(inode); // the open file caches it from here on
     return map;
+  }
+
+  @Override
+  public List<FileMap> mapsAfter(InodeId inode, long bytes) {
+    lock.lock();
+    try {
+      return run.after(inode, bytes);
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The target of a symlink, or null. */
