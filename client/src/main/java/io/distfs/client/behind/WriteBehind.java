@@ -315,6 +315,12 @@ public final class WriteBehind {
     return queue == null || !leases.isHeld(file) ? null : queue.holdUntil(file, queued);
   }
 
+  /** See {@link DirtyQueue#isFollowed}. */
+  public boolean isFollowed(InodeId file) {
+    DirtyQueue queue = queue();
+    return queue != null && queue.isFollowed(file);
+  }
+
   /** Returns when the dirty changes of these inodes are committed or lost. ETIMEDOUT. */
   public void commit(List<InodeId> inodes) {
     if (leases.isAhead(inodes)) {

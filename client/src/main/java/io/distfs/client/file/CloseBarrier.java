@@ -98,9 +98,15 @@ final class CloseBarrier {
     metadata.awaitDirty(closed.flushed, "upload of closed inode " + closed.file.inode());
   }
 
-  /** As {@link #admit} for data or timestamps, which travel with the file's batches. */
+  /** Whether all that is buffered of a file precedes its barrier in the queue. */
+  boolean covers(InodeId file) {
+    Closed closed = pending.get(file);
+    return closed != null && closed.holdsQueue && !closed.file.isWrittenSinceClose();
+  }
+
+  /** As {@link #admit} for data, which travels with the file's batches. */
   void admitData(Change change, InodeId file) {
-    if (file.equals(newest)) {
+    if (file.equals(newest) && !behind.isFollowed(file)) {
       admitAfterOthers(change, file);
     } else {
       admit(change, file);
@@ -110,7 +116,7 @@ final class CloseBarrier {
   /**
    * Returns when a change may be made. ETIMEDOUT, or the error with which a closed file failed.
    *
-   * @param subject the existing file that changes, if any
+   * @param subject the existing file whose content changes, if any
    */
   void admit(Change change, @Nullable InodeId subject) {
     newest = null;

@@ -16,7 +16,6 @@ import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Flush and sync of regular files: when buffered data is ordered and made durable, and which call
@@ -150,25 +149,26 @@ final class FileSync {
   }
 
   void awaitClosed(InodeId inode, AttributeChange change) {
-    if (change.size() == null
-        && change.mode() == null
-        && change.uid() == null
-        && change.gid() == null) {
-      closed.admitData(Change.ADDITIVE, inode);
+    if (change.size() == null) {
+      admitAdditive();
     } else {
       closed.admit(mayShrink(inode, change.size()) ? Change.DESTRUCTIVE : Change.ADDITIVE, inode);
     }
   }
 
-  private boolean mayShrink(InodeId inode, @Nullable Long size) {
-    if (size == null) {
-      return false;
-    }
+  private boolean mayShrink(InodeId inode, long size) {
     Attributes known = parts.attributes().known(inode);
     return known == null || size < io.merged(known).size();
   }
 
-  void admitCreation() {
+  void admitRename(InodeId file) {
+    admitAdditive();
+    if (!closed.covers(file)) {
+      emptyBuffers(List.of(file));
+    }
+  }
+
+  void admitAdditive() {
     closed.admit(Change.ADDITIVE, null);
   }
 

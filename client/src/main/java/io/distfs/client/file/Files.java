@@ -185,7 +185,23 @@ public final class Files {
 
   /** As {@link #awaitClosed()} before an inode is created, which seldom has to wait. */
   public void admitCreation() {
-    sync.admitCreation();
+    sync.admitAdditive();
+  }
+
+  /**
+   * Internal: as {@link #admitCreation}, for an xattr. One that is no mere chmod waits again as it
+   * is sent.
+   */
+  public void admitXattr() {
+    sync.admitAdditive();
+  }
+
+  /**
+   * Internal: as {@link #admitCreation}, for a rename to a free name, which is to follow the file's
+   * content.
+   */
+  public void admitRename(InodeId file) {
+    sync.admitRename(file);
   }
 
   /** Asks for the file anew: what others committed before this call is seen after it. */

@@ -55,6 +55,7 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Serves the first request for the map only: later ones want a newer map, or more of it. */
   private volatile MapSource prefetched;
 
+  private volatile boolean writtenSinceClose;
   private volatile boolean closedAhead;
   private volatile boolean rescued;
 
@@ -307,8 +308,13 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** Something was written or reserved. */
   void written() {
+    writtenSinceClose = true;
     buffered.add(this);
     parts.behind().written(this, isSmall());
+  }
+
+  boolean isWrittenSinceClose() {
+    return writtenSinceClose;
   }
 
   /** Whether all of its content fits into one change. */
@@ -342,6 +348,7 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
   void closeAhead() {
+    writtenSinceClose = false;
     parts.behind().runAtomically(() -> closedAhead = true);
     flushSoon();
   }

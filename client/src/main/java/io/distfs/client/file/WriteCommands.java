@@ -123,6 +123,10 @@ final class WriteCommands {
 
   /** Carries out a command for a batch. */
   Result await(FileContent file, FlushBatch batch, Mutation command) {
+    if (parts.behind().isFollowed(file.inode())) {
+      // The servers are about to have attributes of a predicted version, without the held changes.
+      parts.attributes().invalidate(file.inode());
+    }
     String what = "write to " + file.inode();
     return batch.isPatient()
         ? parts.metadata().awaitPatiently(batch.session().submitPatiently(command), what)

@@ -70,8 +70,8 @@ public final class LeasedCalls implements MetaCalls {
   }
 
   /**
-   * As {@link #pushAheadBy}. The function receives the file if a query concerns only one: an upload
-   * that sends such a query must not wait for the changes behind its own barrier.
+   * As {@link #pushAheadBy}. The function receives the file if its upload may send the query, which
+   * must not wait for the changes behind its own barrier. Other queries have to see those.
    */
   public void pushUpToBy(Function<@Nullable InodeId, CompletableFuture<Void>> push) {
     pushAhead = push;
@@ -151,9 +151,14 @@ public final class LeasedCalls implements MetaCalls {
   /** Not when the commit comes so late that nobody waits for the answer any more. */
   private CompletableFuture<Answer> askAfterCommit(HostPort to, Query query, Duration deadline) {
     Deadline end = Deadline.in(clock, deadline);
-    Set<InodeId> asked = Told.asked(query);
+    InodeId uploaded =
+        switch (query) {
+          case Query.RoomFor room -> room.inode();
+          case Query.GetInlineData get -> get.inode();
+          default -> null;
+        };
     return pushAhead
-        .apply(asked.size() == 1 ? asked.iterator().next() : null)
+        .apply(uploaded)
         .thenCompose(
             _ ->
                 end.passed()

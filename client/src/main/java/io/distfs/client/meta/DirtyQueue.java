@@ -45,7 +45,7 @@ public final class DirtyQueue {
   }
 
   /**
-   * Holds back later changes of other inodes until a file's content is queued.
+   * Holds back later changes until a file's content is queued.
    *
    * @return completes when the barrier is lifted; null if none can be raised now
    */
@@ -60,6 +60,13 @@ public final class DirtyQueue {
             session.sendAll();
           }
         });
+  }
+
+  /**
+   * Internal: whether a rename or new attributes of this file are held until its content is queued.
+   */
+  public boolean isFollowed(InodeId file) {
+    return pipeline.isFollowed(file);
   }
 
   /** Whether it takes more: not while it holds much, or something older than that. */

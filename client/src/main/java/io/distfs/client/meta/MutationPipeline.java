@@ -112,8 +112,36 @@ final class MutationPipeline {
     return switch (like) {
       case Mutation.GrantBlocks _, Mutation.GrantInodes _, Mutation.CloseSession _ ->
           add(supplier, end, true, _ -> true);
-      default -> add(supplier, end, true, file -> footprint.inodes().equals(List.of(file)));
+      default ->
+          add(
+              supplier,
+              end,
+              true,
+              file ->
+                  footprint.inodes().equals(List.of(file))
+                      && (servesUpload(like) || !isFollowed(file)));
     };
+  }
+
+  private static boolean servesUpload(Mutation mutation) {
+    return switch (mutation) {
+      case Mutation.WriteData _,
+          Mutation.AppendData _,
+          Mutation.RelocateData _,
+          Mutation.Allocate _ ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** See {@link QueueBarriers#isFollowed}. */
+  boolean isFollowed(InodeId file) {
+    lock.lock();
+    try {
+      return ahead.barriers().isFollowed(file);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private PendingMutation add(

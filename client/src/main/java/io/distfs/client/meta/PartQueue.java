@@ -97,12 +97,19 @@ final class PartQueue {
 
   /** False as for {@link QueueBarriers#add}. */
   boolean add(DirtyChange change) {
-    if (!barriers.add(new Pending(change), change.inodes())) {
+    if (barriers.firstFile() != null && followsContent(change.part().mutation())) {
+      barriers.append(new Pending(change), change.inodes());
+    } else if (!barriers.add(new Pending(change), change.inodes())) {
       return false;
     }
     count++;
     bytes += change.bytes();
     return true;
+  }
+
+  private static boolean followsContent(Mutation mutation) {
+    return mutation instanceof Mutation.Rename
+        || (mutation instanceof Mutation.SetAttributes set && set.change().size() == null);
   }
 
   private void release(Pending pending) {

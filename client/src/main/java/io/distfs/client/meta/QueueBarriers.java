@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   released │ barrier of A │ held changes │ barrier of B │ held changes │
- *            ^ changes of A                ^ changes of B                ^ all others
+ *            ^ content of A                ^ content of B                ^ all others
  * </pre>
  *
- * <p>Every change of a file precedes that file's barrier. So its upload never depends on anything
- * behind the barrier, and the first barrier can always be lifted.
+ * <p>Every change of a file's content precedes that file's barrier. So its upload never depends on
+ * anything behind the barrier, and the first barrier can always be lifted. Its renames and new
+ * attributes <em>follow</em> the barrier.
  */
 final class QueueBarriers<T> {
   private final List<Barrier<T>> barriers = new ArrayList<>();
@@ -27,6 +28,7 @@ final class QueueBarriers<T> {
     final InodeId file;
     final List<T> held = new ArrayList<>();
     int closeCount;
+    boolean isFollowed;
 
     Barrier(InodeId file) {
       this.file = file;
@@ -76,6 +78,18 @@ final class QueueBarriers<T> {
     }
     insertBefore(index, change);
     return true;
+  }
+
+  /** Adds a change after all others, and after the content of these inodes. */
+  void append(T change, List<InodeId> inodes) {
+    barriers.forEach(barrier -> barrier.isFollowed |= inodes.contains(barrier.file));
+    insertBefore(barriers.size(), change);
+  }
+
+  /** Whether a change of this file is held behind its own barrier. */
+  boolean isFollowed(InodeId file) {
+    int index = positionOf(file);
+    return index < barriers.size() && barriers.get(index).isFollowed;
   }
 
   /** The file of the first barrier; null without barriers. */

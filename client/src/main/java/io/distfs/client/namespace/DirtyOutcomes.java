@@ -8,6 +8,7 @@ import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -69,8 +70,9 @@ public final class DirtyOutcomes {
       files.rescue().blocks().release(write.blocks());
     }
     boolean isAsTold = isAsTold(outcome.result(), change.subject());
+    boolean onlyFileDiffers = followedContent(outcome.result(), change.subject());
     for (Attributes one : change.after()) {
-      if (!isAsTold) {
+      if (!isAsTold && !(onlyFileDiffers && one.type() == FileType.DIRECTORY)) {
         cache.invalidate(one.inode());
       }
       if (one.nlink() == 0 && !(change.mutation() instanceof Mutation.WriteData)) {
@@ -101,6 +103,16 @@ public final class DirtyOutcomes {
           default -> null;
         };
     return real != null && AccessTimes.withAccessTime(real, told.times().atime()).equals(told);
+  }
+
+  /**
+   * A rename that was predicted before its file's upload had ended is right about the directories.
+   */
+  private static boolean followedContent(Result result, Attributes told) {
+    return result instanceof Result.Renamed renamed
+        && renamed.moved() instanceof Attributes real
+        && real.content().version() > told.content().version()
+        && real.times().ctime().equals(told.times().ctime());
   }
 
   private void lose(Foreseen change) {

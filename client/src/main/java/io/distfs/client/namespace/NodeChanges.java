@@ -221,7 +221,16 @@ public final class NodeChanges {
 
   /** renameat2(2). */
   public void rename(Mutation.Rename rename) {
-    flushBefore(rename);
+    Attributes moved = resolver.cache().target(rename.parent(), rename.name());
+    if (behind.isOn()
+        && moved != null
+        && moved.type() != FileType.DIRECTORY
+        && resolver.cache().isFree(rename.newParent(), rename.newName())) {
+      files.admitRename(moved.inode());
+    } else {
+      files.awaitClosed();
+      flushBefore(rename);
+    }
     claims.taking(rename.parent(), rename.name());
     refreshDirectories(rename);
     Effect _ =

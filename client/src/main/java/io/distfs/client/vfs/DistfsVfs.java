@@ -336,7 +336,6 @@ final class DistfsVfs implements Vfs {
       FileName newName,
       int flags,
       Credentials credentials) {
-    files.awaitClosed();
     runs.added(newParent);
     changes.rename(new Mutation.Rename(parent, name, newParent, newName, flags, credentials));
   }
@@ -602,7 +601,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void setXattr(
       InodeId inode, ByteString name, ByteString value, int flags, Credentials credentials) {
-    files.awaitClosed();
+    files.admitXattr();
     XattrNames.requireChangeable(name);
     XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
@@ -612,7 +611,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
-    files.awaitClosed();
+    files.admitXattr();
     XattrNames.requireChangeable(name);
     Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
     inodeChanges.xattr(inode, remove);

@@ -9,13 +9,16 @@ import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import java.time.Duration;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client with leases keeps acknowledged bytes, bounds them, and commits them in order. */
 class AcknowledgedDataTest {
@@ -36,6 +41,7 @@ class AcknowledgedDataTest {
   private static final Credentials WHO = Credentials.ROOT;
   private static final FileName OLD = FileName.of("old");
   private static final FileName NEW = FileName.of("new");
+  private static final Timestamp THEN = new Timestamp(12345, 6);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
   private static final Duration LONG = Duration.ofSeconds(30);
 
@@ -214,6 +220,74 @@ class AcknowledgedDataTest {
     commit();
     assertThat(committedNames()).contains("new", "directory", "done");
     assertThat(writtenFiles()).endsWith(copy, other, done.inode());
+  }
+
+  /** What rsync does after the close. */
+  private void publish(InodeId copy) {
+    vfs.setAttributes(
+        copy, AttributeChange.ofTimes(null, new AttributeChange.TimeChange.At(THEN)), WHO);
+    vfs.setAttributes(copy, AttributeChange.ofMode(0600), WHO);
+    vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Timeout(60)
+  void aRenameAndNewAttributesReturnAtOnceAndFollowTheContent(boolean contentIsWrittenBehind) {
+    InodeId copy = putHeld();
+    publish(copy);
+    cluster.hasRoom = contentIsWrittenBehind;
+    passSeveralDeadlines();
+    assertThat(cluster.applied())
+        .noneMatch(one -> one instanceof Mutation.Rename || one instanceof Mutation.SetAttributes);
+
+    cluster.faults =
+        message ->
+            message instanceof Command command
+                    && command.mutation() instanceof Mutation.Together all
+                    && all.flush()
+                ? FakeCluster.Fault.DELAY
+                : FakeCluster.Fault.NONE;
+    await()
+        .atMost(LONG)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () -> {
+              Attributes seen = vfs.getAttributes(copy);
+              assertThat(seen.mode() & 0777).isEqualTo(0600);
+              assertThat(seen.times().mtime()).isEqualTo(THEN);
+              assertThat(seen.size()).isEqualTo(LARGE.length);
+              return cluster.applied().stream().anyMatch(Mutation.Rename.class::isInstance);
+            });
+    commit();
+    assertThat(client.lookup("new")).isEqualTo(cluster.attributes(copy));
+    assertThat(cluster.attributes(copy).times().mtime()).isEqualTo(THEN);
+    TestClient.assertReadElsewhere(cluster, "new", LARGE);
+  }
+
+  @Test
+  @Timeout(60)
+  void aWriteOrAReplacingRenameAfterAHeldRenameWaits() {
+    InodeId copy = putHeld();
+    Vfs.OpenFile again = vfs.open(copy, OpenFlags.WRITE_ONLY, WHO);
+    publish(copy);
+
+    Stream.<Runnable>of(
+            () -> client.write(again, LARGE.length, new byte[1]),
+            () -> vfs.rename(InodeId.ROOT, NEW, InodeId.ROOT, FileName.of("lease"), 0, WHO))
+        .map(AcknowledgedDataTest::start)
+        .toList()
+        .forEach(change -> assertFails(change, Errno.ETIMEDOUT));
+  }
+
+  @Test
+  @Timeout(60)
+  void aRenameWaitsForWhatWasWrittenAfterTheClose() {
+    client.write(vfs.open(putHeld(), OpenFlags.WRITE_ONLY, WHO), LARGE.length, LARGE);
+
+    TestClient.assertErrno(
+        Errno.ETIMEDOUT,
+        () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO));
   }
 
   private List<InodeId> writtenFiles() {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,10 @@ class RedeliveryTest {
 
   /** Writes and closes the files, and only then lets their uploads find the cluster full. */
   private void closeAndFill(int flags, String... names) {
+    closeAndFill(flags, () -> {}, names);
+  }
+
+  private void closeAndFill(int flags, Runnable afterClose, String... names) {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     cluster.faults =
         message -> {
@@ -68,10 +73,11 @@ class RedeliveryTest {
     files.forEach(file -> client.write(file, 0, BYTES));
     files.forEach(client.vfs::flush);
     files.forEach(client.vfs::release);
+    afterClose.run();
     cluster.spareBytes(0);
     closed.complete(null);
-    for (String name : names) {
-      await().atMost(LONG).until(() -> client.lookup(name).size() == 0);
+    for (Vfs.OpenFile file : files) {
+      await().atMost(LONG).until(() -> client.vfs.getAttributes(file.inode()).size() == 0);
     }
   }
 
@@ -95,6 +101,27 @@ class RedeliveryTest {
 
     freeSpaceAndAwait("f");
     assertThat(client.read(client.open("f"), 0, BYTES.length + 1)).isEqualTo(BYTES);
+  }
+
+  @Test
+  @Timeout(120)
+  void aHeldRenameIsKeptAndTheFileArrivesUnderItsNewName() {
+    assertThat(client.names(InodeId.ROOT)).doesNotContain("final");
+    closeAndFill(
+        1,
+        () ->
+            client.vfs.rename(
+                InodeId.ROOT,
+                FileName.of("f"),
+                InodeId.ROOT,
+                FileName.of("final"),
+                0,
+                Credentials.ROOT),
+        "f");
+
+    TestClient.assertErrno(
+        Errno.ENOSPC, () -> client.vfs.unlink(InodeId.ROOT, FileName.of("junk"), Credentials.ROOT));
+    freeSpaceAndAwait("final");
   }
 
   @Test
