@@ -39,6 +39,14 @@ enum Action {
   REMOVE_TREE(Kind.OWN, 1),
   PEEK(Kind.OWN, 4),
 
+  // By a caller, only in the scenarios of RaceMaker: see LargeDirectory and Deliveries.
+  LIST_LARGE(Kind.LARGE, 1),
+  UNLINK_IN_LARGE(Kind.LARGE, 1),
+  STAT_IN_LARGE(Kind.LARGE, 1),
+  CHMOD_IN_LARGE(Kind.LARGE, 1),
+  DELIVER(Kind.DELIVERY, 1),
+  INSPECT_DELIVERY(Kind.DELIVERY, 1),
+
   // By the administrator.
   SNAPSHOT(Kind.ADMIN, 4),
   DELETE_SNAPSHOT(Kind.ADMIN, 2),
@@ -93,13 +101,15 @@ enum Action {
   enum Kind {
     SHARED,
     OWN,
+    LARGE,
+    DELIVERY,
     ADMIN,
     SERVER_FAULT,
     DISK_FAULT,
     MOUNT_FAULT;
 
     boolean isCall() {
-      return this == SHARED || this == OWN;
+      return this == SHARED || this == OWN || this == LARGE || this == DELIVERY;
     }
 
     boolean isFault() {

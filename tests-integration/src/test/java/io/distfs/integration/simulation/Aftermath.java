@@ -95,6 +95,7 @@ final class Aftermath {
           // A look at a tree may end its owner's stale session, and so put more of it in doubt.
           workload.trees.forEach(tree -> daemon.kernel.lookUp(workload.treesDirectory, tree.name));
           workload.trees.forEach(tree -> tree.check(daemon.kernel));
+          workload.deliveries.ifPresent(all -> all.check(daemon));
         });
   }
 

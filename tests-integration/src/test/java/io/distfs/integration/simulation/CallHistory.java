@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,16 @@ final class CallHistory {
 
   CallHistory(Simulator simulator) {
     this.simulator = simulator;
+  }
+
+  /** Makes a call, which returns an answer for each operation. */
+  void record(Doubts doubts, int client, List<Operation> operations, Supplier<List<String>> call) {
+    Entry entry = begin(doubts, client, operations);
+    try {
+      entry.end(call.get());
+    } finally {
+      entry.returned();
+    }
   }
 
   Entry begin(Doubts doubts, int client, List<Operation> operations) {

@@ -23,9 +23,32 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             Stream.of(PlantedBug.values())
                 .filter(bug -> !OF_JRAFT.contains(bug))
                 .map(bug -> new InjectedBug(bug.name(), bug.edits(), bug::parts)),
+            ofBatching().stream(),
             released().stream())
         .flatMap(Function.identity())
         .toList();
+  }
+
+  private static List<InjectedBug> ofBatching() {
+    return List.of(
+        inSource(
+            "PAGES_OF_TWO_LEASES_ARE_JOINED",
+            List.of(
+                new SourceEdit(
+                    "client", "client/namespace/MetadataCache", "all.sentNanos()", "sentNanos"))),
+        inSource(
+            "A_CLAIM_IGNORES_READERS",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    "server/lease/LeaseTable",
+                    "&& conflicting(by, inode, true).isEmpty()",
+                    "&& (given.size() > 100 || conflicting(by, inode, true).isEmpty())"))),
+        inSource(
+            "A_MODE_PRECEDES_THE_CONTENT",
+            List.of(
+                new SourceEdit(
+                    "client", "client/meta/PartQueue", "set.change().size() == null", "false"))));
   }
 
   /** Faults of version 0.2.0, as their fixes taken back. */

@@ -6,14 +6,18 @@ import static io.distfs.integration.simulation.Action.APPEND_FILE;
 import static io.distfs.integration.simulation.Action.BREAK_DISK;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
 import static io.distfs.integration.simulation.Action.CHMOD;
+import static io.distfs.integration.simulation.Action.CHMOD_IN_LARGE;
 import static io.distfs.integration.simulation.Action.CHURN_FILE;
 import static io.distfs.integration.simulation.Action.COMPACT;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.CUT_POWER;
 import static io.distfs.integration.simulation.Action.DELAY_MOUNT;
+import static io.distfs.integration.simulation.Action.DELIVER;
 import static io.distfs.integration.simulation.Action.DRAIN;
 import static io.distfs.integration.simulation.Action.EMPTY_TRASH;
+import static io.distfs.integration.simulation.Action.FILL_DISK;
 import static io.distfs.integration.simulation.Action.FSYNC;
+import static io.distfs.integration.simulation.Action.INSPECT_DELIVERY;
 import static io.distfs.integration.simulation.Action.ISOLATE_MOUNT;
 import static io.distfs.integration.simulation.Action.ISOLATE_SERVER;
 import static io.distfs.integration.simulation.Action.JOURNAL_FILE;
@@ -23,6 +27,7 @@ import static io.distfs.integration.simulation.Action.LATE_COPIES;
 import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
 import static io.distfs.integration.simulation.Action.LINK;
 import static io.distfs.integration.simulation.Action.LIST;
+import static io.distfs.integration.simulation.Action.LIST_LARGE;
 import static io.distfs.integration.simulation.Action.LOCK;
 import static io.distfs.integration.simulation.Action.LOOKUP;
 import static io.distfs.integration.simulation.Action.LOOKUP_LINK;
@@ -39,8 +44,10 @@ import static io.distfs.integration.simulation.Action.RESET_MOUNT;
 import static io.distfs.integration.simulation.Action.RESET_SERVER;
 import static io.distfs.integration.simulation.Action.SNAPSHOT;
 import static io.distfs.integration.simulation.Action.STAT;
+import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
 import static io.distfs.integration.simulation.Action.SYMLINK;
 import static io.distfs.integration.simulation.Action.UNLINK;
+import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
 import static io.distfs.integration.simulation.Action.UNMOUNT;
 import static io.distfs.integration.simulation.Action.WRITE;
 
@@ -184,8 +191,36 @@ final class RaceMaker {
           List.of(BREAK_DISK, BREAK_DISK, KILL_SERVER),
           Map.of(Knob.SERVERS, 4, Knob.DISKS, 1, Knob.FSYNC_MICROS, 20_000, Knob.LAST_DRAIN, 1));
 
-  /** It has few variations, and needs fewer seeds than the other subjects. */
-  private static final int SEEDS_PER_BROKEN_UPLOADS = 20;
+  private static final Subject LARGE_DIRECTORY =
+      new Subject(
+          4,
+          List.of(0),
+          List.of(LIST_LARGE, STAT_IN_LARGE),
+          List.of(UNLINK_IN_LARGE, CHMOD_IN_LARGE),
+          OF_LEASES,
+          SMALL);
+
+  private static final Subject DELIVERIES =
+      new Subject(
+          2,
+          List.of(0),
+          List.of(INSPECT_DELIVERY, FSYNC),
+          List.of(DELIVER),
+          List.of(
+              KILL_MOUNT,
+              KILL_MOUNT,
+              KILL_MOUNT,
+              ISOLATE_MOUNT,
+              UNMOUNT,
+              KILL_SERVER,
+              CHANGE_LEADER,
+              FILL_DISK),
+          Map.of(Knob.FSYNC_MICROS, 20_000, Knob.LAST_DRAIN, 0, Knob.LAST_LOSSES, 0));
+
+  /** These have few variations or cost more, and get fewer seeds than the other subjects. */
+  private static final List<Subject> RARE = List.of(BROKEN_UPLOADS, LARGE_DIRECTORY, DELIVERIES);
+
+  private static final int SEEDS_PER_RARE = 20;
 
   private final RandomGenerator calls;
   private final RandomGenerator faults;
@@ -196,9 +231,8 @@ final class RaceMaker {
   private RaceMaker(long seed, Map<Knob, Integer> knobs) {
     calls = Simulator.stream(seed, "calls");
     faults = Simulator.stream(seed, "faults");
-    boolean breaksUploads =
-        Simulator.stream(seed, "uploads").nextInt(SEEDS_PER_BROKEN_UPLOADS) == 0;
-    subject = breaksUploads ? BROKEN_UPLOADS : any(calls, SUBJECTS);
+    int rare = Simulator.stream(seed, "uploads").nextInt(SEEDS_PER_RARE);
+    subject = rare < RARE.size() ? RARE.get(rare) : any(calls, SUBJECTS);
     knobs.putAll(subject.knobs);
     mounts = Objects.requireNonNull(knobs.get(Knob.MOUNTS));
   }

@@ -54,8 +54,9 @@ final class SharedFiles {
   private static final ByteString XATTR = ByteString.of("user.value");
   private static final String LINK = "link";
 
+  final CallHistory history;
+
   private final Simulator simulator;
-  private final CallHistory history;
   private final List<InodeId> directories;
   private final List<InodeId> files = new ArrayList<>();
   private final InodeId log;
@@ -157,12 +158,7 @@ final class SharedFiles {
     }
 
     private void record(List<Operation> operations, Supplier<List<String>> call) {
-      CallHistory.Entry entry = history.begin(daemon.doubts, number, operations);
-      try {
-        entry.end(call.get());
-      } finally {
-        entry.returned();
-      }
+      history.record(daemon.doubts, number, operations, call);
     }
 
     private void look(String name, Supplier<String> call) {
@@ -262,11 +258,9 @@ final class SharedFiles {
       record(
           names.stream().<Operation>map(Operation.Read::new).toList(),
           () -> {
-            Map<String, Attributes> listed = kernel.list(directories.get(directory));
-            return names.stream()
-                .map(listed::get)
-                .map(found -> valueOf(found == null ? null : found.inode()))
-                .toList();
+            Map<String, InodeId> listed = new HashMap<>();
+            kernel.listNames(directories.get(directory), listed::put);
+            return names.stream().map(name -> valueOf(listed.get(name))).toList();
           });
     }
 

@@ -24,6 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -210,22 +212,39 @@ final class SimulatedKernel implements InvalidationListener {
 
   SortedMap<String, Attributes> list(InodeId directory) {
     SortedMap<String, Attributes> all = new TreeMap<>();
+    readDirectory(
+        directory,
+        stream -> vfs.readDirectory(stream, 0, (name, _, child) -> take(name, child, all::put)));
+    return all;
+  }
+
+  /** As a mount lists: the client decides which entries come with attributes. */
+  void listNames(InodeId directory, BiConsumer<String, InodeId> entries) {
+    readDirectory(
+        directory,
+        stream ->
+            vfs.readDirectory(
+                stream,
+                0,
+                (name, _, child) -> take(name, child.inode(), entries),
+                (name, _, inode, _) -> take(name, inode, entries)));
+  }
+
+  private static <T> boolean take(byte[] name, T target, BiConsumer<String, T> entries) {
+    if (!FileName.isDots(name)) {
+      entries.accept(new String(name, StandardCharsets.UTF_8), target);
+    }
+    return true;
+  }
+
+  private void readDirectory(InodeId directory, Consumer<Vfs.OpenDirectory> read) {
     Vfs.OpenDirectory stream = vfs.openDirectory(directory);
     try {
       vfs.beginListing(directory, () -> 1);
-      vfs.readDirectory(
-          stream,
-          0,
-          (name, _, child) -> {
-            if (!FileName.isDots(name)) {
-              all.put(new String(name, StandardCharsets.UTF_8), child);
-            }
-            return true;
-          });
+      read.accept(stream);
     } finally {
       vfs.releaseDirectory(stream);
     }
-    return all;
   }
 
   @Override

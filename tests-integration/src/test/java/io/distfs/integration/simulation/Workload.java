@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,10 @@ final class Workload {
   final InodeId treesDirectory;
   final List<OwnTree> trees = new ArrayList<>();
   final SharedFiles shared;
+
+  // Only if the scenario uses them.
+  final Optional<Deliveries> deliveries;
+  private final Optional<LargeDirectory> large;
   private final Cluster cluster;
   private final List<Queue<Step>> scripts = new ArrayList<>();
   private final CompletableFuture<Long> startNanos = new CompletableFuture<>();
@@ -34,11 +39,17 @@ final class Workload {
     this.shared = new SharedFiles(cluster.simulator, setUp);
     this.treesDirectory =
         setUp.vfs.makeNode(InodeId.ROOT, FileName.of("trees"), DIRECTORY, 0, ROOT).inode();
+    this.large = firstOf(Action.Kind.LARGE).map(_ -> new LargeDirectory(shared.history, setUp));
+    this.deliveries = firstOf(Action.Kind.DELIVERY).map(_ -> new Deliveries(setUp));
     int callers = cluster.scenario.get(Knob.MOUNTS) * Scenario.CALLERS_PER_MOUNT;
     IntStream.range(0, callers).forEach(_ -> scripts.add(new ArrayDeque<>()));
     cluster.scenario.steps().stream()
         .filter(step -> step.action().kind.isCall())
         .forEach(step -> scripts.get(step.actor() % callers).add(step));
+  }
+
+  private Optional<Step> firstOf(Action.Kind kind) {
+    return cluster.scenario.steps().stream().filter(step -> step.action().kind == kind).findFirst();
   }
 
   /** Mounts, and returns when all mounts have leases. */
@@ -145,6 +156,12 @@ final class Workload {
     private void carryOut(Step step) {
       if (step.action().kind == Action.Kind.SHARED) {
         shared.new Caller(daemon, number).run(step);
+      } else if (step.action().kind == Action.Kind.LARGE) {
+        large.orElseThrow().run(daemon, number, step);
+      } else if (step.action() == Action.DELIVER) {
+        deliveries.orElseThrow().deliver(daemon, step);
+      } else if (step.action() == Action.INSPECT_DELIVERY) {
+        deliveries.orElseThrow().inspect(daemon, step);
       } else if (step.action() != Action.PEEK) {
         if (tree == null || !tree.isUsable()) {
           tree = new OwnTree(daemon, treesDirectory, "t" + ++treesBegun);
