@@ -5,24 +5,35 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.FreePort;
+import io.distfs.shared.transport.Lane;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.BlockCodec;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
@@ -196,6 +207,41 @@ class LifeCycleTest {
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EBADMSG));
     assertGone(block);
+  }
+
+  @Test
+  void eachBlockOfABatchHasItsOwnResultAndAMalformedBatchLeavesNothing() {
+    byte[] bytes = random(3 * 5000);
+    List<BlockPiece> blocks = new ArrayList<>();
+    for (int at = 0; at < bytes.length; at += 5000) {
+      var checksums = Checksums.wrap(new Crc32c().units(ByteBuffer.wrap(bytes).slice(at, 5000)));
+      blocks.add(
+          new BlockPiece(
+              client.grantBlock(),
+              5000,
+              0,
+              checksums,
+              List.of(),
+              new BlockPiece.Hint(InodeId.ROOT, 0, 0)));
+    }
+    bytes[7000] ^= 1;
+
+    assertThatThrownBy(() -> send(blocks.subList(0, 2), bytes))
+        .hasMessageContaining("with a payload of 15000");
+    assertThatThrownBy(() -> send(Collections.nCopies(3, blocks.getFirst()), bytes))
+        .hasMessageContaining("being written already");
+    assertThat(send(blocks, bytes)).map(reply -> reply.forced().size()).containsExactly(1, 0, 1);
+    assertGone(blocks.get(1).block());
+    assertThat(client.readBlock(address, blocks.getLast().block(), 0, 5000))
+        .isEqualTo(Arrays.copyOfRange(bytes, 10_000, 15_000));
+  }
+
+  private List<BlockPiece.Reply> send(List<BlockPiece> blocks, byte[] bytes) {
+    var message =
+        new RpcClient.Outgoing(
+            BlockCodec.encodeBatch(new BlockBatch(blocks)), Payload.of(ByteBuffer.wrap(bytes)));
+    return BlockCodec.decodeBatchReply(
+        client.call(address, Lane.BULK, MessageKind.BLOCK_BATCH, message).header(), blocks.size());
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,10 +35,13 @@ import org.slf4j.LoggerFactory;
  * within the deadline for each block.
  */
 public final class BlockClient implements AutoCloseable {
-  /** Greatest number of blocks on their way at once; the others wait their turn. */
+  /** Greatest number of large blocks on their way at once; the others wait their turn. */
   public static final int WRITES_MAX = 8;
 
-  /** Chunks for deduplication are at most a quarter of a block, and take as much of a turn. */
+  /**
+   * Small blocks and chunks for deduplication are at most a quarter of a block, and take as much of
+   * a turn.
+   */
   private static final int CHUNKS_PER_BLOCK = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(BlockClient.class);
@@ -99,7 +103,7 @@ public final class BlockClient implements AutoCloseable {
    */
   public BlockInfo write(
       MetaSession session, Payload data, BlockPiece.Hint hint, BlockFormat format) {
-    int permits = format.dedup() ? 1 : CHUNKS_PER_BLOCK;
+    int permits = format.dedup() || data.bytes() <= BlockPiece.BYTES_MAX ? 1 : CHUNKS_PER_BLOCK;
     Semaphore turn = uplink.awaitWhileMoving(deadline, limit -> awaitTurn(permits, limit));
     try {
       // Within the turn, which thereby bounds the heap that frames take.
@@ -136,6 +140,13 @@ public final class BlockClient implements AutoCloseable {
     } finally {
       delivered.complete(false);
     }
+  }
+
+  /**
+   * Internal: small blocks share requests while the condition says that all servers know batches.
+   */
+  public void batchWhile(BooleanSupplier isSupported) {
+    writer.batchWhile(isSupported);
   }
 
   /** A block just written is not to be named by any command: its servers may have it back. */

@@ -4,6 +4,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.meta.MetaSession;
+import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -61,12 +63,21 @@ final class BlockWriter {
   private final ServerHealth health;
   private final Placement placement;
   private final ClusterMaps maps;
+  private final UploadBatcher batcher;
+  private volatile BooleanSupplier batches = () -> false;
 
   BlockWriter(ServerCalls calls, ServerHealth health, Placement placement, ClusterMaps maps) {
     this.calls = calls;
     this.health = health;
     this.placement = placement;
     this.maps = maps;
+    UploadDemand demand = calls.uplink().demand();
+    this.batcher = new UploadBatcher(calls, demand);
+    demand.onDemand(batcher::flush);
+  }
+
+  void batchWhile(BooleanSupplier isSupported) {
+    batches = () -> calls.sendsBatches() && isSupported.getAsBoolean();
   }
 
   /** One block on its way: what does not change between attempts. */
@@ -120,7 +131,8 @@ final class BlockWriter {
               map.replicas());
         }
         failure =
-            new FsException(Errno.EIO, "fsynced by " + reply.forced() + ", not by the others");
+            new FsException(
+                Errno.EIO, "fsynced by " + reply.forced() + ", failed on " + reply.failed());
       } catch (FsException e) {
         failure = e;
         blame(job, new BlockPiece.Failure(chain.getFirst(), e.errno()), full, refused);
@@ -247,9 +259,12 @@ final class BlockWriter {
         offset += BlockPiece.BYTES_MAX;
       }
       int last = job.bytes() - offset;
+      BlockPiece piece = piece(job, block, offset, last, rest);
+      Payload data = payload(job, offset, last);
       return Waiting.onTransfer(
-          calls.sendLastPiece(
-              first, piece(job, block, offset, last, rest), payload(job, offset, last), limit));
+          offset == 0 && batches.getAsBoolean()
+              ? batcher.add(new UploadBatcher.Upload(chain.getFirst(), first, piece, data, limit))
+              : calls.sendLastPiece(first, piece, data, limit));
     } finally {
       health.end(chain.getFirst());
     }

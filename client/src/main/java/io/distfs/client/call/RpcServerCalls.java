@@ -8,6 +8,7 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
@@ -42,6 +43,7 @@ import io.distfs.shared.wire.VectorReadCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -187,6 +189,22 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
         piece.length(),
         decoded(call, BlockCodec::decodePieceReply),
         reply -> reply.failed().isEmpty());
+  }
+
+  @Override
+  public CompletableFuture<List<BlockPiece.Reply>> sendBatch(
+      HostPort to, BlockBatch batch, Payload data, Duration deadline) {
+    var message = new RpcClient.Outgoing(BlockCodec.encodeBatch(batch), data);
+    var call = rpc.call(to, Lane.BULK, MessageKind.BLOCK_BATCH, message, deadline);
+    return uplink.measure(
+        batch.bytes(),
+        decoded(call, bytes -> BlockCodec.decodeBatchReply(bytes, batch.blocks().size())),
+        replies -> replies.stream().allMatch(reply -> reply.failed().isEmpty()));
+  }
+
+  @Override
+  public boolean sendsBatches() {
+    return true;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
@@ -17,6 +18,7 @@ import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -48,6 +50,18 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** The last piece of a block; takes over the data. */
   CompletableFuture<BlockPiece.Reply> sendLastPiece(
       HostPort to, BlockPiece piece, Payload data, Duration deadline);
+
+  /** Internal: small blocks for one chain, with a reply for each; takes over the data. */
+  default CompletableFuture<List<BlockPiece.Reply>> sendBatch(
+      HostPort to, BlockBatch batch, Payload data, Duration deadline) {
+    data.close();
+    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no batches"));
+  }
+
+  /** Internal: whether {@link #sendBatch} is implemented. */
+  default boolean sendsBatches() {
+    return false;
+  }
 
   /** A range of a block; the caller closes the payload. */
   CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline);

@@ -220,6 +220,7 @@ final class OpenInode implements WriteBehind.Gathering {
   }
 
   private void freeMemory() {
+    parts.metadata().uplink().demand().signal();
     buffered.flushSoon();
     if (rescue.blocks().bytes() > 0) {
       var _ = parts.behind().push();

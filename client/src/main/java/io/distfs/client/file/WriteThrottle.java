@@ -62,6 +62,7 @@ final class WriteThrottle {
   }
 
   private void await(CompletableFuture<Void> upload, String what) {
+    parts.metadata().uplink().demand().signal();
     if (!fits(parts.metadata().uplink().outageWindowBytes()) || !link.isDownDuring(upload)) {
       parts.metadata().awaitDirty(upload, what);
     }

@@ -440,7 +440,10 @@ public final class MetadataClient implements AutoCloseable {
     long began = clock.nanos();
     try {
       if (!over.isDone()) {
-        Void _ = uplink.awaitWhileMoving(patience(), limit -> Waiting.on(over, limit, what));
+        uplink
+            .demand()
+            .during(
+                () -> uplink.awaitWhileMoving(patience(), limit -> Waiting.on(over, limit, what)));
       }
     } catch (FsException e) {
       noteTimeout(e, began);

@@ -26,6 +26,7 @@ public final class Uplink {
   /** Smaller uploads measure latency, not throughput. */
   private static final int SAMPLE_BYTES_MIN = 16 << 10;
 
+  private final UploadDemand demand = new UploadDemand();
   private final LinkMonitor link;
   private final LongSupplier nanoClock;
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -54,6 +55,11 @@ public final class Uplink {
     this.link = link;
     this.nanoClock = nanoClock;
     this.deliveredNanos = nanoClock.getAsLong() - IDLE_NANOS;
+  }
+
+  /** Internal: who waits for the uploads. */
+  public UploadDemand demand() {
+    return demand;
   }
 
   /** Whether a server is known to be on this machine, so that uploads to it use no link. */

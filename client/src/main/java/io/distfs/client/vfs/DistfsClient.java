@@ -43,6 +43,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.Identity;
@@ -190,6 +191,9 @@ public final class DistfsClient {
     BlockClient blocks =
         new BlockClient(
             calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
+    // The leader gives this hint exactly from feature level 15.
+    blocks.batchWhile(
+        () -> behind.isOn() && behind.leases().hasHint(LeasedKeepAlive.Hint.REMOVAL_RUNS));
     CachedBlocks cached =
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);

@@ -91,6 +91,7 @@ final class BlockServices {
   Map<MessageKind, RequestHandler> handlers() {
     Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
     handlers.put(MessageKind.BLOCK_PIECE, transfers::piece);
+    handlers.put(MessageKind.BLOCK_BATCH, transfers::batch);
     handlers.put(MessageKind.BLOCK_READ, transfers::read);
     handlers.put(MessageKind.BLOCK_READV, transfers::readVector);
     handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);

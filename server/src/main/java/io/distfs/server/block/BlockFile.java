@@ -311,13 +311,18 @@ final class BlockFile {
    * covers all three. Before it, any of them may be on disk without the others; the header's
    * checksum of checksums and the checksums then show what is missing, and nobody was promised it.
    */
-  void commit(SlotHeader header, int[] checksums, ForceRequest request) {
+  void commit(
+      SlotHeader header, int[] checksums, ForceRequest request, @Nullable FsyncBatch batch) {
     requireWritable();
     storeChecksums(header.unit(), checksums);
     byte[] slot = new byte[SlotCodec.SLOT_BYTES];
     codec.encode(MemorySegment.ofArray(slot), 0, header);
     writeTable(geometry.slotOffset(header.unit()), slot);
-    group.add(request, true);
+    if (batch == null) {
+      group.add(request, true);
+    } else {
+      batch.add(group, request);
+    }
   }
 
   /** Writes the checksums of a reserved run ahead of {@link #commit}. */

@@ -62,7 +62,7 @@ final class BlockRewrites {
       file.store(file.geometry().dataOffset(run.unit()), data);
       file.storeChecksums(run.unit(), checksums);
       BlockFiles.await(file.sync(), file.name() + ": fsync");
-      file.commit(header, checksums, commit);
+      file.commit(header, checksums, commit, null);
     } catch (RuntimeException | Error e) {
       file.abandon(run.unit(), run.units());
       throw e;

@@ -145,6 +145,11 @@ public final class BlockWriter implements AutoCloseable {
    * @throws FsException EINVAL when bytes are missing, EIO when the block file was sealed meanwhile
    */
   public CompletableFuture<CommittedBlock> commit() {
+    return commit(null);
+  }
+
+  /** As {@link #commit()}; with a batch, the fsync waits for its release. */
+  public CompletableFuture<CommittedBlock> commit(@Nullable FsyncBatch batch) {
     requireUnfinished();
     if (position != draft.length()) {
       abandon();
@@ -165,7 +170,7 @@ public final class BlockWriter implements AutoCloseable {
             checksum);
     Commit commit = new Commit(checksum);
     try {
-      run.file().commit(header, checksums, commit);
+      run.file().commit(header, checksums, commit, batch);
     } catch (FsException e) {
       abandon();
       throw e;

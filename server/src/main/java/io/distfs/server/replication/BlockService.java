@@ -12,6 +12,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
@@ -26,7 +27,10 @@ import io.distfs.shared.wire.VectorReadCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -36,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,7 +123,10 @@ public final class BlockService {
       BlockPiece piece = BlockCodec.decodePiece(request.header());
       requireFits(piece, payload.bytes());
       boolean last = piece.offset() + payload.bytes() == piece.length();
-      IncomingBlock block = piece.offset() == 0 ? begin(piece) : incoming.get(piece.block());
+      IncomingBlock block =
+          piece.offset() == 0
+              ? begin(piece, downstream(piece.chain()))
+              : incoming.get(piece.block());
       if (block == null || !block.expects(piece)) {
         throw new FsException(
             Errno.EINVAL,
@@ -151,6 +159,68 @@ public final class BlockService {
     }
   }
 
+  /** {@code BLOCK_BATCH}: see {@link BlockBatch}. */
+  public void batch(Request request, Responder responder) {
+    askedNanos = nanoClock.getAsLong();
+    try (Payload payload = request.payload()) {
+      answer(responder, () -> batch(BlockCodec.decodeBatch(request.header()), payload, responder));
+    }
+  }
+
+  private void batch(BlockBatch batch, Payload payload, Responder responder) {
+    if (batch.bytes() != payload.bytes()) {
+      throw new FsException(
+          Errno.EINVAL,
+          "batch of " + batch.bytes() + " bytes with a payload of " + payload.bytes());
+    }
+    Downstream downstream = downstream(batch.chain());
+    List<IncomingBlock> blocks = beginAll(batch);
+    CompletableFuture<List<BlockPiece.Reply>> behind =
+        downstream == null
+            ? CompletableFuture.completedFuture(
+                Collections.nCopies(blocks.size(), IncomingBlock.END_OF_CHAIN))
+            : downstream.forward(batch, payload);
+    responder.reportProgressWhile(() -> !behind.isDone());
+    ByteBuffer bytes = Payloads.contiguous(payload).slice();
+    List<CompletableFuture<BlockPiece.Reply>> results = new ArrayList<>();
+    int offset = 0;
+    for (BlockPiece piece : batch.blocks()) {
+      int index = results.size();
+      IncomingBlock block = blocks.get(index);
+      Payload share = Payload.of(payload.retain()::close, bytes.slice(offset, piece.length()));
+      offset += piece.length();
+      results.add(
+          block
+              .finish(piece, share, behind.thenApply(all -> all.get(index)), nanoClock.getAsLong())
+              .whenComplete((_, _) -> incoming.remove(piece.block(), block)));
+    }
+    LaterReply.send(
+        "storing a batch of blocks",
+        CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+            .thenApply(
+                _ ->
+                    BlockCodec.encodeBatchReply(
+                        results.stream().map(CompletableFuture::join).toList())),
+        responder);
+  }
+
+  /** All or none. */
+  private List<IncomingBlock> beginAll(BlockBatch batch) {
+    Map<BlockId, IncomingBlock> begun = new LinkedHashMap<>();
+    try {
+      for (BlockPiece piece : batch.blocks()) {
+        requireFits(piece, piece.length());
+        begun.put(piece.block(), begin(piece, null));
+      }
+    } catch (FsException e) {
+      begun.forEach(incoming::remove);
+      throw e;
+    }
+    List<IncomingBlock> blocks = List.copyOf(begun.values());
+    IncomingBlock.shareFsync(blocks);
+    return blocks;
+  }
+
   private static void requireFits(BlockPiece piece, int bytes) {
     if (piece.length() < 1
         || piece.length() > Extent.BLOCK_BYTES_MAX
@@ -169,14 +239,12 @@ public final class BlockService {
     }
   }
 
-  private IncomingBlock begin(BlockPiece first) {
+  private IncomingBlock begin(BlockPiece first, @Nullable Downstream downstream) {
     if (incoming.size() >= INCOMING_MAX) {
       throw new FsException(Errno.EAGAIN, INCOMING_MAX + " blocks are being received already");
     }
     List<ServerId> chain = first.chain();
     ServerId next = chain.isEmpty() ? null : chain.get(0);
-    Downstream downstream =
-        next == null ? null : new Downstream(rpc, addressOf(next), chain.subList(1, chain.size()));
     LocalWrite local = LocalWrite.on(store, first);
     IncomingBlock block = new IncomingBlock(self, local, next, downstream, nanoClock.getAsLong());
     if (incoming.putIfAbsent(first.block(), block) != null) {
@@ -187,6 +255,12 @@ public final class BlockService {
       local.giveUp(new FsException(Errno.EHOSTDOWN, "the server is draining"));
     }
     return block;
+  }
+
+  private @Nullable Downstream downstream(List<ServerId> chain) {
+    return chain.isEmpty()
+        ? null
+        : new Downstream(rpc, addressOf(chain.getFirst()), chain.subList(1, chain.size()));
   }
 
   private HostPort addressOf(ServerId server) {

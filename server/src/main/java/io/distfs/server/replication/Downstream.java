@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
@@ -48,12 +49,9 @@ final class Downstream {
     if (reply.isDone()) {
       return; // broken already: the block is lost for the rest of the chain
     }
-    BlockPiece onward =
-        new BlockPiece(
-            piece.block(), piece.length(), piece.offset(), piece.checksums(), rest, piece.hint());
     RpcClient.Outgoing message =
-        new RpcClient.Outgoing(BlockCodec.encodePiece(onward), payload.retain());
-    Duration limit = Duration.ofMillis(FORCE_MILLIS_MAX + HOP_MILLIS * (rest.size() + 1));
+        new RpcClient.Outgoing(BlockCodec.encodePiece(piece.along(rest)), payload.retain());
+    Duration limit = limit();
     if (last) {
       var _ =
           rpc.call(next, Lane.BULK, MessageKind.BLOCK_PIECE, message, limit)
@@ -73,6 +71,23 @@ final class Downstream {
                     }
                   });
     }
+  }
+
+  /** Sends a batch on, in place of chunks; the payload stays the caller's. */
+  CompletableFuture<List<BlockPiece.Reply>> forward(BlockBatch batch, Payload payload) {
+    BlockBatch onward =
+        new BlockBatch(batch.blocks().stream().map(block -> block.along(rest)).toList());
+    var message = new RpcClient.Outgoing(BlockCodec.encodeBatch(onward), payload.retain());
+    return rpc.call(next, Lane.BULK, MessageKind.BLOCK_BATCH, message, limit())
+        .thenApply(
+            answer -> {
+              answer.payload().close();
+              return BlockCodec.decodeBatchReply(answer.header(), batch.blocks().size());
+            });
+  }
+
+  private Duration limit() {
+    return Duration.ofMillis(FORCE_MILLIS_MAX + HOP_MILLIS * (rest.size() + 1));
   }
 
   private void finish(BlockPiece.Reply answer, Throwable error) {

@@ -1,6 +1,5 @@
 package io.distfs.server.replication;
 
-import io.distfs.server.block.CommittedBlock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * The reply names a server as having the block only after that server has forced it.
  */
 final class IncomingBlock {
+  /** What the last server of a chain adds its own result to. */
+  static final BlockPiece.Reply END_OF_CHAIN = new BlockPiece.Reply(List.of(), List.of());
+
   private final ServerId self;
   private final LocalWrite local;
   private final @Nullable ServerId next;
@@ -66,22 +68,32 @@ final class IncomingBlock {
    */
   CompletableFuture<Void> addLast(
       BlockPiece piece, Payload payload, Responder responder, long nowNanos) {
+    CompletableFuture<BlockPiece.Reply> behind =
+        downstream == null ? CompletableFuture.completedFuture(END_OF_CHAIN) : downstream.reply();
+    CompletableFuture<BlockPiece.Reply> result = finish(piece, payload, behind, nowNanos);
+    responder.reportProgressWhile(() -> !behind.isDone());
+    return result.thenAccept(
+        reply -> responder.reply(BlockCodec.encodePieceReply(reply), Payload.empty()));
+  }
+
+  /** Takes the last piece, and joins this server's result with that of the rest of the chain. */
+  CompletableFuture<BlockPiece.Reply> finish(
+      BlockPiece piece,
+      Payload payload,
+      CompletableFuture<BlockPiece.Reply> behind,
+      long nowNanos) {
     complete = true;
     take(piece, payload, nowNanos, true);
-    CompletableFuture<CommittedBlock> forced = local.doneWithin(Downstream.FORCE_MILLIS_MAX);
-    CompletableFuture<BlockPiece.Reply> behind =
-        downstream == null
-            ? CompletableFuture.completedFuture(new BlockPiece.Reply(List.of(), List.of()))
-            : downstream.reply();
-    responder.reportProgressWhile(() -> !behind.isDone());
-    return forced
+    return local
+        .doneWithin(Downstream.FORCE_MILLIS_MAX)
         .handle((block, error) -> error == null ? null : cause(error))
         .thenCombine(
-            behind.handle((reply, error) -> error == null ? reply : cause(error)),
-            (here, there) -> {
-              answer(here, there, responder);
-              return null;
-            });
+            behind.handle((reply, error) -> error == null ? reply : cause(error)), this::outcome);
+  }
+
+  /** See {@link LocalWrite#shareFsync}. */
+  static void shareFsync(List<IncomingBlock> batch) {
+    LocalWrite.shareFsync(batch.stream().map(block -> block.local).toList());
   }
 
   private void take(BlockPiece piece, Payload payload, long nowNanos, boolean last) {
@@ -107,12 +119,12 @@ final class IncomingBlock {
   }
 
   /**
-   * Tells the outcome: who has the block, and who has not and why.
+   * Who has the block, and who has not and why.
    *
    * @param here null, or why this server did not force
    * @param there the reply of the next server, or why there is none
    */
-  private void answer(@Nullable Throwable here, Object there, Responder responder) {
+  private BlockPiece.Reply outcome(@Nullable Throwable here, Object there) {
     List<ServerId> forced = new ArrayList<>();
     List<BlockPiece.Failure> failed = new ArrayList<>();
     if (here == null) {
@@ -126,8 +138,7 @@ final class IncomingBlock {
     } else if (next != null) {
       failed.add(new BlockPiece.Failure(next, errno(there)));
     }
-    responder.reply(
-        BlockCodec.encodePieceReply(new BlockPiece.Reply(forced, failed)), Payload.empty());
+    return new BlockPiece.Reply(forced, failed);
   }
 
   private static Errno errno(Object error) {

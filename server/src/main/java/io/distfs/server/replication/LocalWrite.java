@@ -2,6 +2,7 @@ package io.distfs.server.replication;
 
 import io.distfs.server.block.BlockWriter;
 import io.distfs.server.block.CommittedBlock;
+import io.distfs.server.block.FsyncBatch;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.DiskChoice;
 import io.distfs.shared.error.Errno;
@@ -11,6 +12,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,6 +33,9 @@ final class LocalWrite {
   private final BlockPiece first;
   private final SerialQueue queue;
   private final CompletableFuture<CommittedBlock> done = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> written = new CompletableFuture<>();
+  private volatile @Nullable FsyncBatch fsyncs;
 
   /** What the queue's tasks will write, in their order. */
   private final Queue<Payload> waiting = new ConcurrentLinkedQueue<>();
@@ -63,7 +68,22 @@ final class LocalWrite {
     this.store = store;
     this.first = first;
     this.queue = new SerialQueue(pool);
-    var _ = done.whenComplete((_, _) -> dropWaiting());
+    var _ =
+        done.whenComplete(
+            (_, _) -> {
+              dropWaiting();
+              written.complete(null);
+            });
+  }
+
+  /** Before their first chunks: no fsync starts for these until each is written or has failed. */
+  static void shareFsync(List<LocalWrite> batch) {
+    FsyncBatch shared = new FsyncBatch();
+    batch.forEach(one -> one.fsyncs = shared);
+    var _ =
+        CompletableFuture.allOf(
+                batch.stream().map(one -> one.written).toArray(CompletableFuture<?>[]::new))
+            .thenRun(shared::release);
   }
 
   /** Completes when the block is forced; exceptionally with FsException when it never will be. */
@@ -152,7 +172,7 @@ final class LocalWrite {
       if (last) {
         writer = null; // the commit owns the block from here on
         var _ =
-            open.commit()
+            open.commit(fsyncs)
                 .whenComplete(
                     (block, error) -> {
                       if (error == null) {
@@ -161,6 +181,7 @@ final class LocalWrite {
                         done.completeExceptionally(error);
                       }
                     });
+        written.complete(null);
       }
     } catch (FsException e) {
       done.completeExceptionally(e);

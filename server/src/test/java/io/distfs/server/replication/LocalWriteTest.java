@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Checksums;
@@ -15,6 +16,7 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,37 @@ class LocalWriteTest {
     assertThat(held).hasValue(0);
     assertThat(write.done()).isCompletedExceptionally();
     assertThat(store.usage().blocks()).isZero();
+  }
+
+  @Test
+  void aBatchTakesOneFsyncAlsoIfItsLastBlockFails() {
+    Checksums ofZeros = Checksums.wrap(new Crc32c().units(ByteBuffer.allocate(UNIT)));
+    List<BlockPiece> pieces =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(
+                id ->
+                    new BlockPiece(
+                        new BlockId(id),
+                        UNIT,
+                        0,
+                        id < 4 ? ofZeros : Checksums.wrap(0),
+                        List.of(),
+                        piece(0).hint()))
+            .toList();
+    List<LocalWrite> writes =
+        pieces.stream().map(one -> new LocalWrite(store::begin, one, Runnable::run)).toList();
+    LocalWrite.shareFsync(writes);
+
+    for (int i = 0; i < writes.size(); i++) {
+      assertThat(writes).noneMatch(write -> write.done().isDone());
+      writes.get(i).add(pieces.get(i), Payload.of(ByteBuffer.allocate(UNIT)), true);
+    }
+
+    writes
+        .subList(0, 3)
+        .forEach(write -> assertThat(write.done()).succeedsWithin(Duration.ofSeconds(30)));
+    assertThat(writes.getLast().done()).isCompletedExceptionally();
+    assertThat(store.statistics().forces()).isOne();
   }
 
   @Test

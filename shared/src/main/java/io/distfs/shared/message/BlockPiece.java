@@ -44,6 +44,11 @@ public record BlockPiece(
     }
   }
 
+  /** The same with other servers after the receiver. */
+  public BlockPiece along(List<ServerId> servers) {
+    return new BlockPiece(block, length, offset, checksums, servers, hint);
+  }
+
   /** For whom the block was written; true when written, not maintained. */
   public record Hint(InodeId inode, long fileOffset, long timeMillis) {}
 

@@ -34,6 +34,8 @@ public enum MessageKind {
   BLOCK_LOCATE(16),
   /** Several ranges of blocks, with a status and checksums for each. */
   BLOCK_READV(17),
+  /** Several small blocks on their way along one chain, with a status for each. */
+  BLOCK_BATCH(18),
   /** The rules of a newer version begin to count: on the admin socket, from there to the leader. */
   UPGRADE(20),
   /** The leader orders a copy of a block from the server that is to have it. */

@@ -35,7 +35,7 @@ final class ReadOnlyRequests {
           MOUNT_REPORT ->
           true;
       // They write blocks, recall the leases of others, or append to the log.
-      case BLOCK_PIECE, BLOCK_ABANDON, AWAIT_LEASE, VERIFY -> false;
+      case BLOCK_PIECE, BLOCK_BATCH, BLOCK_ABANDON, AWAIT_LEASE, VERIFY -> false;
       // For servers and Unix sockets.
       case SERVER_REPORT,
           RAFT,

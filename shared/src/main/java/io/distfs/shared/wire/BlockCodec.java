@@ -1,17 +1,22 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Bytes of the block messages' fields; blocks' own bytes travel beside them as payload. A buffer
@@ -38,6 +43,59 @@ public final class BlockCodec {
   /** The reply to the last piece of a message. */
   public static BlockPiece.Reply decodePieceReply(ByteBuffer bytes) {
     return Decoding.decode("block piece reply", bytes, BlockCodec::readPieceReply);
+  }
+
+  /** A batch as a message. */
+  public static ByteBuffer encodeBatch(BlockBatch batch) {
+    return encodeAll(batch.blocks(), BlockCodec::writePiece);
+  }
+
+  /** The batch of a message. */
+  public static BlockBatch decodeBatch(ByteBuffer bytes) {
+    return Decoding.decode(
+        "block batch",
+        bytes,
+        reader -> {
+          try {
+            return new BlockBatch(readAll(reader, BlockCodec::readPiece));
+          } catch (IllegalArgumentException e) {
+            throw reader.invalid("want a batch of blocks", e);
+          }
+        });
+  }
+
+  /** The reply to a batch as a message. */
+  public static ByteBuffer encodeBatchReply(List<BlockPiece.Reply> replies) {
+    return encodeAll(replies, BlockCodec::writePieceReply);
+  }
+
+  /** The reply to a batch of so many blocks. */
+  public static List<BlockPiece.Reply> decodeBatchReply(ByteBuffer bytes, int blockCount) {
+    List<BlockPiece.Reply> replies =
+        Decoding.decode(
+            "block batch reply", bytes, reader -> readAll(reader, BlockCodec::readPieceReply));
+    if (replies.size() != blockCount) {
+      throw new FsException(
+          Errno.EBADMSG, replies.size() + " results for a batch of " + blockCount + " blocks");
+    }
+    return replies;
+  }
+
+  private static <T> ByteBuffer encodeAll(List<T> items, BiConsumer<WireWriter, T> write) {
+    return Decoding.encode(
+        items,
+        (writer, all) -> {
+          writer.count8("blocks", all.size(), BlockBatch.BLOCKS_MAX);
+          all.forEach(item -> write.accept(writer, item));
+        });
+  }
+
+  private static <T> List<T> readAll(WireReader reader, Function<WireReader, T> read) {
+    List<T> items = new ArrayList<>();
+    for (int left = reader.count8("blocks", BlockBatch.BLOCKS_MAX, 1); left > 0; left--) {
+      items.add(read.apply(reader));
+    }
+    return items;
   }
 
   /** A read as a message. */

@@ -15,6 +15,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
@@ -95,6 +96,24 @@ final class Samples {
                 new BlockPiece.Hint(FILE_ID, 65_536, 1_767_225_600_123L)),
             BlockCodec::encodePiece,
             BlockCodec::decodePiece),
+        new Sample<>(
+            "block/batch",
+            new BlockBatch(
+                List.of(
+                    new BlockPiece(
+                        BLOCK,
+                        100,
+                        0,
+                        Checksums.wrap(0x8A91_36AA),
+                        List.of(new ServerId(2)),
+                        new BlockPiece.Hint(FILE_ID, 0, 0)))),
+            BlockCodec::encodeBatch,
+            BlockCodec::decodeBatch),
+        new Sample<>(
+            "block/batch-reply",
+            List.of(new BlockPiece.Reply(List.of(new ServerId(1)), List.of())),
+            BlockCodec::encodeBatchReply,
+            bytes -> BlockCodec.decodeBatchReply(bytes, 1)),
         new Sample<>(
             "block/piece-reply",
             new BlockPiece.Reply(

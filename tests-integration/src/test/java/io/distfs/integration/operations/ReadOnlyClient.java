@@ -137,7 +137,11 @@ public final class ReadOnlyClient {
     }
     assertThat(mutate(new Mutation.SetLock(file, SHARED))).isEqualTo(Errno.OK);
     for (MessageKind kind :
-        List.of(MessageKind.BLOCK_PIECE, MessageKind.BLOCK_ABANDON, MessageKind.AWAIT_LEASE)) {
+        List.of(
+            MessageKind.BLOCK_PIECE,
+            MessageKind.BLOCK_BATCH,
+            MessageKind.BLOCK_ABANDON,
+            MessageKind.AWAIT_LEASE)) {
       refused(Errno.EROFS, () -> ask(kind, ByteBuffer.allocate(0)));
     }
     refused(

@@ -17,7 +17,7 @@ final class Delay {
           new Messages(false, List.of(MessageKind.MUTATE, MessageKind.LEASED_MUTATE)),
           new Messages(false, List.of(MessageKind.RECALLED, MessageKind.AWAIT_LEASE)),
           new Messages(false, List.of(MessageKind.LEASED_KEEP_ALIVE)),
-          new Messages(false, List.of(MessageKind.BLOCK_PIECE)),
+          new Messages(false, List.of(MessageKind.BLOCK_PIECE, MessageKind.BLOCK_BATCH)),
           new Messages(true, List.of(MessageKind.MUTATE, MessageKind.LEASED_MUTATE)),
           new Messages(true, List.of(MessageKind.LEASED_QUERY)),
           new Messages(true, List.of(MessageKind.LEASED_KEEP_ALIVE)),

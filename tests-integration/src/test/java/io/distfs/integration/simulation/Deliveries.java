@@ -9,14 +9,19 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.simulation.SimulatedMount.Daemon;
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Result;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Files that are written, closed, given a mode and renamed, as rsync does. One that has its mode or
@@ -29,9 +34,12 @@ final class Deliveries {
   private static final byte[] CONTENT = Patterns.of(1, 70_000);
 
   private final InodeId top;
+  private final Cluster cluster;
+  private final Set<InodeId> closed = new HashSet<>();
   private int begun;
 
-  Deliveries(SimulatedKernel kernel) {
+  Deliveries(Cluster cluster, SimulatedKernel kernel) {
+    this.cluster = cluster;
     top = kernel.vfs.makeNode(InodeId.ROOT, FileName.of("deliveries"), DIRECTORY, 0, ROOT).inode();
   }
 
@@ -49,12 +57,33 @@ final class Deliveries {
               List.of(directory),
               () -> vfs.create(directory, FileName.of(draft), FILE, READ_WRITE, ROOT));
       int _ = kernel.use(file, open -> kernel.write(open, 0, CONTENT));
+      closed.add(file.inode());
       var _ =
           kernel.change(
               List.of(file.inode()),
               () -> vfs.setAttributes(file.inode(), AttributeChange.ofMode(MODE), ROOT));
       kernel.rename(directory, draft, directory, Integer.toString(i));
       Cluster.sleep(Duration.ofMillis(step.detail() % 20));
+    }
+  }
+
+  /** Each step of the log is a state that a crash could leave, although few crashes hit it. */
+  void committed(Result result) {
+    switch (result) {
+      case Result.Parts parts -> parts.outcomes().forEach(part -> committed(part.result()));
+      case Result.Changed changed -> requireContent(changed.attributes());
+      case Result.Renamed renamed -> requireContent(renamed.moved());
+      default -> {}
+    }
+  }
+
+  private void requireContent(@Nullable Attributes file) {
+    if (file != null
+        && closed.contains(file.inode())
+        && file.size() != CONTENT.length
+        && !cluster.troubles.mayLackSpace()) {
+      cluster.simulator.fail(
+          new Violation(Invariant.DURABILITY, "a change commits before the content of " + file));
     }
   }
 

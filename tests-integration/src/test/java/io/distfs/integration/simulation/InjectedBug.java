@@ -45,6 +45,14 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "&& conflicting(by, inode, true).isEmpty()",
                     "&& (given.size() > 100 || conflicting(by, inode, true).isEmpty())"))),
         inSource(
+            "A_BATCH_IS_NOT_FSYNCED",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    "server/block/BlockFile",
+                    "batch.add(group, request);",
+                    "request.forced();"))),
+        inSource(
             "A_MODE_PRECEDES_THE_CONTENT",
             List.of(
                 new SourceEdit(

@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.APPEND;
 import static io.distfs.integration.simulation.Action.APPEND_FILE;
+import static io.distfs.integration.simulation.Action.BLACKOUT;
 import static io.distfs.integration.simulation.Action.BREAK_DISK;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
 import static io.distfs.integration.simulation.Action.CHMOD;
@@ -209,7 +210,9 @@ final class RaceMaker {
           List.of(
               KILL_MOUNT,
               KILL_MOUNT,
-              KILL_MOUNT,
+              BLACKOUT,
+              BLACKOUT,
+              BREAK_DISK,
               ISOLATE_MOUNT,
               UNMOUNT,
               KILL_SERVER,

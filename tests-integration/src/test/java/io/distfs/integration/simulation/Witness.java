@@ -30,6 +30,7 @@ final class Witness {
   private final Coverage coverage;
   private final Map<SessionId, String> clients = new HashMap<>();
   private Consumer<String> onExpiry = _ -> {};
+  private Consumer<Result> onResult = _ -> {};
 
   Witness(Simulator simulator, ClusterMap born, Coverage coverage) {
     this.simulator = simulator;
@@ -63,6 +64,7 @@ final class Witness {
       return;
     }
     coverage.add(command.mutation());
+    onResult.accept(outcome.result());
     if (command.mutation() instanceof Mutation.OpenSession open
         && outcome.result() instanceof Result.SessionOpened opened) {
       clients.put(
@@ -75,6 +77,11 @@ final class Witness {
   /** Tells the name of each client whose session the servers end. */
   void onExpiry(Consumer<String> listener) {
     onExpiry = listener;
+  }
+
+  /** Tells the result of each command that succeeds. */
+  void onResult(Consumer<Result> listener) {
+    onResult = listener;
   }
 
   MetaReader rows() {

@@ -40,7 +40,8 @@ final class Workload {
     this.treesDirectory =
         setUp.vfs.makeNode(InodeId.ROOT, FileName.of("trees"), DIRECTORY, 0, ROOT).inode();
     this.large = firstOf(Action.Kind.LARGE).map(_ -> new LargeDirectory(shared.history, setUp));
-    this.deliveries = firstOf(Action.Kind.DELIVERY).map(_ -> new Deliveries(setUp));
+    this.deliveries = firstOf(Action.Kind.DELIVERY).map(_ -> new Deliveries(cluster, setUp));
+    deliveries.ifPresent(all -> cluster.witness.onResult(all::committed));
     int callers = cluster.scenario.get(Knob.MOUNTS) * Scenario.CALLERS_PER_MOUNT;
     IntStream.range(0, callers).forEach(_ -> scripts.add(new ArrayDeque<>()));
     cluster.scenario.steps().stream()
