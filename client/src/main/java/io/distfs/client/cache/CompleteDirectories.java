@@ -295,6 +295,7 @@ public final class CompleteDirectories {
    * @deprecated unused by the client; records the entry as a regular file
    */
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // callers have to supply the real type
   public void added(InodeId parent, FileName name, InodeId inode, boolean isInOrder) {
     added(parent, name, inode, FileType.REGULAR, isInOrder);
   }

@@ -54,8 +54,8 @@ final class SpanPlanner {
     return file.segments().stream()
         .mapMulti(
             (segment, slices) -> {
-              if (segment instanceof Extent extent
-                  && blocks.get(extent.block()) instanceof BlockInfo block) {
+              BlockInfo block = segment instanceof Extent named ? blocks.get(named.block()) : null;
+              if (segment instanceof Extent extent && block != null) {
                 slices.accept(new BlockSlice(block, extent.blockOffset(), extent.length()));
               }
             });

@@ -109,8 +109,8 @@ public final class DirtyOutcomes {
    * A rename that was predicted before its file's upload had ended is right about the directories.
    */
   private static boolean followedContent(Result result, Attributes told) {
-    return result instanceof Result.Renamed renamed
-        && renamed.moved() instanceof Attributes real
+    Attributes real = result instanceof Result.Renamed renamed ? renamed.moved() : null;
+    return real != null
         && real.content().version() > told.content().version()
         && real.times().ctime().equals(told.times().ctime());
   }
