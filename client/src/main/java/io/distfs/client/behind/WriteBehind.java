@@ -302,7 +302,6 @@ public final class WriteBehind {
 
   /** See {@link DirtyQueue#push(InodeId)}. */
   public CompletableFuture<Void> push(@Nullable InodeId file) {
-    metadata.uplink().demand().signal();
     DirtyQueue queue = queue();
     return queue == null ? CompletableFuture.completedFuture(null) : queue.push(file);
   }

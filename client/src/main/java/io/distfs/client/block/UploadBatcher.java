@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * with the same servers then leave together. Thread-safe; does not block.
  */
 final class UploadBatcher {
-  /** Also the longest delay for a waiter that does not tell {@link UploadDemand}. */
+  /** The pause that ends a burst. A block can wait this long for each that follows it. */
   private static final Duration GAP_MAX = Duration.ofMillis(50);
 
   private final ServerCalls calls;

@@ -40,7 +40,11 @@ final class CloseBarrier {
   }
 
   private record Closed(
-      OpenInode file, CompletableFuture<Void> flushed, long errorsBefore, boolean holdsQueue) {
+      OpenInode file,
+      CompletableFuture<Void> flushed,
+      long errorsBefore,
+      boolean holdsQueue,
+      long writeCount) {
     @Nullable FsException failure() {
       return file.errors().newsSince(errorsBefore).error();
     }
@@ -52,7 +56,8 @@ final class CloseBarrier {
               file,
               CompletableFuture.allOf(flushed, other.flushed),
               errorsBefore,
-              holdsQueue && other.holdsQueue);
+              holdsQueue && other.holdsQueue,
+              other.writeCount);
     }
   }
 
@@ -64,11 +69,14 @@ final class CloseBarrier {
   /** Starts to flush a file that is being closed. Does not block. */
   void close(OpenInode file) {
     long errorsBefore = file.errors().now();
+    long writeCount = file.writeCount();
     file.closeAhead();
     CompletableFuture<Void> flushed = file.content().flushed();
     CompletableFuture<Void> lifted =
         flushed.isDone() ? null : behind.holdUntil(file.inode(), flushed);
-    Closed own = new Closed(file, lifted == null ? flushed : lifted, errorsBefore, lifted != null);
+    Closed own =
+        new Closed(
+            file, lifted == null ? flushed : lifted, errorsBefore, lifted != null, writeCount);
     if (!pending.containsKey(file.inode())) {
       newest = file.inode();
     }
@@ -101,7 +109,7 @@ final class CloseBarrier {
   /** Whether all that is buffered of a file precedes its barrier in the queue. */
   boolean covers(InodeId file) {
     Closed closed = pending.get(file);
-    return closed != null && closed.holdsQueue && !closed.file.isWrittenSinceClose();
+    return closed != null && closed.holdsQueue && closed.writeCount == closed.file.writeCount();
   }
 
   /** As {@link #admit} for data, which travels with the file's batches. */

@@ -54,8 +54,8 @@ final class FileSync {
     OpenInode file = open.find(inode);
     if (file != null) {
       file.flushSoon();
-      Waiting.until(
-          Scheduler.current().completeOnTimeout(file.content().flushed().copy(), null, limit));
+      var flushed = parts.metadata().uplink().demand().until(file.content().flushed());
+      Waiting.until(Scheduler.current().completeOnTimeout(flushed.copy(), null, limit));
     }
   }
 

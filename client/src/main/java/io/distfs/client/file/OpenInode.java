@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Serves the first request for the map only: later ones want a newer map, or more of it. */
   private volatile MapSource prefetched;
 
-  private volatile boolean writtenSinceClose;
+  private final AtomicLong writeCount = new AtomicLong();
   private volatile boolean closedAhead;
   private volatile boolean rescued;
 
@@ -220,8 +221,11 @@ final class OpenInode implements WriteBehind.Gathering {
   }
 
   private void freeMemory() {
-    parts.metadata().uplink().demand().signal();
     buffered.flushSoon();
+    FlushBatch oldest = buffered.oldestBatch(parts.clock().nanos());
+    if (oldest != null) {
+      var _ = parts.metadata().uplink().demand().until(oldest.over());
+    }
     if (rescue.blocks().bytes() > 0) {
       var _ = parts.behind().push();
     }
@@ -309,13 +313,13 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** Something was written or reserved. */
   void written() {
-    writtenSinceClose = true;
+    writeCount.incrementAndGet();
     buffered.add(this);
     parts.behind().written(this, isSmall());
   }
 
-  boolean isWrittenSinceClose() {
-    return writtenSinceClose;
+  long writeCount() {
+    return writeCount.get();
   }
 
   /** Whether all of its content fits into one change. */
@@ -349,7 +353,6 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
   void closeAhead() {
-    writtenSinceClose = false;
     parts.behind().runAtomically(() -> closedAhead = true);
     flushSoon();
   }

@@ -182,7 +182,7 @@ final class Redelivery {
     } finally {
       alone.unlock();
     }
-    Waiting.until(file.content().flushed());
+    Waiting.until(parts.metadata().uplink().demand().until(file.content().flushed()));
     file.requireNoLoss(errorsBefore);
   }
 }

@@ -62,7 +62,7 @@ final class WriteThrottle {
   }
 
   private void await(CompletableFuture<Void> upload, String what) {
-    parts.metadata().uplink().demand().signal();
+    var _ = parts.metadata().uplink().demand().until(upload);
     if (!fits(parts.metadata().uplink().outageWindowBytes()) || !link.isDownDuring(upload)) {
       parts.metadata().awaitDirty(upload, what);
     }

@@ -336,6 +336,16 @@ public final class WriteLeases {
     }
   }
 
+  /** Internal: whether an uncommitted change has added, replaced or removed this entry. */
+  public boolean isDirty(Name name) {
+    lock.lock();
+    try {
+      return dirtyNames.has(name);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** A change begins that is waited for; ends with {@link #endWaited}. */
   public void beginWaited(List<InodeId> inodes) {
     lock.lock();

@@ -80,7 +80,7 @@ public final class MetaSession {
     this.contents = parts.contents();
     this.doubts = parts.doubts();
     this.onGone = onGone;
-    this.pipeline = new MutationPipeline(clock);
+    this.pipeline = new MutationPipeline(clock, parts.calls().uplink().demand());
     this.dirty = new DirtyQueue(this, pipeline, inodes);
   }
 

@@ -440,10 +440,13 @@ public final class MetadataClient implements AutoCloseable {
     long began = clock.nanos();
     try {
       if (!over.isDone()) {
-        uplink
-            .demand()
-            .during(
-                () -> uplink.awaitWhileMoving(patience(), limit -> Waiting.on(over, limit, what)));
+        Void _ =
+            uplink
+                .demand()
+                .during(
+                    () ->
+                        uplink.awaitWhileMoving(
+                            patience(), limit -> Waiting.on(over, limit, what)));
       }
     } catch (FsException e) {
       noteTimeout(e, began);

@@ -5,6 +5,7 @@ import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.trace.CallTrace;
+import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
@@ -49,6 +50,7 @@ final class MutationPipeline {
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition changed = lock.newCondition();
   private final ClientClock clock;
+  private final UploadDemand demand;
 
   @GuardedBy("lock")
   private final TreeMap<Long, PendingMutation> open = new TreeMap<>();
@@ -78,7 +80,8 @@ final class MutationPipeline {
   @GuardedBy("lock")
   private @Nullable FsException ended;
 
-  MutationPipeline(ClientClock clock) {
+  MutationPipeline(ClientClock clock, UploadDemand demand) {
+    this.demand = demand;
     this.clock = clock;
   }
 
@@ -149,14 +152,33 @@ final class MutationPipeline {
       long end,
       boolean isInOrder,
       Predicate<InodeId> precedesBarrierOf) {
+    Supplier<PendingMutation> numbering =
+        () -> addInTurn(supplier, end, isInOrder, precedesBarrierOf);
+    return isHeld(precedesBarrierOf) ? demand.during(numbering) : numbering.get();
+  }
+
+  private boolean isHeld(Predicate<InodeId> precedesBarrierOf) {
+    lock.lock();
+    try {
+      InodeId uploading = ahead.barriers().firstFile();
+      return uploading != null && !precedesBarrierOf.test(uploading);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private PendingMutation addInTurn(
+      Supplier<@Nullable Mutation> supplier,
+      long end,
+      boolean isInOrder,
+      Predicate<InodeId> precedesBarrierOf) {
     lock.lock();
     try {
       while (true) {
         if (ended != null) {
           throw new FsException(ended.errno(), "session ended", ended);
         }
-        InodeId uploading = ahead.barriers().firstFile();
-        boolean isHeld = uploading != null && !precedesBarrierOf.test(uploading);
+        boolean isHeld = isHeld(precedesBarrierOf);
         if (isInOrder && !isHeld) {
           numberAhead();
         }
@@ -171,7 +193,9 @@ final class MutationPipeline {
           throw new FsException(
               Errno.ETIMEDOUT,
               isHeld
-                  ? "not sent: closed inode " + uploading + " is still being uploaded"
+                  ? "not sent: closed inode "
+                      + ahead.barriers().firstFile()
+                      + " is still being uploaded"
                   : "not sent: " + open.size() + " mutations open, none resolved");
         }
         barrierWaiters += isHeld ? 1 : 0;

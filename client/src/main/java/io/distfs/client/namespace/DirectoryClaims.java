@@ -1,5 +1,7 @@
 package io.distfs.client.namespace;
 
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -12,6 +14,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,17 +32,22 @@ final class DirectoryClaims {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryClaims.class);
   private static final int PAGES_MAX = 8;
 
+  /** The caller waits, so a slow link gets fewer pages. */
+  private static final Duration READING_MAX = Duration.ofSeconds(1);
+
   private final MetadataClient metadata;
   private final WriteLeases leases;
   private final Resolver resolver;
+  private final ClientClock clock;
   private final ClaimPolicy policy;
 
   DirectoryClaims(
-      MetadataClient metadata, WriteLeases leases, Resolver resolver, ClaimPolicy policy) {
+      MetadataClient metadata, WriteLeases leases, Resolver resolver, ClientClock clock) {
     this.metadata = metadata;
     this.leases = leases;
     this.resolver = resolver;
-    this.policy = policy;
+    this.clock = clock;
+    this.policy = new ClaimPolicy(clock);
   }
 
   ClaimPolicy policy() {
@@ -82,8 +90,9 @@ final class DirectoryClaims {
   private List<InodeVersion> unleasedFiles(InodeId directory) {
     Set<InodeId> seen = new HashSet<>();
     List<InodeVersion> files = new ArrayList<>();
+    Deadline end = Deadline.in(clock, READING_MAX);
     long cookie = 0;
-    for (int pages = 0; pages < PAGES_MAX; pages++) {
+    for (int pages = 0; pages < PAGES_MAX && !end.passed(); pages++) {
       Answer.Listing page = resolver.pageOfNames(directory, cookie);
       List<InodeId> inodes =
           page.entries().stream()

@@ -68,6 +68,9 @@ public final class DirtyOutcomes {
     }
     if (change.mutation() instanceof Mutation.WriteData write) {
       files.rescue().blocks().release(write.blocks());
+      if (precededHeldChanges(outcome.result(), change.subject())) {
+        return; // their outcomes invalidate the attributes; a query before that would wait for them
+      }
     }
     boolean isAsTold = isAsTold(outcome.result(), change.subject());
     boolean onlyFileDiffers = followedContent(outcome.result(), change.subject());
@@ -113,6 +116,12 @@ public final class DirtyOutcomes {
     return real != null
         && real.content().version() > told.content().version()
         && real.times().ctime().equals(told.times().ctime());
+  }
+
+  private static boolean precededHeldChanges(Result result, Attributes told) {
+    return result instanceof Result.Changed(Attributes real)
+        && real.version() < told.version()
+        && real.content().equals(told.content());
   }
 
   private void lose(Foreseen change) {

@@ -21,8 +21,7 @@ public record NamespaceParts(
     cache.subscribe(new OpenFileSubscriber(files));
     XattrValues xattrs = new XattrValues(metadata, cache, clock);
     Mutator mutator = new Mutator(metadata, cache, files, behind, clock);
-    DirectoryClaims directories =
-        new DirectoryClaims(metadata, behind.leases(), resolver, new ClaimPolicy(clock));
+    DirectoryClaims directories = new DirectoryClaims(metadata, behind.leases(), resolver, clock);
     Claims claims = new Claims(metadata, behind, resolver, clock, directories);
     return new NamespaceParts(
         resolver,

@@ -5,6 +5,7 @@ import io.distfs.client.cache.NameCache;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.file.OpenFiles;
+import io.distfs.client.lease.Name;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
@@ -225,7 +226,9 @@ public final class NodeChanges {
     if (behind.isOn()
         && moved != null
         && moved.type() != FileType.DIRECTORY
-        && resolver.cache().isFree(rename.newParent(), rename.newName())) {
+        && resolver.cache().isFree(rename.newParent(), rename.newName())
+        // Else it replaces a file in two steps, as mv -b does.
+        && !behind.leases().isDirty(new Name(rename.newParent(), rename.newName()))) {
       files.admitRename(moved.inode());
     } else {
       files.awaitClosed();

@@ -1,6 +1,9 @@
 package io.distfs.client.uplink;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Internal: whether a caller waits for uploads, which must then not be held for a batch.
@@ -19,17 +22,22 @@ public final class UploadDemand {
     return waiters.get() > 0;
   }
 
-  /** Sends what is held now. */
-  public void signal() {
-    sendHeld.run();
+  /** Nothing is held until this future ends, which is returned. */
+  public CompletableFuture<Void> until(CompletableFuture<Void> awaited) {
+    if (!awaited.isDone()) {
+      waiters.incrementAndGet();
+      var _ = awaited.whenComplete((_, _) -> waiters.decrementAndGet());
+      sendHeld.run();
+    }
+    return awaited;
   }
 
   /** Nothing is held until this wait ends. */
-  public void during(Runnable wait) {
+  public <T extends @Nullable Object> T during(Supplier<T> wait) {
     waiters.incrementAndGet();
     try {
-      signal();
-      wait.run();
+      sendHeld.run();
+      return wait.get();
     } finally {
       waiters.decrementAndGet();
     }

@@ -183,7 +183,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
   private boolean offer(DirectoryEntry entry, Vfs.EntrySink sink, Vfs.NameSink names) {
     boolean isFile = entry.type() != FileType.DIRECTORY;
     Attributes known =
-        isFile && !resolver.listings().passesAttributes()
+        (isFile && !resolver.listings().passesAttributes())
             ? null
             : resolver.cache().target(inode, entry.name());
     boolean isTaken =

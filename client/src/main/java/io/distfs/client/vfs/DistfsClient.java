@@ -186,7 +186,7 @@ public final class DistfsClient {
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {
-      asked.pushUpToBy(behind::push);
+      asked.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
     }
     BlockClient blocks =
         new BlockClient(

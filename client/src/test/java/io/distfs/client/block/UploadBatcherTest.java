@@ -80,12 +80,13 @@ class UploadBatcherTest {
   void nothingIsHeldWhileACallerWaits() {
     demand.onDemand(batcher::flush);
     var _ = add(1, 1, 2);
-    demand.during(
-        () -> {
-          assertThat(sent).hasSize(1);
-          var _ = add(1, 1, 2);
-          assertThat(sent).hasSize(2);
-        });
+    CompletableFuture<Void> wait = demand.until(new CompletableFuture<>());
+    assertThat(sent).hasSize(1);
+    var _ = add(1, 1, 2);
+    assertThat(sent).hasSize(2);
+    wait.complete(null);
+    var _ = add(1, 1, 2);
+    assertThat(sent).hasSize(2);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -28,7 +29,8 @@ class MutationPipelineTest {
   private static final long WAIT_NANOS = 300_000_000L;
 
   private final ClientClock clock = ClientClock.system();
-  private final MutationPipeline pipeline = new MutationPipeline(clock);
+  private final UploadDemand demand = new UploadDemand();
+  private final MutationPipeline pipeline = new MutationPipeline(clock, demand);
 
   private PendingMutation add() {
     return pipeline.add(() -> new Mutation.GrantInodes(1), clock.nanos() + WAIT_NANOS);
@@ -197,6 +199,14 @@ class MutationPipelineTest {
     pipeline.liftBarrier(new InodeId(1));
     assertThat(submit(punch(2)).sequence).as("after the held change").isEqualTo(4);
     raise(3);
+  }
+
+  @Test
+  void aCommandBehindABarrierSendsTheHeldUploads() {
+    raise(1);
+    demand.onDemand(() -> pipeline.liftBarrier(new InodeId(1)));
+
+    assertThat(submit(punch(2)).sequence).isOne();
   }
 
   @Test

@@ -290,6 +290,37 @@ class AcknowledgedDataTest {
         () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO));
   }
 
+  /** As mv -b replaces a file. */
+  @Test
+  @Timeout(60)
+  void aRenameToANameThatWasJustVacatedWaits() {
+    InodeId _ = putHeld();
+    FileName original = FileName.of("lease");
+    vfs.rename(InodeId.ROOT, original, InodeId.ROOT, FileName.of("backup"), 0, WHO);
+
+    TestClient.assertErrno(
+        Errno.ETIMEDOUT,
+        () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, original, 0, WHO));
+  }
+
+  @Test
+  @Timeout(60)
+  void statOfAFileWithAHeldModeWaitsForNoOtherUpload() {
+    InodeId copy = putHeld();
+    put("second");
+    vfs.setAttributes(copy, AttributeChange.ofMode(0600), WHO);
+    cluster.faults =
+        message ->
+            message instanceof BlockPiece piece && !piece.hint().inode().equals(copy)
+                ? FakeCluster.Fault.LOSE_REQUEST
+                : FakeCluster.Fault.NONE;
+    clock.run(1);
+    await().atMost(LONG).until(() -> writtenFiles().contains(copy));
+    passSeveralDeadlines();
+
+    assertThat(vfs.getAttributes(copy).mode() & 0777).isEqualTo(0600);
+  }
+
   private List<InodeId> writtenFiles() {
     return cluster.applied().stream()
         .flatMap(mutation -> Footprint.of(mutation).contents().stream())

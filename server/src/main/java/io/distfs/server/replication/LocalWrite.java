@@ -12,12 +12,14 @@ import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,7 @@ final class LocalWrite {
 
   private final Opener store;
   private final BlockPiece first;
+  private final Executor pool;
   private final SerialQueue queue;
   private final CompletableFuture<CommittedBlock> done = new CompletableFuture<>();
 
@@ -67,6 +70,7 @@ final class LocalWrite {
   LocalWrite(Opener store, BlockPiece first, Executor pool) {
     this.store = store;
     this.first = first;
+    this.pool = pool;
     this.queue = new SerialQueue(pool);
     var _ =
         done.whenComplete(
@@ -76,8 +80,19 @@ final class LocalWrite {
             });
   }
 
-  /** Before their first chunks: no fsync starts for these until each is written or has failed. */
+  /**
+   * Before their first chunks: no fsync starts on a disk until each of its blocks is written or has
+   * failed.
+   */
   static void shareFsync(List<LocalWrite> batch) {
+    // Each disk has its own pool, and one that hangs must not hold up the others.
+    batch.stream()
+        .collect(Collectors.groupingBy(one -> one.pool, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .forEach(LocalWrite::shareOnOneDisk);
+  }
+
+  private static void shareOnOneDisk(List<LocalWrite> batch) {
     FsyncBatch shared = new FsyncBatch();
     batch.forEach(one -> one.fsyncs = shared);
     var _ =

@@ -21,10 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,7 +111,7 @@ class LocalWriteTest {
   }
 
   @Test
-  void aBatchTakesOneFsyncAlsoIfItsLastBlockFails() {
+  void aBatchTakesOneFsyncAlsoIfItsLastBlockFailsAndAnotherDiskHangs() {
     Checksums ofZeros = Checksums.wrap(new Crc32c().units(ByteBuffer.allocate(UNIT)));
     List<BlockPiece> pieces =
         IntStream.rangeClosed(1, 4)
@@ -123,9 +125,13 @@ class LocalWriteTest {
                         List.of(),
                         piece(0).hint()))
             .toList();
+    Executor disk = Runnable::run;
     List<LocalWrite> writes =
-        pieces.stream().map(one -> new LocalWrite(store::begin, one, Runnable::run)).toList();
-    LocalWrite.shareFsync(writes);
+        pieces.stream().map(one -> new LocalWrite(store::begin, one, disk)).toList();
+    LocalWrite.shareFsync(
+        Stream.concat(
+                writes.stream(), Stream.of(new LocalWrite(store::begin, piece(0), stuck::add)))
+            .toList());
 
     for (int i = 0; i < writes.size(); i++) {
       assertThat(writes).noneMatch(write -> write.done().isDone());
