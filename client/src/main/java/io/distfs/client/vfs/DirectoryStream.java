@@ -187,7 +187,7 @@ final class DirectoryStream implements Vfs.OpenDirectory {
             ? null
             : resolver.cache().target(inode, entry.name());
     boolean isTaken =
-        known != null && known.inode().equals(entry.inode())
+        (known != null && known.inode().equals(entry.inode()))
             ? sink.accept(entry.name().bytes(), entry.cookie(), merge.apply(known))
             : names.accept(entry.name().bytes(), entry.cookie(), entry.inode(), entry.type());
     if (isTaken && isFile) {
