@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,7 @@ final class Deliveries {
     if (directory == null) {
       return;
     }
-    SortedMap<String, InodeId> files = new TreeMap<>();
+    Map<String, InodeId> files = new TreeMap<>();
     kernel.listNames(directory, files::put);
     files.forEach(
         (name, inode) -> {

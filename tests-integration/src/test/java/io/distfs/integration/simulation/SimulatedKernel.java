@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -211,7 +212,7 @@ final class SimulatedKernel implements InvalidationListener {
   }
 
   SortedMap<String, Attributes> list(InodeId directory) {
-    SortedMap<String, Attributes> all = new TreeMap<>();
+    NavigableMap<String, Attributes> all = new TreeMap<>();
     readDirectory(
         directory,
         stream -> vfs.readDirectory(stream, 0, (name, _, child) -> take(name, child, all::put)));
