@@ -134,7 +134,7 @@ final class FileIo {
     }
   }
 
-  private static void requireWithinLimit(long offset, int length) {
+  static void requireWithinLimit(long offset, int length) {
     if (offset > DATA_END_MAX - length) {
       throw new FsException(Errno.EFBIG, "write of " + length + " bytes at " + offset);
     }
@@ -170,6 +170,7 @@ final class FileIo {
     // Nobody holds so much; but the sum of offset and length must be a number.
     long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
     RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
+    requireWithinLimit(targetOffset, 0);
     admitChange(target.inode());
     return copies.copy(range, target.file(), targetOffset, check);
   }

@@ -121,6 +121,7 @@ final class RangeCopy {
     long run = Math.min(rest.length, hole - rest.offset);
     ByteBuffer data = ByteBuffer.allocate((int) Math.min(run, InlineSegment.BYTES_MAX));
     int length = reader.read(rest.file, rest.offset, data, null);
+    FileIo.requireWithinLimit(to, length);
     long errorsBefore = target.errors().now();
     target.write(to, data.flip(), _ -> {});
     target.emptyBuffer();

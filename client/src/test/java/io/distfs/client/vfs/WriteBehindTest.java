@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A client with write leases: what it waits for, and what becomes of the rest. */
 class WriteBehindTest {
@@ -119,6 +120,20 @@ class WriteBehindTest {
     await().until(() -> clock.nanos() - later > 0);
     clock.run(1);
     InodeId _ = put("small", SMALL); // brings the folder's lease back
+  }
+
+  /**
+   * generic/564 of xfstests. A small copy goes through the write buffer, whose offsets would
+   * overflow.
+   */
+  @Test
+  @Timeout(value = 15, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aSmallCopyToTheLastOffsetsIsTooLarge() {
+    Vfs.OpenFile source = client.open("old");
+    Vfs.OpenFile target = client.create("copy");
+
+    TestClient.assertErrno(
+        Errno.EFBIG, () -> vfs.copyRange(source, 0, target, Long.MAX_VALUE - 65_536, 65_536));
   }
 
   @Test
