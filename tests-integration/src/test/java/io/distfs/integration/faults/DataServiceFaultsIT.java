@@ -150,7 +150,14 @@ final class DataServiceFaultsIT {
         cmp noise - <&3
         """
             .formatted(dispensableLeader().pid()));
-    eventually("diff -r tree $one/.trash/*/removed");
+    // The directory holds what the last command removed. The earlier removals lie beside it.
+    sh("mkdir last; mv tree/c last");
+    eventually(
+        """
+        diff -r last $one/.trash/*/removed
+        diff -r tree $one/.trash/*/removed.~1~
+        versions=($one/.trash/*/removed*); [ ${#versions[@]} = 2 ]
+        """);
   }
 
   @Test
