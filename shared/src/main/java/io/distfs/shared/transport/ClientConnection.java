@@ -9,7 +9,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import io.netty.util.HashedWheelTimer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,7 +61,6 @@ final class ClientConnection implements Greeter.Listener {
   private final Lane lane;
   private final EventLoop loop;
   private final Connector connector;
-  private final HashedWheelTimer timer;
   private final LinkMonitor link;
   private final Backlog backlog;
 
@@ -83,13 +81,11 @@ final class ClientConnection implements Greeter.Listener {
   private int failures;
   private long retryAtNanos;
 
-  ClientConnection(
-      HostPort to, Lane lane, HashedWheelTimer timer, Connector.Shared shared, LinkMonitor link) {
+  ClientConnection(HostPort to, Lane lane, Connector.Shared shared, LinkMonitor link) {
     this.link = link;
     this.backlog = new Backlog(link);
     this.to = to;
     this.lane = lane;
-    this.timer = timer;
     this.loop = shared.loops().next();
     this.connector = new Connector(to, loop, shared);
   }
@@ -109,13 +105,8 @@ final class ClientConnection implements Greeter.Listener {
     callsInFlight.incrementAndGet();
     outboundBytes.addAndGet(call.bytes());
     try {
-      call.expireBy(
-          timer.newTimeout(
-              timeout -> loop.execute(() -> expire(call, deadline)),
-              deadline.toNanos(),
-              TimeUnit.NANOSECONDS));
-      loop.execute(() -> accept(call));
-    } catch (RejectedExecutionException | IllegalStateException e) {
+      loop.execute(() -> accept(call, deadline));
+    } catch (RejectedExecutionException e) {
       call.refuse(new FsException(Errno.EHOSTDOWN, "the client is closed", e));
     }
   }
@@ -138,11 +129,10 @@ final class ClientConnection implements Greeter.Listener {
     return null;
   }
 
-  private void accept(PendingCall call) {
+  private void accept(PendingCall call, Duration deadline) {
     call.numbered(++lastId);
-    if (call.isEnded()) {
-      unsent(call);
-    } else if (closed) {
+    expireIn(deadline.toNanos() - call.ageNanos(), call, deadline);
+    if (closed) {
       unsent(call);
       fail(call, new FsException(Errno.EHOSTDOWN, "the client is closed"));
     } else if (channel != null) {
@@ -328,13 +318,14 @@ final class ClientConnection implements Greeter.Listener {
     }
   }
 
+  private void expireIn(long nanos, PendingCall call, Duration deadline) {
+    call.expireBy(loop.schedule(() -> expire(call, deadline), nanos, TimeUnit.NANOSECONDS));
+  }
+
   private void expire(PendingCall call, Duration deadline) {
-    if (call.isEnded()) {
-      return;
-    }
     long extension = call.extension(deadline, lastId);
     if (extension > 0) {
-      var _ = loop.schedule(() -> expire(call, deadline), extension, TimeUnit.NANOSECONDS);
+      expireIn(extension, call, deadline);
       return;
     }
     if (waiting.remove(call)) {

@@ -6,14 +6,11 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.KeyId;
 import io.netty.channel.Channel;
-import io.netty.util.HashedWheelTimer;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -31,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  * with what it wants and has. Futures complete on an event loop: dependents must not block.
  */
 public final class NettyRpcClient implements PeerRpc {
-  /** By how much a deadline may be late: each tick wakes a thread, also where nobody calls. */
-  private static final long TICK_MILLIS = 50;
-
-  private static final int WHEEL_TICKS = 512;
 
   private final Identity identity;
   private final ServerTrust trust;
@@ -52,7 +45,6 @@ public final class NettyRpcClient implements PeerRpc {
    */
   private final EventLoops raftLoop;
 
-  private final HashedWheelTimer timer;
   private final RejectedFrames rejected = new RejectedFrames();
   private final Map<Target, ClientConnection> connections = new ConcurrentHashMap<>();
   private final LinkMonitor link = new LinkMonitor();
@@ -131,13 +123,6 @@ public final class NettyRpcClient implements PeerRpc {
     this.cluster = new AtomicReference<>(identity.cluster());
     this.loops = new EventLoops("distfs-client-net", EventLoops.THREADS);
     this.raftLoop = new EventLoops("distfs-raft-net", 1);
-    this.timer =
-        new HashedWheelTimer(
-            new DefaultThreadFactory("distfs-client-deadline", true),
-            TICK_MILLIS,
-            TimeUnit.MILLISECONDS,
-            WHEEL_TICKS);
-    timer.start(); // at the first call, should the system have no thread then, each would hang
   }
 
   @Override
@@ -186,7 +171,7 @@ public final class NettyRpcClient implements PeerRpc {
 
   private ClientConnection connection(HostPort to, Lane lane) {
     EventLoops its = lane.base() == Lane.RAFT ? raftLoop : loops;
-    return new ClientConnection(to, lane, timer, shared(its, new Meeting(null), remote::get), link);
+    return new ClientConnection(to, lane, shared(its, new Meeting(null), remote::get), link);
   }
 
   private Connector.Shared shared(
@@ -293,7 +278,6 @@ public final class NettyRpcClient implements PeerRpc {
       return;
     }
     connections.values().forEach(ClientConnection::close);
-    timer.stop();
     loops.close();
     raftLoop.close();
   }

@@ -1,9 +1,9 @@
 package io.distfs.shared.transport;
 
-import io.netty.util.Timeout;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,7 @@ final class PendingCall {
   private final boolean oneWay;
   private final int bytes;
   private final CompletableFuture<Reply> future = new CompletableFuture<>();
-  private @Nullable Timeout timeout;
+  private @Nullable Future<?> timeout;
   private @Nullable RpcMetrics metrics;
   private boolean ended;
   private long id = -1;
@@ -59,7 +59,7 @@ final class PendingCall {
     return future;
   }
 
-  void expireBy(Timeout armed) {
+  void expireBy(Future<?> armed) {
     timeout = armed;
   }
 
@@ -104,19 +104,15 @@ final class PendingCall {
     return new Reply(ByteBuffer.allocate(0), Payload.empty());
   }
 
-  boolean isEnded() {
-    return ended;
-  }
-
   /** Ends it once; later ends are ignored and return false. */
   boolean end() {
     if (ended) {
       return false;
     }
     ended = true;
-    Timeout armed = timeout;
+    Future<?> armed = timeout;
     if (armed != null) {
-      armed.cancel();
+      armed.cancel(false);
     }
     return true;
   }
