@@ -110,7 +110,7 @@ final class BlockServices {
     deletions.start(
         TaskSpec.onEveryServer("reclaim", RECLAIM_PERIOD), () -> Step.of(reclaimer.step()));
     deletions.start(
-        TaskSpec.onEveryServer("reclaim-urgent", RECLAIM_PERIOD_SCARCE),
+        TaskSpec.onEveryServer("reclaim-urgent", RECLAIM_PERIOD_SCARCE).dormantWhenIdle(),
         () -> Step.of(isSpaceScarce() && reclaimer.step()));
     deletions.repeat(
         TaskSpec.onEveryServer("empty-files", RECLAIM_PERIOD),

@@ -57,6 +57,7 @@ final class MetadataServices {
             Scheduler.current()::nanos,
             core.settings().session());
     tasks = core.tasks();
+    core.state().onActivity(tasks::wake);
     metadata = new MetadataService(parts);
     locks = new LockService(parts, metadata);
     leases = new LeaseService(parts, metadata);
@@ -120,11 +121,14 @@ final class MetadataServices {
 
   /** Starts the background tasks; short ones share the thread of {@code chores}. */
   void schedule(Closing closing, TaskLane chores) {
-    chores.repeat(TaskSpec.onEveryServer("locks", LOCK_PERIOD), locks::tick);
+    chores.repeat(
+        TaskSpec.onEveryServer("locks", LOCK_PERIOD).dormantUnless(tasks::isLeading), locks::tick);
     chores.repeat(TaskSpec.onEveryServer("mount-reports", MountReport.PERIOD), inspect::tick);
     closing
         .add("leases", tasks.lane("distfs-leases"))
-        .repeat(TaskSpec.onEveryServer("leases", LEASE_PERIOD), leases::tick);
+        .repeat(
+            TaskSpec.onEveryServer("leases", LEASE_PERIOD).dormantUnless(tasks::isLeading),
+            leases::tick);
     chores.repeat(TaskSpec.onEveryServer("duties", DUTY_PERIOD), duties::run);
     chores.repeat(TaskSpec.onLeader("verify", VERIFY_PERIOD), verify::markDaily);
   }

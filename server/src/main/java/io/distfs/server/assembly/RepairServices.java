@@ -175,15 +175,24 @@ final class RepairServices {
   void schedule(Closing closing) {
     closing
         .add("repairs", repairThread)
-        .repeat(TaskSpec.onEveryServer("repair", STEP_PERIOD).withOwnStatus(), repair::run);
-    repairThread.repeat(TaskSpec.onEveryServer("server-states", MONITOR_PERIOD), monitor::run);
+        .repeat(
+            TaskSpec.onEveryServer("repair", STEP_PERIOD)
+                .dormantUnless(core.tasks()::isLeading)
+                .withOwnStatus(),
+            repair::run);
+    repairThread.repeat(
+        TaskSpec.onEveryServer("server-states", MONITOR_PERIOD)
+            .dormantUnless(core.tasks()::isLeading),
+        monitor::run);
     // Each looks at every block, which takes long.
     closing
         .add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()))
         .repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
     TaskLane inventories =
         closing.add("inventories", core.tasks().lane("distfs-inventory", store.opened()));
-    inventories.repeat(TaskSpec.onEveryServer("inventory", INVENTORY_PERIOD), inventory::run);
+    inventories.repeat(
+        TaskSpec.onEveryServer("inventory", INVENTORY_PERIOD).dormantUnless(inventory::isDue),
+        inventory::run);
     // At a lower level the leader would delete a damaged replica, whose intact parts may be needed.
     inventories.repeat(
         TaskSpec.onEveryServer("replica-reports", STEP_PERIOD).fromLevel(Level.SELF_HEALING),

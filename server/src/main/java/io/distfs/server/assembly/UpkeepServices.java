@@ -138,6 +138,7 @@ final class UpkeepServices {
         .add("compaction of busy files", core.tasks().lane("distfs-compact"))
         .repeat(
             TaskSpec.onLeader("compact-busy", COMPACT_PERIOD)
+                .dormantWhenIdle()
                 .fromLevel(Level.SELF_HEALING)
                 .withOwnStatus(),
             compactor::compactBusyFiles);
@@ -150,7 +151,9 @@ final class UpkeepServices {
     closing
         .add("compaction commands", core.tasks().lane("distfs-compact-command"))
         .repeat(
-            TaskSpec.onEveryServer("compact-command", LOOK_PERIOD).withOwnStatus(),
+            TaskSpec.onEveryServer("compact-command", LOOK_PERIOD)
+                .dormantUnless(core.tasks()::isLeading)
+                .withOwnStatus(),
             compactor::runCommands);
     closing
         .add("deduplication", core.tasks().lane("distfs-dedup"))

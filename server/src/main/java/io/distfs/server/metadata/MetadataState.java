@@ -171,6 +171,23 @@ public final class MetadataState implements ReplicatedState {
     applied.add(listener);
   }
 
+  /** Calls the listener after each entry, and when this server begins or ceases to lead. */
+  public void onActivity(Runnable listener) {
+    onApplied((_, _) -> listener.run());
+    onLeadership(
+        new Leadership() {
+          @Override
+          public void began(long term) {
+            listener.run();
+          }
+
+          @Override
+          public void ended() {
+            listener.run();
+          }
+        });
+  }
+
   /** Tells the listener of each entry's {@link Namespace#churn}; it must not block. */
   public void onChurn(BiConsumer<InodeId, Long> listener) {
     onApplied((_, _) -> position.namespace().churn().forEach(listener));

@@ -94,6 +94,11 @@ public final class Inventory {
     }
   }
 
+  /** Whether a walk is due or under way. For the thread that calls {@link #run}. */
+  public boolean isDue() {
+    return nanoClock.getAsLong() - dueNanos >= 0;
+  }
+
   /** Returns whether another step can follow at once. */
   private boolean step() {
     if (leaderIndex.isEmpty()) {

@@ -79,6 +79,11 @@ final class ScheduledTask {
     }
   }
 
+  /** Whether its next round can wait for the server to wake. For the lane's thread. */
+  boolean isDormant() {
+    return runner.isIdle() && (isCancelled() || !spec.hasIdleWork().getAsBoolean());
+  }
+
   private boolean mayRun() {
     if (spec.scope() == TaskSpec.Scope.LEADER) {
       followTerm();

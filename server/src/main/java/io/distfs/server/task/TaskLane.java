@@ -3,7 +3,13 @@ package io.distfs.server.task;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -15,9 +21,17 @@ public final class TaskLane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskLane.class);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
+  /** Dormant tasks still run this often, together, for work that no log entry announces. */
+  private static final Duration DORMANT_PERIOD = Duration.ofSeconds(2);
+
   private final TaskRunner runner;
   private final ScheduledExecutorService thread;
   private final CompletableFuture<Void> begin;
+
+  // Confined to the thread.
+  private final Map<ScheduledTask, Future<?>> active = new HashMap<>();
+  private final List<ScheduledTask> dormant = new ArrayList<>();
+  private boolean hasDormantRounds;
 
   TaskLane(TaskRunner runner, String name, CompletableFuture<Void> begin) {
     this.runner = runner;
@@ -28,7 +42,7 @@ public final class TaskLane implements AutoCloseable {
   /** Runs a round of steps now, and another one period after each has ended. */
   public void start(TaskSpec spec, Task task) {
     ScheduledTask scheduled = runner.register(spec, task, thread::isShutdown);
-    var _ = begin.thenRun(() -> schedule(scheduled));
+    var _ = begin.thenRun(() -> soon(spec.name(), () -> activate(scheduled)));
   }
 
   /** As {@link #start}, for work that takes one step. */
@@ -57,13 +71,44 @@ public final class TaskLane implements AutoCloseable {
     }
   }
 
-  private void schedule(ScheduledTask task) {
+  void wake() {
+    soon("wake", this::activateAwake);
+  }
+
+  private void activate(ScheduledTask task) {
+    active.put(task, every(Duration.ZERO, task.spec().period(), () -> activeRound(task)));
+  }
+
+  private void activeRound(ScheduledTask task) {
+    task.round();
+    if (task.spec().period().compareTo(DORMANT_PERIOD) < 0 && task.isDormant()) {
+      Objects.requireNonNull(active.remove(task)).cancel(false);
+      dormant.add(task);
+      if (!hasDormantRounds) {
+        hasDormantRounds = true;
+        var _ = every(DORMANT_PERIOD, DORMANT_PERIOD, this::dormantRound);
+      }
+    }
+  }
+
+  private void dormantRound() {
+    dormant.forEach(ScheduledTask::round);
+    activateAwake();
+  }
+
+  private void activateAwake() {
+    List<ScheduledTask> awake = dormant.stream().filter(task -> !task.isDormant()).toList();
+    dormant.removeAll(awake);
+    awake.forEach(this::activate);
+  }
+
+  private Future<?> every(Duration delay, Duration period, Runnable work) {
     try {
-      var _ =
-          thread.scheduleWithFixedDelay(
-              task::round, 0, task.spec().period().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException _) {
-      LOG.debug("task {} is not started: the server is stopping", task.spec().name());
+      return thread.scheduleWithFixedDelay(
+          work, delay.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("a task is not scheduled: the server is stopping");
+      return CompletableFuture.failedFuture(e);
     }
   }
 

@@ -24,16 +24,21 @@ public final class TaskRunner implements Cancellation {
   /** The leading term of a server that does not lead. */
   public static final long NOT_LEADING = -1;
 
+  /** A server that nothing has woken for this long is idle. */
+  static final Duration IDLE_AFTER = Duration.ofSeconds(10);
+
   private final IntSupplier level;
   private final Predicate<Throwable> hasOwnCode;
   private final LongSupplier nanoClock;
   private final List<ScheduledTask> tasks = new CopyOnWriteArrayList<>();
+  private final List<TaskLane> lanes = new CopyOnWriteArrayList<>();
 
   @SuppressWarnings("ThreadLocalUsage") // the threads are this runner's own, and end with it
   private final ThreadLocal<@Nullable ScheduledTask> current = new ThreadLocal<>();
 
   private volatile LongSupplier leadingTerm = () -> NOT_LEADING;
   private volatile boolean isStopping;
+  private volatile long wokenNanos;
 
   /**
    * A runner without tasks, on a server that does not lead.
@@ -45,6 +50,7 @@ public final class TaskRunner implements Cancellation {
     this.level = level;
     this.hasOwnCode = hasOwnCode;
     this.nanoClock = nanoClock;
+    this.wokenNanos = nanoClock.getAsLong();
   }
 
   /** Sets the source of the term in which this server leads. Some tasks start before Raft does. */
@@ -59,7 +65,30 @@ public final class TaskRunner implements Cancellation {
 
   /** As {@link #lane(String)}; its tasks begin once the future completes normally. */
   public TaskLane lane(String name, CompletableFuture<Void> begin) {
-    return new TaskLane(this, name, begin);
+    TaskLane lane = new TaskLane(this, name, begin);
+    lanes.add(lane);
+    return lane;
+  }
+
+  /**
+   * Dormant tasks run now, and keep their periods until the server is idle again. Does not block.
+   */
+  public void wake() {
+    long before = wokenNanos;
+    wokenNanos = nanos();
+    // Timed after the write, since a lane may have found the server idle until then.
+    if (nanos() - before >= IDLE_AFTER.toNanos()) {
+      lanes.forEach(TaskLane::wake);
+    }
+  }
+
+  boolean isIdle() {
+    return nanos() - wokenNanos >= IDLE_AFTER.toNanos();
+  }
+
+  /** Whether this server leads. */
+  public boolean isLeading() {
+    return leadingTerm() != NOT_LEADING;
   }
 
   ScheduledTask register(TaskSpec spec, Task task, BooleanSupplier isLaneClosed) {

@@ -1,6 +1,7 @@
 package io.distfs.server.task;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * When and where a task runs. Immutable.
@@ -9,8 +10,16 @@ import java.time.Duration;
  * @param level the feature level from which it runs
  * @param period the pause between two rounds
  * @param hasOwnStatus whether the task's service shows its progress in {@code distfs status}
+ * @param hasIdleWork whether it keeps its period on an {@linkplain TaskRunner#wake idle} server;
+ *     asked on its lane
  */
-public record TaskSpec(String name, Scope scope, int level, Duration period, boolean hasOwnStatus) {
+public record TaskSpec(
+    String name,
+    Scope scope,
+    int level,
+    Duration period,
+    boolean hasOwnStatus,
+    BooleanSupplier hasIdleWork) {
   /** Which servers run a task. */
   public enum Scope {
     /** The leader; a change of term cancels the step. */
@@ -22,7 +31,7 @@ public record TaskSpec(String name, Scope scope, int level, Duration period, boo
 
   /** For every feature level. */
   public static TaskSpec of(String name, Scope scope, Duration period) {
-    return new TaskSpec(name, scope, 0, period, false);
+    return new TaskSpec(name, scope, 0, period, false, () -> true);
   }
 
   /** See {@link Scope#LEADER}. */
@@ -37,11 +46,21 @@ public record TaskSpec(String name, Scope scope, int level, Duration period, boo
 
   /** The same from this feature level on. */
   public TaskSpec fromLevel(int lowest) {
-    return new TaskSpec(name, scope, lowest, period, hasOwnStatus);
+    return new TaskSpec(name, scope, lowest, period, hasOwnStatus, hasIdleWork);
   }
 
   /** The same, shown by the runner only while it is blocked or fails. */
   public TaskSpec withOwnStatus() {
-    return new TaskSpec(name, scope, level, period, true);
+    return new TaskSpec(name, scope, level, period, true, hasIdleWork);
+  }
+
+  /** The same, dormant on an idle server: its work follows from log entries. */
+  public TaskSpec dormantWhenIdle() {
+    return dormantUnless(() -> false);
+  }
+
+  /** The same, dormant on an idle server unless it has work. */
+  public TaskSpec dormantUnless(BooleanSupplier hasWork) {
+    return new TaskSpec(name, scope, level, period, hasOwnStatus, hasWork);
   }
 }
