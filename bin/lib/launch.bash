@@ -95,6 +95,8 @@ start_only=(
 # that a command of 512 KiB is an ordinary object: each would start a marking of the heap.
 # shellcheck disable=SC2034 # for the programs that read this file
 staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)
+# An idle process returns memory to the system: a collection shrinks the heap, and malloc is trimmed.
+staying+=(-XX:G1PeriodicGCInterval=45000 -XX:TrimNativeHeapInterval=30000)
 
 # launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable

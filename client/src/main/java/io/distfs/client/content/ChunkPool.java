@@ -13,19 +13,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The memory of all write buffers: chunks of fixed size off the heap, within a hard limit; writers
- * wait when it is used up. Chunks are never given back to the system, so that nothing that still
- * sends from one can touch foreign memory. Thread-safe.
+ * wait when it is used up. Only the collector frees a chunk, so that nothing that still sends from
+ * one can touch foreign memory. Thread-safe.
  */
 public final class ChunkPool {
   /** Bytes of one chunk. */
   public static final int CHUNK_BYTES = 64 << 10;
 
   private static final long WAIT_ROUND_NANOS = 50_000_000L;
+  private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition freed = lock.newCondition();
@@ -36,6 +38,12 @@ public final class ChunkPool {
 
   @GuardedBy("lock")
   private int allocated;
+
+  @GuardedBy("lock")
+  private boolean wasUsed;
+
+  @GuardedBy("lock")
+  private long usedNanos;
 
   /** A pool of at most so many bytes. */
   public ChunkPool(long bytesMax) {
@@ -79,6 +87,22 @@ public final class ChunkPool {
     }
   }
 
+  /** Internal: leaves the free chunks to the collector if none was taken for a while. */
+  public void trim(long nowNanos) {
+    lock.lock();
+    try {
+      if (wasUsed) {
+        wasUsed = false;
+        usedNanos = nowNanos;
+      } else if (nowNanos - usedNanos >= IDLE_NANOS_MAX) {
+        allocated -= free.size();
+        free.clear();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Bytes in use now. */
   public long usedBytes() {
     lock.lock();
@@ -101,6 +125,7 @@ public final class ChunkPool {
 
   @GuardedBy("lock")
   private List<ByteBuffer> take(int count) {
+    wasUsed = true;
     List<ByteBuffer> taken = new ArrayList<>(count);
     while (taken.size() < count) {
       ByteBuffer chunk = free.poll();

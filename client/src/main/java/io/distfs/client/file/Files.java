@@ -307,6 +307,7 @@ public final class Files {
   /** Begins to flush what lies in buffers for long, and bounds memory. Does not block. */
   public void tick() {
     components.buffered().tick();
+    components.pool().trim(components.parts().clock().nanos());
     io.limitMaps();
   }
 

@@ -28,9 +28,9 @@ import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,6 +71,7 @@ public final class MetadataClient implements AutoCloseable {
   private final LeaderFinder leaders;
   private final Background background;
   private final ScheduledExecutorService timer;
+  private final List<Runnable> tickTasks = new CopyOnWriteArrayList<>();
   private volatile boolean closing;
   private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.completedFuture(false);
   private final SessionKeeper keeper;
@@ -172,6 +173,8 @@ public final class MetadataClient implements AutoCloseable {
     readOnly = keeper.session(end).readOnly;
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
+    var _ =
+        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Whether this client connected with a read-only key. Right after that, waits for a commit. */
@@ -502,18 +505,18 @@ public final class MetadataClient implements AutoCloseable {
     orphans.released(inode);
   }
 
-  /** Calls the task on each tick, about 20 times a second; it must not block. */
+  /** Calls the task on each tick, about 20 times a second once connected; it must not block. */
   public void onTick(Consumer<ClientClock> task) {
-    ScheduledFuture<?> _ =
-        timer.scheduleWithFixedDelay(
-            () -> {
-              if (!closing) {
-                guarded(() -> task.accept(clock));
-              }
-            },
-            TICK_MILLIS,
-            TICK_MILLIS,
-            TimeUnit.MILLISECONDS);
+    tickTasks.add(() -> task.accept(clock));
+  }
+
+  /** One timer job for all tasks: separate ones drift apart, and each then wakes the thread. */
+  private void tick() {
+    for (Runnable task : tickTasks) {
+      if (!closing) {
+        guarded(task);
+      }
+    }
   }
 
   /** Ends the session, waiting at most so long for the server. */

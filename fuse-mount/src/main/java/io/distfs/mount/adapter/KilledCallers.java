@@ -12,10 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +53,8 @@ public final class KilledCallers implements AutoCloseable {
   /** Killed processes that close files, and since when; the watcher's. */
   private final Map<Integer, Long> closingSince = new HashMap<>();
 
-  private final ScheduledExecutorService watcher =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("fuse-killed").factory());
+  private final Thread watcher =
+      Thread.ofPlatform().daemon().name("fuse-killed").unstarted(this::watch);
 
   /**
    * Begins to watch.
@@ -66,8 +63,7 @@ public final class KilledCallers implements AutoCloseable {
    */
   public KilledCallers(ObjLongConsumer<Errno> answer) {
     this.answer = answer;
-    ScheduledFuture<?> _ =
-        watcher.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    watcher.start();
   }
 
   /** What a request is for, as far as it matters to who is killed. */
@@ -128,11 +124,26 @@ public final class KilledCallers implements AutoCloseable {
    */
   public void interrupted(long unique) {
     interrupted.add(unique);
+    LockSupport.unpark(watcher);
   }
 
   @Override
   public void close() {
-    watcher.shutdownNow();
+    watcher.interrupt();
+  }
+
+  private void watch() {
+    try {
+      while (true) {
+        if (interrupted.isEmpty() && closingSince.isEmpty()) {
+          LockSupport.park(this);
+        }
+        Thread.sleep(LOOK_MILLIS);
+        look();
+      }
+    } catch (InterruptedException _) {
+      LOG.debug("the watch for killed callers is closed");
+    }
   }
 
   private void look() {
