@@ -2,6 +2,7 @@ package io.distfs.client.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.ServerCalls;
+import io.distfs.client.call.Waiting;
 import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
@@ -27,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * Holds small blocks until they fill a {@link BlockBatch}, a caller waits or no more come. Those
- * with the same servers then leave together. Thread-safe; does not block.
+ * with the same servers then leave together. While a caller waits, blocks gather only behind a
+ * request to their servers, as in a group commit. Thread-safe; does not block.
  */
 final class UploadBatcher {
   /** The pause that ends a burst. A block can wait this long for each that follows it. */
@@ -40,6 +42,10 @@ final class UploadBatcher {
 
   @GuardedBy("lock")
   private final List<Held> held = new ArrayList<>();
+
+  /** The servers of each request in flight. */
+  @GuardedBy("lock")
+  private final List<Set<ServerId>> inFlight = new ArrayList<>();
 
   /** A whole block for the first server of its chain. */
   record Upload(ServerId head, HostPort address, BlockPiece piece, Payload data, Duration limit) {
@@ -68,7 +74,7 @@ final class UploadBatcher {
    */
   CompletableFuture<BlockPiece.Reply> add(Upload upload) {
     Held own = new Held(upload, new CompletableFuture<>());
-    List<Held> due;
+    List<List<Held>> due;
     lock.lock();
     try {
       held.add(own);
@@ -76,7 +82,7 @@ final class UploadBatcher {
       boolean isFull =
           held.size() == BlockBatch.BLOCKS_MAX
               || bytes > BlockBatch.BYTES_MAX - BlockPiece.BYTES_MAX;
-      due = takeIf(_ -> isFull || demand.hasWaiters());
+      due = takeIf(_ -> isFull || isUrgent(own));
     } finally {
       lock.unlock();
     }
@@ -92,26 +98,45 @@ final class UploadBatcher {
     send(takeIf(_ -> true));
   }
 
-  /** All that are held, if the newest meets the condition. */
-  private List<Held> takeIf(Predicate<Held> condition) {
+  private boolean isUrgent(Held block) {
     lock.lock();
     try {
-      if (held.isEmpty() || !condition.test(held.getLast())) {
-        return List.of();
-      }
-      List<Held> all = List.copyOf(held);
-      held.clear();
-      return all;
+      return demand.hasWaiters() && !inFlight.contains(block.upload.servers());
     } finally {
       lock.unlock();
     }
   }
 
-  private void send(List<Held> due) {
-    Map<Set<ServerId>, List<Held>> byServers = new LinkedHashMap<>();
-    due.forEach(
-        one -> byServers.computeIfAbsent(one.upload.servers(), _ -> new ArrayList<>()).add(one));
-    for (List<Held> group : byServers.values()) {
+  /** All that are held, grouped by their servers, if the newest meets the condition. */
+  private List<List<Held>> takeIf(Predicate<Held> condition) {
+    lock.lock();
+    try {
+      if (held.isEmpty() || !condition.test(held.getLast())) {
+        return List.of();
+      }
+      Map<Set<ServerId>, List<Held>> byServers = new LinkedHashMap<>();
+      held.forEach(
+          one -> byServers.computeIfAbsent(one.upload.servers(), _ -> new ArrayList<>()).add(one));
+      held.clear();
+      inFlight.addAll(byServers.keySet());
+      return List.copyOf(byServers.values());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void ended(Set<ServerId> servers) {
+    lock.lock();
+    try {
+      inFlight.remove(servers);
+    } finally {
+      lock.unlock();
+    }
+    send(takeIf(_ -> demand.hasWaiters()));
+  }
+
+  private void send(List<List<Held>> due) {
+    for (List<Held> group : due) {
       ServerId head = group.getFirst().upload.head;
       // Composed, so that a call that throws still ends the wait of every block.
       var _ =
@@ -119,6 +144,7 @@ final class UploadBatcher {
               .thenCompose(this::call)
               .whenComplete(
                   (replies, thrown) -> {
+                    ended(group.getFirst().upload.servers());
                     for (int i = 0; i < group.size(); i++) {
                       if (thrown == null) {
                         group.get(i).reply.complete(replies.get(i));
@@ -131,7 +157,7 @@ final class UploadBatcher {
   }
 
   private static void fail(Held block, ServerId head, Throwable thrown) {
-    if (thrown.getCause() instanceof FsException known) {
+    if (Waiting.failure(thrown) instanceof FsException known) {
       block.reply.complete(
           new BlockPiece.Reply(List.of(), List.of(new BlockPiece.Failure(head, known.errno()))));
     } else {

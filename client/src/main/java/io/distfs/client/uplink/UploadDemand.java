@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal: whether a caller waits for uploads, which must then not be held for a batch.
+ * Internal: whether a caller waits for uploads, which must then not wait for a full batch.
  * Thread-safe.
  */
 public final class UploadDemand {
@@ -22,7 +22,7 @@ public final class UploadDemand {
     return waiters.get() > 0;
   }
 
-  /** Nothing is held until this future ends, which is returned. */
+  /** Sends what is held, and counts as a waiter until this future ends, which is returned. */
   public CompletableFuture<Void> until(CompletableFuture<Void> awaited) {
     if (!awaited.isDone()) {
       waiters.incrementAndGet();
@@ -32,7 +32,7 @@ public final class UploadDemand {
     return awaited;
   }
 
-  /** Nothing is held until this wait ends. */
+  /** As {@link #until}, for the duration of a wait. */
   public <T extends @Nullable Object> T during(Supplier<T> wait) {
     waiters.incrementAndGet();
     try {

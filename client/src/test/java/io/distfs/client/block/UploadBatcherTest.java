@@ -77,16 +77,27 @@ class UploadBatcherTest {
   }
 
   @Test
-  void nothingIsHeldWhileACallerWaits() {
+  void nothingIsHeldForIdleServersWhileACallerWaits() {
     demand.onDemand(batcher::flush);
     var _ = add(1, 1, 2);
     CompletableFuture<Void> wait = demand.until(new CompletableFuture<>());
     assertThat(sent).hasSize(1);
-    var _ = add(1, 1, 2);
+    var _ = add(1, 3, 4);
     assertThat(sent).hasSize(2);
     wait.complete(null);
     var _ = add(1, 1, 2);
     assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void whileACallerWaitsBlocksGatherBehindTheRequestInFlight() {
+    var _ = demand.until(new CompletableFuture<>());
+    var _ = List.of(add(1, 1, 2), add(1, 1, 2), add(1, 2, 1));
+    assertThat(sent).hasSize(1);
+
+    response.completeExceptionally(new FsException(Errno.EHOSTDOWN, "injected"));
+
+    assertThat(sent).map(batch -> batch.blocks().size()).containsExactly(1, 2);
   }
 
   @Test

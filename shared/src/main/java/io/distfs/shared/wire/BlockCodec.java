@@ -86,16 +86,12 @@ public final class BlockCodec {
         items,
         (writer, all) -> {
           writer.count8("blocks", all.size(), BlockBatch.BLOCKS_MAX);
-          all.forEach(item -> write.accept(writer, item));
+          Decoding.writeAll(writer, all, write);
         });
   }
 
   private static <T> List<T> readAll(WireReader reader, Function<WireReader, T> read) {
-    List<T> items = new ArrayList<>();
-    for (int left = reader.count8("blocks", BlockBatch.BLOCKS_MAX, 1); left > 0; left--) {
-      items.add(read.apply(reader));
-    }
-    return items;
+    return Decoding.readAll(reader, reader.count8("blocks", BlockBatch.BLOCKS_MAX, 1), read);
   }
 
   /** A read as a message. */
