@@ -195,7 +195,9 @@ final class RepairServices {
         inventory::run);
     // At a lower level the leader would delete a damaged replica, whose intact parts may be needed.
     inventories.repeat(
-        TaskSpec.onEveryServer("replica-reports", STEP_PERIOD).fromLevel(Level.SELF_HEALING),
+        TaskSpec.onEveryServer("replica-reports", STEP_PERIOD)
+            .dormantWhenIdle()
+            .fromLevel(Level.SELF_HEALING),
         this::flushReports);
   }
 
