@@ -176,7 +176,7 @@ public final class NodeChanges {
 
   /** Whether the servers take removals with {@link RemovalRuns}. */
   public boolean takesRuns() {
-    return behind.leases().hasHint(LeasedKeepAlive.Hint.REMOVAL_RUNS);
+    return behind.leases().hasHint(LeasedKeepAlive.Hint.RESILIENCE);
   }
 
   /**

@@ -193,7 +193,7 @@ public final class DistfsClient {
             calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
     // The leader gives this hint exactly from feature level 15.
     blocks.batchWhile(
-        () -> behind.isOn() && behind.leases().hasHint(LeasedKeepAlive.Hint.REMOVAL_RUNS));
+        () -> behind.isOn() && behind.leases().hasHint(LeasedKeepAlive.Hint.RESILIENCE));
     CachedBlocks cached =
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);

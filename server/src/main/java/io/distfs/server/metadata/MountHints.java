@@ -53,7 +53,7 @@ final class MountHints {
       hints.add(LeasedKeepAlive.Hint.QUOTAS);
     }
     if (Level.of(snapshot) >= Level.RESILIENCE) {
-      hints.add(LeasedKeepAlive.Hint.REMOVAL_RUNS);
+      hints.add(LeasedKeepAlive.Hint.RESILIENCE);
       if (known.hasFileLimits) {
         hints.add(LeasedKeepAlive.Hint.FILE_LIMITS);
       }

@@ -23,8 +23,8 @@ public record LeasedKeepAlive(
 
   /** What a client adapts its changes to. */
   public enum Hint {
-    /** Removals may carry runs. */
-    REMOVAL_RUNS,
+    /** Feature level 15 is enabled: removals may carry runs, and all servers take block batches. */
+    RESILIENCE,
     /** Some quota is set. */
     QUOTAS,
     /** Some quota limits files, and the servers know {@link SessionMode#BOUNDED_CREATES}. */

@@ -37,7 +37,7 @@ public final class LeaseCodec {
   /** Tags of empty fields in a reply. */
   private static final Map<LeasedKeepAlive.Hint, Integer> HINTS =
       Map.of(
-          LeasedKeepAlive.Hint.REMOVAL_RUNS, 4,
+          LeasedKeepAlive.Hint.RESILIENCE, 4,
           LeasedKeepAlive.Hint.QUOTAS, 5,
           LeasedKeepAlive.Hint.FILE_LIMITS, 6);
 
