@@ -8,7 +8,8 @@ import java.util.function.IntSupplier;
  * message, a force of the disk and a reply, whatever it holds.
  *
  * <p>Which of them are first is chance, so it may be a slow one. Where two commits in a row have
- * waited for the last ones, all hear at once for a while.
+ * waited for the last ones, all hear at once for a while. That time doubles with each further one:
+ * a pause of the leader also makes commits wait, but it passes.
  *
  * <p>Pure. Confined to the thread that wakes, but for {@link #lateOnesAreDue}.
  */
@@ -19,15 +20,20 @@ final class WakeOrder {
    */
   static final long SAME_ENTRY_NANOS = 50_000;
 
-  /** For how long all hear at once. */
-  static final long HURRY_NANOS = 1_000_000_000;
+  /** For how long all hear at once, at first. */
+  private static final long HURRY_NANOS_MIN = 8_000_000;
+
+  private static final long HURRY_NANOS_MAX = 1_000_000_000;
 
   private final IntSupplier needed;
   private int woken;
   private long lastNanos;
-  private volatile boolean hasWaited;
+
+  /** The length of the hurry if the next commit waits; 0 if the last did not. */
+  private volatile long nextHurryNanos;
+
   private volatile boolean hurried;
-  private volatile long hurryBeganNanos;
+  private volatile long hurryEndNanos;
 
   /**
    * @param needed followers that make a majority with the leader
@@ -41,7 +47,7 @@ final class WakeOrder {
     if (nowNanos - lastNanos > SAME_ENTRY_NANOS) {
       woken = 0;
     }
-    if (hurried && nowNanos - hurryBeganNanos > HURRY_NANOS) {
+    if (hurried && nowNanos - hurryEndNanos > 0) {
       hurried = false;
     }
     return woken < needed.getAsInt() || hurried;
@@ -60,10 +66,11 @@ final class WakeOrder {
 
   /** A commit has had its time without them. One that waits may be a hiccup. Another thread. */
   void lateOnesAreDue(boolean isWaiting, long nowNanos) {
-    if (isWaiting && hasWaited) {
-      hurryBeganNanos = nowNanos;
+    long hurryNanos = nextHurryNanos;
+    if (isWaiting && hurryNanos > 0) {
+      hurryEndNanos = nowNanos + hurryNanos;
       hurried = true;
     }
-    hasWaited = isWaiting;
+    nextHurryNanos = isWaiting ? Math.clamp(2 * hurryNanos, HURRY_NANOS_MIN, HURRY_NANOS_MAX) : 0;
   }
 }

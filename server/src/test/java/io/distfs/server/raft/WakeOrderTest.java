@@ -46,6 +46,16 @@ class WakeOrderTest {
     assertThat(told(order, 5 * MILLISECOND)).isEqualTo(1);
     order.lateOnesAreDue(true, 6 * MILLISECOND);
     assertThat(told(order, 7 * MILLISECOND)).isEqualTo(4);
+    assertThat(told(order, 20 * MILLISECOND)).isEqualTo(1);
+  }
+
+  @Test
+  void theHurryGrowsToASecondWhileCommitsKeepWaiting() {
+    WakeOrder order = new WakeOrder(() -> 1);
+    for (int commit = 0; commit < 10; commit++) {
+      order.lateOnesAreDue(true, 0);
+    }
+
     assertThat(told(order, 900 * MILLISECOND)).isEqualTo(4);
     assertThat(told(order, 1100 * MILLISECOND)).isEqualTo(1);
   }
