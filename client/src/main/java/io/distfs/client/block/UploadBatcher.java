@@ -2,7 +2,6 @@ package io.distfs.client.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.ServerCalls;
-import io.distfs.client.call.Waiting;
 import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
@@ -157,7 +156,7 @@ final class UploadBatcher {
   }
 
   private static void fail(Held block, ServerId head, Throwable thrown) {
-    if (Waiting.failure(thrown) instanceof FsException known) {
+    if (thrown.getCause() instanceof FsException known) {
       block.reply.complete(
           new BlockPiece.Reply(List.of(), List.of(new BlockPiece.Failure(head, known.errno()))));
     } else {

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ public final class MetadataClient implements AutoCloseable {
   private final Background background;
   private final ScheduledExecutorService timer;
   private final List<Runnable> tickTasks = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean isTicking = new AtomicBoolean();
   private volatile boolean closing;
   private volatile CompletableFuture<Boolean> readOnly = CompletableFuture.completedFuture(false);
   private final SessionKeeper keeper;
@@ -173,8 +175,6 @@ public final class MetadataClient implements AutoCloseable {
     readOnly = keeper.session(end).readOnly;
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
-    var _ =
-        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Whether this client connected with a read-only key. Right after that, waits for a commit. */
@@ -505,9 +505,13 @@ public final class MetadataClient implements AutoCloseable {
     orphans.released(inode);
   }
 
-  /** Calls the task on each tick, about 20 times a second once connected; it must not block. */
+  /** Calls the task on each tick, about 20 times a second; it must not block. */
   public void onTick(Consumer<ClientClock> task) {
     tickTasks.add(() -> task.accept(clock));
+    if (isTicking.compareAndSet(false, true)) {
+      var _ =
+          timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /** One timer job for all tasks: separate ones drift apart, and each then wakes the thread. */

@@ -54,7 +54,7 @@ public record TaskSpec(
     return new TaskSpec(name, scope, level, period, true, hasIdleWork);
   }
 
-  /** The same, dormant on an idle server: its work follows from log entries. */
+  /** The same, dormant on an idle server: its work follows from log entries, or can wait. */
   public TaskSpec dormantWhenIdle() {
     return dormantUnless(() -> false);
   }

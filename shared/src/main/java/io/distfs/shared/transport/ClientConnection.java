@@ -131,7 +131,7 @@ final class ClientConnection implements Greeter.Listener {
 
   private void accept(PendingCall call, Duration deadline) {
     call.numbered(++lastId);
-    expireIn(deadline.toNanos() - call.ageNanos(), call, deadline);
+    expireIn(TimeUnit.NANOSECONDS.convert(deadline) - call.ageNanos(), call, deadline);
     if (closed) {
       unsent(call);
       fail(call, new FsException(Errno.EHOSTDOWN, "the client is closed"));
