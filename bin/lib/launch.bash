@@ -97,6 +97,16 @@ start_only=(
 staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)
 # An idle process returns memory to the system: a collection shrinks the heap, and malloc is trimmed.
 staying+=(-XX:G1PeriodicGCInterval=45000 -XX:TrimNativeHeapInterval=30000)
+# A process is young when its first work comes, and code that gathers a profile is slow. So methods leave
+# the interpreter after half the usual calls; they gather none for their first 2^17 calls; and it takes
+# three times the usual count to be optimised. With Tier3DelayOn=0 the second holds only while the optimising
+# compiler has a queue.
+staying+=(
+  -XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
+  -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0
+  -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=19
+  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000
+)
 
 # launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
