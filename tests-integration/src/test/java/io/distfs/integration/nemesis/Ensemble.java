@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -160,7 +161,9 @@ final class Ensemble implements AutoCloseable {
       damageMetadata(fault.kind() == Fault.Kind.LEADER_METADATA, rot);
       return;
     }
-    ill.addAll(fault.servers());
+    if (fault.kind() != Fault.Kind.CLONE) {
+      unsupervise(fault.servers());
+    }
     hadDiskFault |= !SPARING_DISKS.contains(fault.kind());
     fault.servers().forEach(server -> begin(fault, server));
   }
@@ -195,7 +198,7 @@ final class Ensemble implements AutoCloseable {
 
   synchronized void end(Fault fault) {
     fault.servers().forEach(server -> end(fault, server));
-    ill.removeAll(fault.servers());
+    supervise(fault.servers());
   }
 
   private void end(Fault fault, int server) {
@@ -243,6 +246,7 @@ final class Ensemble implements AutoCloseable {
     if (rot == MetadataRot.SNAPSHOT || rot == MetadataRot.TABLES) {
       takeSnapshot(server); // which also flushes the state
     }
+    unsupervise(List.of(server));
     if (rot.needsRestart()) {
       victim.kill();
     }
@@ -252,6 +256,7 @@ final class Ensemble implements AutoCloseable {
     if (rot.needsRestart()) {
       victim.start();
     }
+    supervise(List.of(server));
   }
 
   /** By asking for one as a rebuilding server does: {@code server u16 | needs a commit u8}. */
@@ -302,12 +307,29 @@ final class Ensemble implements AutoCloseable {
     cluster.join(members.get(server % members.size()), members.get(server - 1));
   }
 
-  /** Starts those that have ended by themselves, as systemd does. */
-  private synchronized void lookAfter() {
-    for (int server = 1; server <= devices.size(); server++) {
-      if (!ill.contains(server)) {
-        process(server).startAgainIfEnded();
+  /**
+   * Starts those that have ended by themselves, as systemd does. It has its own lock, because a
+   * fault may wait for a quorum that needs such a server.
+   */
+  private void lookAfter() {
+    synchronized (ill) {
+      for (int server = 1; server <= devices.size(); server++) {
+        if (!ill.contains(server)) {
+          process(server).startAgainIfEnded();
+        }
       }
+    }
+  }
+
+  private void unsupervise(Collection<Integer> servers) {
+    synchronized (ill) {
+      ill.addAll(servers);
+    }
+  }
+
+  private void supervise(Collection<Integer> servers) {
+    synchronized (ill) {
+      ill.removeAll(servers);
     }
   }
 
@@ -371,10 +393,7 @@ final class Ensemble implements AutoCloseable {
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(
-            () -> {
-              process(server).startAgainIfEnded();
-              new Socket(InetAddress.getAllByName(address.host())[0], address.port()).close();
-            });
+            () -> new Socket(InetAddress.getAllByName(address.host())[0], address.port()).close());
   }
 
   private void beginClone(int server) {
@@ -487,8 +506,10 @@ final class Ensemble implements AutoCloseable {
   }
 
   private synchronized void restartAll() {
-    servers().forEach(ServerProcess::stop);
-    servers().forEach(ServerProcess::start);
+    synchronized (ill) {
+      servers().forEach(ServerProcess::stop);
+      servers().forEach(ServerProcess::start);
+    }
   }
 
   @Override
