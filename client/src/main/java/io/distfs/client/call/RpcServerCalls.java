@@ -268,6 +268,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   @Override
+  public void resetBackoff() {
+    rpc.resetBackoff();
+  }
+
+  @Override
   public Uplink uplink() {
     return uplink;
   }

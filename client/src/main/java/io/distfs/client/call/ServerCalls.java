@@ -84,6 +84,9 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
     return false;
   }
 
+  /** Internal: makes the next calls connect, also to servers that were just unreachable. */
+  default void resetBackoff() {}
+
   /** Internal: the measurements of the uploads among these calls. */
   default Uplink uplink() {
     return new Uplink(new LinkMonitor());

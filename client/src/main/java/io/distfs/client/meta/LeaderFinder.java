@@ -109,6 +109,7 @@ final class LeaderFinder {
       try {
         if (isOutage() && outage.mayAsk()) {
           long began = outage.nanos();
+          calls.resetBackoff(); // else the transport would repeat a refusal from before the call
           if (askAll() == null) {
             outage.askedInVainSince(began);
           }

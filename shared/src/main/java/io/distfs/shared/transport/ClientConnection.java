@@ -79,7 +79,7 @@ final class ClientConnection implements Greeter.Listener {
   private boolean closed;
   private long lastId;
   private int failures;
-  private long retryAtNanos;
+  private volatile long retryAtNanos;
 
   ClientConnection(HostPort to, Lane lane, Connector.Shared shared, LinkMonitor link) {
     this.link = link;
@@ -93,6 +93,11 @@ final class ClientConnection implements Greeter.Listener {
   /** See {@link Backlog#isPresent}. Thread-safe. */
   boolean hasBacklog() {
     return backlog.isPresent();
+  }
+
+  /** See {@link RpcClient#resetBackoff}. Thread-safe. */
+  void resetBackoff() {
+    retryAtNanos = System.nanoTime();
   }
 
   /** Admits a call or ends it at once; never blocks. */

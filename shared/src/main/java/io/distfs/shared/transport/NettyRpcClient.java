@@ -169,6 +169,11 @@ public final class NettyRpcClient implements PeerRpc {
     return link;
   }
 
+  @Override
+  public void resetBackoff() {
+    connections.values().forEach(ClientConnection::resetBackoff);
+  }
+
   private ClientConnection connection(HostPort to, Lane lane) {
     EventLoops its = lane.base() == Lane.RAFT ? raftLoop : loops;
     return new ClientConnection(to, lane, shared(its, new Meeting(null), remote::get), link);

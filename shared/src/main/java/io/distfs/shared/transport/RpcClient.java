@@ -75,6 +75,9 @@ public interface RpcClient extends AutoCloseable {
     return new LinkMonitor();
   }
 
+  /** Makes the next call to each unreachable server connect, however recent the last attempt. */
+  default void resetBackoff() {}
+
   /** Closes all connections; calls in flight end with EHOSTDOWN. */
   @Override
   void close();
