@@ -37,6 +37,9 @@
 # Bytes per second that a rebalance moves in the whole cluster; healing and drains are not limited. The leader's value counts. Reloaded on SIGHUP.
 #rebalance-rate: unlimited
 
+# With more inline data than this in the metadata, small files are packed into blocks. The leader's value counts. Reloaded on SIGHUP.
+#pack-inline-above: 12GiB
+
 # Time in which the server reads and verifies every stored byte once; 0 scrubs only on command. Reloaded on SIGHUP.
 #scrub-period: 7d
 

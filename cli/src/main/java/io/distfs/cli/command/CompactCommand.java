@@ -40,12 +40,7 @@ final class CompactCommand implements Callable<Integer> {
       return maintenance.run(options, Operation.COMPACT, 0);
     }
     Path file = path.toRealPath();
-    Mounts.Mount mount = Mounts.read().holding(file).orElse(null);
-    if (mount == null
-        || !Files.getAttribute(mount.point(), "unix:dev")
-            .equals(Files.getAttribute(file, "unix:dev"))) {
-      throw new IOException(path + " is not on a DistFS mount");
-    }
+    Mounts.Mount mount = Mounts.read().require(file);
     boolean regular = Files.isRegularFile(file);
     if (!regular && !file.equals(mount.point())) {
       throw new ParameterException(

@@ -49,6 +49,7 @@ public final class DistfsMain {
           VerifyCommand.class,
           ScrubCommand.class,
           CompactCommand.class,
+          MigrateCommand.class,
           SnapshotCommand.class,
           CloneCommand.class,
           UpgradeCommand.class,

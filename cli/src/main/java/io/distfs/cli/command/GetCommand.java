@@ -52,7 +52,11 @@ final class GetCommand implements Callable<Integer> {
     SettingsView view =
         new SettingsView(
             found.isEmpty()
-                ? List.of(new DirectoryAttribute.Line(keys.getFirst(), "off", null))
+                ? List.of(
+                    new DirectoryAttribute.Line(
+                        keys.getFirst(),
+                        SettingText.format(SettingText.parseKey(keys.getFirst()), Setting.OFF),
+                        null))
                 : found);
     options.print(view::json, key == null ? view::table : view::values);
     return ExitCodes.OK;

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     mixinStandardHelpOptions = true,
-    description = "Change a directory's compression, deduplication, snapshots, quota or trash.",
+    description =
+        "Change a directory's compression, deduplication, snapshots, quota, trash or storage class.",
     footerHeading = "%nKeys (each also takes off, and inherit to remove the setting):%n",
     footer = {
       "  compression=zstd|lz4|on    Compress new data. Inherited.",
@@ -35,7 +36,9 @@ import picocli.CommandLine.Parameters;
       "  quota-soft=SIZE            A limit that may be passed for the grace period.",
       "  quota-files-soft=COUNT     The same for inodes.",
       "  quota-grace=TIME           That period (default: 7d).",
-      "  trash=DAYSd                Keep removed files in /.trash. Inherited."
+      "  trash=DAYSd                Keep removed files in /.trash. Inherited.",
+      "  pack=on                    Pack small, cold files into blocks. Inherited.",
+      "  class-after=TIME           When a file is cold (default: 1d). Inherited."
     })
 final class SetCommand implements Callable<Integer> {
 

@@ -8,6 +8,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,9 +53,10 @@ final class StatusCommand implements Callable<Integer> {
   private static ClusterView view(AdminClient client) {
     ClusterState state = client.clusterState();
     try {
-      List<Activity> activities =
-          state.hasLeader() ? new MaintenanceClient(client).status().activities() : List.of();
-      return new ClusterView(state, activities, HealthClient.ask(client, state));
+      MaintenanceStatus work =
+          state.hasLeader() ? new MaintenanceClient(client).status() : MaintenanceStatus.UNKNOWN;
+      return new ClusterView(
+          state, work.activities(), HealthClient.ask(client, state), work.storage());
     } catch (FsException e) {
       // What could not be checked must not pass for healthy.
       List<Activity> failure =

@@ -92,4 +92,18 @@ public final class Mounts {
   public List<Mount> all() {
     return mounts;
   }
+
+  /**
+   * The mount that holds a file, given its real path. Fails if another filesystem is mounted in
+   * between.
+   */
+  public Mount require(Path file) throws IOException {
+    Mount mount = holding(file).orElse(null);
+    if (mount == null
+        || !Files.getAttribute(mount.point(), "unix:dev")
+            .equals(Files.getAttribute(file, "unix:dev"))) {
+      throw new IOException(file + " is not on a DistFS mount");
+    }
+    return mount;
+  }
 }

@@ -9,6 +9,7 @@ import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
@@ -39,9 +40,15 @@ public final class ClusterView {
 
   /** The same with the background work of the cluster and the findings of {@code distfs health}. */
   public ClusterView(ClusterState state, List<Activity> activities, HealthReport health) {
+    this(state, activities, health, StorageUsage.UNKNOWN);
+  }
+
+  /** With the storage classes too. */
+  public ClusterView(
+      ClusterState state, List<Activity> activities, HealthReport health, StorageUsage storage) {
     this.state = state.asOthersReachIt();
     this.activities = List.copyOf(activities);
-    this.summary = new ClusterSummary(state, activities, health);
+    this.summary = new ClusterSummary(state, activities, health, storage);
     this.names = new ServerNames(state);
   }
 
@@ -80,6 +87,13 @@ public final class ClusterView {
           text,
           "blocks",
           Units.bytes(summary.usedBytes()) + " of " + Units.bytes(summary.totalBytes()) + " raw");
+    }
+    for (StorageUsage.OfClass each : summary.storage().classes()) {
+      line(
+          text,
+          "class",
+          "%s has %s in %s raw"
+              .formatted(each.name(), Units.bytes(each.bytes()), Units.bytes(each.rawBytes())));
     }
     String copies = copies();
     if (!copies.isEmpty()) {

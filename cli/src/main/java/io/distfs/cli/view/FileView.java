@@ -41,7 +41,7 @@ public record FileView(
     text.append("type       ").append(typeName()).append('\n');
     text.append("size       ").append(Units.bytes(attributes.size())).append('\n');
     text.append("allocated  ").append(Units.bytes(content.allocatedBytes()));
-    text.append(", of which inline ").append(Units.bytes(content.inlineBytes())).append('\n');
+    text.append(", of which inline ").append(Units.bytes(inlineBytes())).append('\n');
     if (blocks.values().stream().anyMatch(block -> block.encoding().isCompressed())) {
       text.append("stored     ").append(Units.bytes(storedBytes())).append(" after compression\n");
     }
@@ -55,6 +55,14 @@ public record FileView(
       }
     }
     return text.toString();
+  }
+
+  /** The attributes of a file in a snapshot may date from before it was packed. */
+  private long inlineBytes() {
+    return segments.stream()
+        .filter(InlineSegment.class::isInstance)
+        .mapToLong(Segment::length)
+        .sum();
   }
 
   /** Of one replica. An extent counts with its share of a compressed block. */
@@ -89,7 +97,7 @@ public record FileView(
     json.put("size", attributes.size());
     json.put("allocatedBytes", attributes.content().allocatedBytes());
     json.put("storedBytes", storedBytes());
-    json.put("inlineBytes", attributes.content().inlineBytes());
+    json.put("inlineBytes", inlineBytes());
     List<Map<String, @Nullable Object>> list = new ArrayList<>();
     segments.forEach(segment -> list.add(segmentJson(segment)));
     json.put("segments", list);

@@ -103,7 +103,7 @@ public final class MaintenanceClient {
   public MaintenanceStatus status() {
     try {
       return MaintenanceCodec.decodeStatus(
-          client.askLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)));
+          client.askLeader(MessageKind.ACTIVITIES, MaintenanceCodec.encodeStatusRequest()));
     } catch (FsException e) {
       if (e.errno() != Errno.EOPNOTSUPP) {
         throw e;

@@ -18,6 +18,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
@@ -282,7 +283,7 @@ final class OpenInode implements WriteBehind.Gathering {
               () -> {
                 Attributes cached = parts.attributes().known(inode());
                 if (cached == null
-                    || cached.content().version() != base.version()
+                    || !Versions.areEquivalent(cached.content().version(), base.version())
                     || !parts.behind().leases().mayChange(inode())
                     || isBuffered()) {
                   return false;

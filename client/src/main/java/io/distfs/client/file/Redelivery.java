@@ -10,6 +10,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import java.io.IOException;
@@ -157,7 +158,7 @@ final class Redelivery {
 
   private void requireWritable(OpenInode file, SavedContent.Base base, ByteRange range) {
     Attributes current = file.known();
-    if (current == null || current.content().version() != base.version()) {
+    if (current == null || !Versions.areEquivalent(current.content().version(), base.version())) {
       throw new FsException(Errno.ESTALE, "it has changed since");
     }
     if (range.offset() > current.size()) { // a hole here could stand for bytes that were lost

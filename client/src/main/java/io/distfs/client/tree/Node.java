@@ -4,6 +4,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
@@ -60,6 +61,8 @@ record Node(
 
   /** Whether both are one version of one inode, in whichever snapshots. */
   boolean isSame(@Nullable Node other) {
-    return other != null && live().equals(other.live()) && version == other.version;
+    return other != null
+        && live().equals(other.live())
+        && Versions.areEquivalent(version, other.version);
   }
 }

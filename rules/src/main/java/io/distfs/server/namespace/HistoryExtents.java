@@ -66,6 +66,11 @@ final class HistoryExtents implements ExtentTable {
     return live.referenced(block);
   }
 
+  @Override
+  public boolean supportsPacks() {
+    return live.supportsPacks();
+  }
+
   /** The key of the history row with exactly this extent of a file in a snapshot; null if none. */
   static byte @Nullable [] find(MetaReader reader, InodeId virtual, Extent extent) {
     SnapshotRecord snapshot = SnapshotTable.inSlot(reader, SnapshotIds.slot(virtual));

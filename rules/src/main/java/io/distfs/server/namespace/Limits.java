@@ -83,7 +83,7 @@ public final class Limits {
    * How far the clock of a client may be off for the times of its changes to count; beyond it they
    * have the time of their entry.
    */
-  static final int CLOCK_SECONDS_OFF_MAX = 10;
+  public static final int CLOCK_SECONDS_OFF_MAX = 10;
 
   /** Neighbouring inline runs are joined up to this length: fewer keys for small appends. */
   static final int INLINE_JOIN_BYTES_MAX = 4096;

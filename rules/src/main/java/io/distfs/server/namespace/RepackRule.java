@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 
 /**
  * Points extents at a new block with the same bytes. The inode is not touched, and no extent is
@@ -22,8 +23,24 @@ final class RepackRule {
   private RepackRule() {}
 
   static Result repack(Transition transition, Mutation.Repack wish) {
-    BlockInfo block = wish.block();
     requireWellFormed(wish);
+    admit(
+        transition,
+        wish.block(),
+        () ->
+            transition.isInSnapshot(wish.inode())
+                ? repointHistory(transition, wish)
+                : repoint(transition, wish));
+    return new Result.None();
+  }
+
+  /**
+   * Closes the ID of a built block, and enters the block or has it deleted.
+   *
+   * @param repoint runs only if all holders are in service, and returns the references that it has
+   *     made
+   */
+  static void admit(Transition transition, BlockInfo block, IntSupplier repoint) {
     RepackGrant.use(transition, block.block());
     List<ServerId> holders =
         block.servers().stream()
@@ -33,19 +50,12 @@ final class RepackRule {
     boolean durable =
         holders.equals(block.servers())
             && holders.stream().allMatch(server -> states.of(server).acceptsBlocks());
-    int references = 0;
-    if (durable) {
-      references =
-          transition.isInSnapshot(wish.inode())
-              ? repointHistory(transition, wish)
-              : repoint(transition, wish);
-    }
+    int references = durable ? repoint.getAsInt() : 0;
     if (references == 0) {
       holders.forEach(server -> Blocks.queueReclaim(transition, server, block.block()));
     } else {
       Blocks.add(transition, block, references);
     }
-    return new Result.None();
   }
 
   private static void requireWellFormed(Mutation.Repack wish) {
@@ -95,25 +105,30 @@ final class RepackRule {
 
   /** As {@link #repoint} for the extents of a file in a snapshot that are no longer live. */
   private static int repointHistory(Transition transition, Mutation.Repack wish) {
-    MetaTransaction transaction = transition.transaction();
     int moved = 0;
     int blockOffset = 0;
     for (Extent source : wish.sources()) {
-      byte[] key = HistoryExtents.find(transaction, wish.inode(), source);
-      if (key != null) {
-        Extent extent =
-            new Extent(source.offset(), source.length(), wish.block().block(), blockOffset);
-        transaction.putInPlace(
-            Table.HISTORY,
-            key,
-            transaction.birth(Table.HISTORY, key),
-            SegmentCodec.encodeExtent(extent));
-        Blocks.dropRepacked(transition, source.block(), 1);
-        moved++;
-      }
+      Extent copy = new Extent(source.offset(), source.length(), wish.block().block(), blockOffset);
+      moved += replaceInHistory(transition, wish.inode(), source, copy) ? 1 : 0;
       blockOffset += source.length();
     }
     return moved;
+  }
+
+  /** Returns false if the history no longer has that extent. */
+  static boolean replaceInHistory(
+      Transition transition, InodeId virtual, Extent source, Extent copy) {
+    MetaTransaction transaction = transition.transaction();
+    byte[] key = HistoryExtents.find(transaction, virtual, source);
+    if (key != null) {
+      transaction.putInPlace(
+          Table.HISTORY,
+          key,
+          transaction.birth(Table.HISTORY, key),
+          SegmentCodec.encodeExtent(copy));
+      Blocks.dropRepacked(transition, source.block(), 1);
+    }
+    return key != null;
   }
 
   private record Moved(Extent extent, long birth) {}

@@ -45,6 +45,7 @@ final class Rules {
       case Mutation.CloneRange wish -> CloneRule.clone(transition, wish);
       case Mutation.GrantRepack _ -> RepackGrant.open(transition);
       case Mutation.Repack wish -> RepackRule.repack(transition, wish);
+      case Mutation.Pack pack -> PackRule.pack(transition, pack);
       case Mutation.CopyNodes copy -> new CopyRule(transition).nodes(copy);
       case Mutation.CopyAttributes copy -> new CopyRule(transition).attributes(copy);
       case Mutation.RelocateData wish -> ContentRule.relocate(transition, wish);

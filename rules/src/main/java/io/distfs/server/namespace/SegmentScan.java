@@ -4,6 +4,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,8 @@ final class SegmentScan implements AutoCloseable {
     if (inode.inlineBytes == 0) {
       return EnumSet.of(Table.EXTENT);
     }
-    return inode.inlineBytes == inode.allocatedBytes
+    // Packing leaves the inodes in the history alone, so they may overstate their inline bytes.
+    return inode.inlineBytes == inode.allocatedBytes && !SnapshotIds.isVirtual(inode.id)
         ? EnumSet.of(Table.INLINE)
         : EnumSet.of(Table.EXTENT, Table.INLINE);
   }

@@ -31,7 +31,9 @@ final class SettingsRule {
             (setting, value) -> {
               Refusal.when(!owner.supports(setting), Errno.EINVAL);
               Refusal.when(
-                  setting.isSoft() && transition.level() < Level.RESILIENCE, Errno.EOPNOTSUPP);
+                  (setting.isSoft() || setting.isOfStorage())
+                      && transition.level() < Level.RESILIENCE,
+                  Errno.EOPNOTSUPP);
               if (value == Setting.INHERIT || (value == Setting.OFF && !setting.isInherited())) {
                 values.remove(setting);
               } else {

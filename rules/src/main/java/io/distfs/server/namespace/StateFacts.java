@@ -225,6 +225,12 @@ public final class StateFacts {
     return sessions;
   }
 
+  /** How many extents and aliases reference a block; 0 if it is not in the table. */
+  public long references(BlockId block) {
+    BlockRecord record = records.block(block);
+    return record == null ? 0 : record.references();
+  }
+
   /** The replicas of a block, or null if it is not in the table. */
   public @Nullable BlockRow row(BlockId block) {
     BlockRecord record = records.block(block);

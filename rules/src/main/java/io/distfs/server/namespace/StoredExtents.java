@@ -66,6 +66,11 @@ public final class StoredExtents implements ExtentTable {
     return new HistoryExtents(this, records.reader(), check);
   }
 
+  @Override
+  public boolean supportsPacks() {
+    return records.level() >= Level.RESILIENCE;
+  }
+
   /** Every block that exists has a lower ID. */
   public long blockLimit() {
     return records.counters().nextBlock;

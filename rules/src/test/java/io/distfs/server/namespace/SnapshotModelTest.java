@@ -84,8 +84,15 @@ final class SnapshotModelTest {
     }
 
     private void apply(List<Mutation> mutations) {
+      boolean onlyPacks = mutations.stream().allMatch(Mutation.Pack.class::isInstance);
+      var before = onlyPacks ? TreeImage.of(state, InodeId.ROOT, workload::data) : null;
       last = mutations;
       var _ = scenario.together(mutations);
+      if (before != null) {
+        assertThat(TreeImage.of(state, InodeId.ROOT, workload::data))
+            .as("seed %d", seed)
+            .isEqualTo(before);
+      }
     }
 
     private List<SnapshotInfo> snapshots() {

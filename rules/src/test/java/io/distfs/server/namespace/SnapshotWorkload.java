@@ -87,7 +87,7 @@ final class SnapshotWorkload {
           new Mutation.TakeSnapshot(
               random.nextInt(4) == 0 ? InodeId.ROOT : directory(), FileName.of(name()));
       case 36, 37 -> delete(snapshot());
-      case 38, 39, 40, 41 -> repack();
+      case 38, 39, 40, 41 -> random.nextInt(3) == 0 ? pack() : repack();
       case 44, 45 -> trash();
       default -> new Mutation.PurgeSnapshots();
     };
@@ -175,6 +175,18 @@ final class SnapshotWorkload {
     blocks.put(block, data);
     return new Mutation.Repack(
         inode, new BlockInfo(block, data.length(), 0, List.of(new ServerId(1)), 1), sources);
+  }
+
+  /** Packs about half of all segments, live and in the history. */
+  private Mutation pack() {
+    PackDraft draft = PackDraft.of(state, this::data, random::nextBoolean);
+    RepackGrant grant = RepackGrant.read(state);
+    if (grant.end() == 0 || draft.data().isEmpty()) {
+      return new Mutation.GrantRepack();
+    }
+    lastRepacked = Math.max(lastRepacked + 1, grant.next());
+    blocks.put(new BlockId(lastRepacked), draft.data());
+    return draft.command(new BlockId(lastRepacked));
   }
 
   private SnapshotInfo snapshot() {

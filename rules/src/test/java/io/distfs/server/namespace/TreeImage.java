@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
@@ -29,7 +30,10 @@ final class TreeImage {
   private final Function<BlockId, String> blocks;
   private final Map<String, Node> nodes = new TreeMap<>();
 
-  /** An inode under its live id and without its atime, which changes in place. */
+  /**
+   * An inode under its live id and without what changes in place: its atime, and the traces of
+   * packing.
+   */
   record Node(
       InodeId inode, List<Object> attributes, Map<ByteString, Answer> xattrs, String data) {}
 
@@ -56,7 +60,14 @@ final class TreeImage {
       xattrs.put(name, ask(new Query.GetXattr(inode, name)));
     }
     List<Object> attributes =
-        List.of(of.mode(), of.nlink(), of.size(), of.version(), of.content(), of.times().ctime());
+        List.of(
+            of.mode(),
+            of.nlink(),
+            of.size(),
+            of.version() % Versions.PACK_STEP,
+            of.content().version() % Versions.PACK_STEP,
+            of.content().allocatedBytes(),
+            of.times().ctime());
     String data = of.type() == FileType.REGULAR ? data(of) : "";
     assertThat(nodes.put(path, new Node(SnapshotIds.live(inode), attributes, xattrs, data)))
         .isNull();

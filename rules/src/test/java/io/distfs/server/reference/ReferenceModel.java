@@ -229,6 +229,7 @@ public final class ReferenceModel {
           Mutation.CopyNodes _,
           Mutation.CopyAttributes _,
           Mutation.Repack _,
+          Mutation.Pack _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");
       case Mutation.RaiseLevel _ -> throw new IllegalStateException("the model has one level");

@@ -21,7 +21,6 @@ import io.distfs.server.scrub.Scrubber;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
@@ -32,7 +31,9 @@ import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.CopyCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.RepackCodec;
@@ -68,6 +69,7 @@ final class UpkeepServices {
   private final Scrubber scrubber;
   private final SnapshotScheduler schedules;
   private final Deduplicator deduplicator;
+  private final TierServices tiers;
   private final LongAdder compactedBytes = new LongAdder();
 
   UpkeepServices(
@@ -83,6 +85,7 @@ final class UpkeepServices {
         new CompactionContext(
             core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
+    tiers = new TierServices(core, context, compactor.packer());
     deduplicator =
         new Deduplicator(
             context,
@@ -155,6 +158,7 @@ final class UpkeepServices {
                 .dormantUnless(core.tasks()::isLeading)
                 .withOwnStatus(),
             compactor::runCommands);
+    tiers.schedule(closing);
     closing
         .add("deduplication", core.tasks().lane("distfs-dedup"))
         .start(
@@ -207,7 +211,12 @@ final class UpkeepServices {
   }
 
   private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
-    return call(server, MessageKind.BLOCK_BUILD, RepackCodec.encodeBuild(order), BUILD_LIMIT)
+    return core.call(
+            server,
+            MessageKind.BLOCK_BUILD,
+            new RpcClient.Outgoing(
+                RepackCodec.encodeBuild(order), Payload.of(order.inline().asBuffer())),
+            BUILD_LIMIT)
         .thenApply(
             reply -> {
               compactedBytes.add(order.length());
@@ -222,11 +231,7 @@ final class UpkeepServices {
 
   private CompletableFuture<ByteBuffer> call(
       ServerId server, MessageKind kind, ByteBuffer header, Duration limit) {
-    HostPort address = core.peers().address(server);
-    return address == null
-        ? CompletableFuture.failedFuture(
-            new FsException(Errno.EHOSTDOWN, "server " + server + " is not in the cluster"))
-        : core.rpc().question(address, kind, header, limit);
+    return core.call(server, kind, RpcClient.Outgoing.of(header), limit);
   }
 
   private static List<Activity> usageCount(MetadataState state) {

@@ -91,6 +91,7 @@ final class ServerCommand implements Callable<Integer> {
                 ServerKeys.LOG_FILE,
                 ServerKeys.HEAL_AFTER,
                 ServerKeys.REBALANCE_RATE,
+                ServerKeys.PACK_INLINE_ABOVE,
                 ServerKeys.SCRUB_PERIOD,
                 ServerKeys.DOMAIN,
                 ServerKeys.DISKS,

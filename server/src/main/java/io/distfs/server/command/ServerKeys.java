@@ -3,6 +3,7 @@ package io.distfs.server.command;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.disk.DiskSetup;
+import io.distfs.server.namespace.Limits;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
@@ -122,6 +123,12 @@ final class ServerKeys {
           ConfigType.orWord("unlimited", 0L, ConfigType.bytes(MIB, TIB)),
           "unlimited",
           "Bytes per second that a rebalance moves in the whole cluster; healing and drains are not limited. The leader's value counts. Reloaded on SIGHUP.");
+  static final ConfigKey<Long> PACK_INLINE_ABOVE =
+      ConfigKey.of(
+          "pack-inline-above",
+          ConfigType.bytes(MIB, Limits.INLINE_TOTAL_BYTES_MAX),
+          ByteSize.text(LiveSettings.DEFAULT.packInlineAboveBytes()),
+          "With more inline data than this in the metadata, small files are packed into blocks. The leader's value counts. Reloaded on SIGHUP.");
   static final ConfigKey<String> DOMAIN =
       ConfigKey.of(
           "domain",
@@ -175,6 +182,7 @@ final class ServerKeys {
           SESSION_TIMEOUT,
           HEAL_AFTER,
           REBALANCE_RATE,
+          PACK_INLINE_ABOVE,
           SCRUB_PERIOD,
           DOMAIN,
           HTTP,
@@ -242,7 +250,8 @@ final class ServerKeys {
         config.get(DOMAIN),
         config.get(SCRUB_PERIOD),
         config.get(DISKS),
-        config.get(REBALANCE_RATE));
+        config.get(REBALANCE_RATE),
+        config.get(PACK_INLINE_ABOVE));
   }
 
   /** The settings with {@code address: auto} resolved, as the server would announce it now. */

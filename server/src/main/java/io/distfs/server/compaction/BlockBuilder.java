@@ -42,8 +42,10 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
 
   /** Serves {@code BLOCK_BUILD} on a pool. */
   public RequestHandler handler(Executor pool) {
-    return PooledHandler.ofHeaders(
-        pool, header -> RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header))));
+    return PooledHandler.ofUploads(
+        pool,
+        (header, inline) ->
+            RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header, inline))));
   }
 
   private BlockBuild.Built build(BlockBuild order) {
@@ -52,7 +54,9 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
     }
     BlockPiece.Hint hint =
         new BlockPiece.Hint(
-            order.inode(), order.sources().getFirst().offset(), Scheduler.current().millis());
+            order.inode(),
+            order.sources().isEmpty() ? 0 : order.sources().getFirst().offset(),
+            Scheduler.current().millis());
     BlockCompressor.Encoded encoded = BlockCompressor.encode(order.codec(), gather(order));
     ByteBuffer data = joined(encoded.buffers());
     try {
@@ -85,7 +89,8 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
       parts.computeIfAbsent(row, _ -> new ArrayList<>()).add(part);
       length += source.length();
     }
-    ByteBuffer data = ByteBuffer.allocate(length);
+    ByteBuffer data = ByteBuffer.allocate(length + order.inline().length());
+    data.put(length, order.inline().asBuffer().slice(), 0, order.inline().length());
     parts.forEach((row, ofRow) -> copy(row, ofRow, data));
     return data;
   }

@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param usable the latest reports of those servers
  */
-record Capacity(ClusterMap map, List<ServerReport> usable) {
+public record Capacity(ClusterMap map, List<ServerReport> usable) {
   /** Space is low when a server has less than this part free. */
   private static final int LOW_PART = 10;
 

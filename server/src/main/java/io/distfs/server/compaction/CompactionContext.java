@@ -3,6 +3,7 @@ package io.distfs.server.compaction;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredExtents;
@@ -41,20 +42,28 @@ public record CompactionContext(
     return !cancellation.isCancelled() && raft.isLeader();
   }
 
-  void requireActive() {
+  /** Throws EAGAIN unless {@link #isActive}. */
+  public void requireActive() {
     if (!isActive()) {
       throw new FsException(Errno.EAGAIN, "this server no longer leads");
     }
   }
 
-  Capacity capacity() {
+  /** The servers that take blocks now. */
+  public Capacity capacity() {
     return facts(facts -> Capacity.of(state.clusterMap(), facts.serverStates(), board.members()));
   }
 
-  <T> T facts(Function<StateFacts, T> reading) {
+  /** Reads one view of the state. */
+  public <T> T read(Function<MetaReader, T> reading) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      return reading.apply(new StateFacts(snapshot));
+      return reading.apply(snapshot);
     }
+  }
+
+  /** As {@link #read}. */
+  public <T> T facts(Function<StateFacts, T> reading) {
+    return read(reader -> reading.apply(new StateFacts(reader)));
   }
 
   <T> T extents(Function<StoredExtents, T> reading) {
@@ -68,7 +77,8 @@ public record CompactionContext(
     rest(CHECK_NANOS);
   }
 
-  void rest(long nanos) {
+  /** Waits while this server leads. */
+  public void rest(long nanos) {
     for (long left = nanos; left > 0; left -= CHECK_NANOS) {
       requireActive();
       Scheduler.current().parkNanos(Math.min(left, CHECK_NANOS));
@@ -102,7 +112,7 @@ public record CompactionContext(
   }
 
   /** Returns when the servers in service report that all blocks freed so far are deleted. */
-  void awaitDeletions() {
+  public void awaitDeletions() {
     long began = Scheduler.current().nanos();
     for (ServerReport report : capacity().usable()) {
       long newest = facts(facts -> facts.newestReclaim(report.server()));

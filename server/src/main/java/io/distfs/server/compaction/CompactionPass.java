@@ -1,10 +1,14 @@
 package io.distfs.server.compaction;
 
 import io.distfs.server.namespace.ExtentTable;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredExtents;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockEncoding;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -98,9 +102,11 @@ final class CompactionPass {
       SparsePlanner.Plan plan =
           scan(table -> SparsePlanner.plan(table.withHistory(), inodes, from, limit, percent));
       bytesLeft = plan.liveBytes();
-      for (Iterator<List<SparsePlanner.Owned>> blocks = plan.blocks().iterator();
-          blocks.hasNext(); ) {
-        nextGroup(blocks).forEach(this::rewrite);
+      PackPlanner packs = new PackPlanner();
+      for (Iterator<List<OwnedExtent>> blocks = plan.blocks().iterator(); blocks.hasNext(); ) {
+        nextGroup(blocks, packs).forEach(this::rewrite);
+        (blocks.hasNext() && !context.capacity().isLow() ? packs.takeFull() : packs.takeAll())
+            .forEach(this::writePack);
       }
       if (!plan.partial() || blocksWritten == before) {
         reclaimable += plan.reclaimableBytes();
@@ -111,18 +117,62 @@ final class CompactionPass {
     return reclaimable;
   }
 
-  private Map<InodeId, List<Extent>> nextGroup(Iterator<List<SparsePlanner.Owned>> blocks) {
+  /** Blocks of several files go to the planner of packs instead. */
+  private Map<InodeId, List<Extent>> nextGroup(
+      Iterator<List<OwnedExtent>> blocks, PackPlanner packs) {
     Map<InodeId, List<Extent>> files = new LinkedHashMap<>();
     long room =
         Math.clamp(context.capacity().headroomBytes() / 8, GROUP_BYTES_MIN, GROUP_BYTES_MAX);
     while (room > 0 && blocks.hasNext()) {
-      for (SparsePlanner.Owned owned : blocks.next()) {
-        files.computeIfAbsent(owned.inode(), _ -> new ArrayList<>()).add(owned.extent());
-        room -= owned.extent().length();
+      List<OwnedExtent> owners = blocks.next();
+      room -= owners.stream().mapToLong(owned -> owned.extent().length()).sum();
+      if (context.state().level() >= Level.RESILIENCE && SparsePlanner.isShared(owners)) {
+        packs.add(kindOf(owners.getFirst()), PackSource.of(owners));
+      } else {
+        owners.forEach(
+            owned ->
+                files.computeIfAbsent(owned.inode(), _ -> new ArrayList<>()).add(owned.extent()));
       }
     }
     files.values().forEach(extents -> extents.sort(Comparator.comparingLong(Extent::offset)));
     return files;
+  }
+
+  private PackPlan.Kind kindOf(OwnedExtent owner) {
+    return context.read(
+        reader -> {
+          BlockInfo row = new StateFacts(reader).block(owner.extent().block());
+          return new PackPlan.Kind(row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
+        });
+  }
+
+  private void writePack(PackPlan plan) {
+    long began = Scheduler.current().nanos();
+    while (true) {
+      try {
+        blocksWritten += new Packer(context, repacker, true).write(plan, this::skip).size();
+        break;
+      } catch (FsException e) {
+        if (e.errno() != Errno.ENOSPC || !repacker.isFreeing()) {
+          throw e;
+        }
+        context.pause();
+      }
+    }
+    copied(plan.bytes(), began);
+  }
+
+  private void skip(InodeId inode, FsException cause) {
+    skipped = cause;
+    onFailure.accept(inode, cause);
+  }
+
+  private void copied(long bytes, long beganNanos) {
+    long left = bytesLeft;
+    bytesLeft = Math.max(0, left - bytes);
+    if (throttled && !context.capacity().isLow()) {
+      context.rest(Scheduler.current().nanos() - beganNanos);
+    }
   }
 
   /**
@@ -203,11 +253,7 @@ final class CompactionPass {
       }
       long began = Scheduler.current().nanos();
       writeBlock(inode, extents.subList(first, next));
-      long left = bytesLeft;
-      bytesLeft = Math.max(0, left - bytes);
-      if (throttled && !context.capacity().isLow()) {
-        context.rest(Scheduler.current().nanos() - began);
-      }
+      copied(bytes, began);
     }
   }
 
@@ -230,8 +276,7 @@ final class CompactionPass {
           return;
         }
         if (!full || !repacker.isFreeing()) {
-          skipped = e;
-          onFailure.accept(inode, e);
+          skip(inode, e);
           if (++failuresInARow == FAILURES_MAX) {
             throw e;
           }

@@ -94,6 +94,11 @@ public final class Compactor implements Task {
     changes.incrementAndGet();
   }
 
+  /** Shares the block IDs of compaction. */
+  public Packer packer() {
+    return new Packer(context, repacker, false);
+  }
+
   /** Whether compaction has freed space that writers do not see yet. */
   public boolean isFreeing() {
     return repacker.isFreeing();

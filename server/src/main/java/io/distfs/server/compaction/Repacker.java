@@ -11,6 +11,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -21,11 +22,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -122,28 +125,77 @@ final class Repacker {
     if (sources.isEmpty()) {
       return false;
     }
-    Capacity capacity = context.capacity();
-    if (placement.epoch() != capacity.map().epoch()) {
-      placement = Placement.of(capacity.map());
-    }
     BlockBuild order = new BlockBuild(drawId(), inode, sources, List.copyOf(rows.values()));
-    List<ServerId> holders = capacity.holders(placement.ring(), order.block(), order.length());
-    BlockInfo built;
     try {
-      built = build(order, holders, capacity);
+      Result _ = write(order, built -> new Mutation.Repack(inode, built, sources));
     } catch (FsException e) {
-      commit(
-          new Mutation.Repack(
-              inode,
-              new BlockInfo(order.block(), (int) order.length(), 0, holders, holders.size()),
-              List.of()));
       if (e.errno() == Errno.EIO && !rowsOf(sources).equals(rows)) {
         return repackLive(inode, sources); // a source was deleted or moved under the builders
       }
       throw e;
     }
-    commit(new Mutation.Repack(inode, built, sources));
     return context.facts(facts -> account(facts, order));
+  }
+
+  /**
+   * Writes what is left of a pack. Empty if no file has come to reference it.
+   *
+   * @throws FsException as {@link #repack}; EBUSY if a mount keeps its lease
+   */
+  Optional<Packer.Written> pack(PackPlan planned) {
+    turn.lock();
+    try {
+      Map<BlockId, BlockInfo> rows = rowsOf(planned.extents());
+      PackPlan plan =
+          planned
+              .filter(
+                  source ->
+                      !(source.data() instanceof Extent extent) || rows.containsKey(extent.block()))
+              .orElse(null);
+      return plan == null ? Optional.empty() : packLive(plan, rows);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  @GuardedBy("turn")
+  private Optional<Packer.Written> packLive(PackPlan plan, Map<BlockId, BlockInfo> rows) {
+    BlockBuild order = plan.order(drawId(), List.copyOf(rows.values()));
+    try {
+      int files = ((Result.Collected) write(order, plan::command)).inodes();
+      return context.facts(
+          facts ->
+              account(facts, order)
+                  ? Optional.of(
+                      new Packer.Written(Objects.requireNonNull(facts.block(order.block())), files))
+                  : Optional.empty());
+    } catch (FsException e) {
+      if (e.errno() == Errno.EIO && !rowsOf(plan.extents()).equals(rows)) {
+        return pack(plan);
+      }
+      throw e;
+    }
+  }
+
+  /** Builds a block and commits the command that references it; else has the block deleted. */
+  @GuardedBy("turn")
+  private Result write(BlockBuild order, Function<BlockInfo, Mutation> command) {
+    Capacity capacity = context.capacity();
+    if (placement.epoch() != capacity.map().epoch()) {
+      placement = Placement.of(capacity.map());
+    }
+    List<ServerId> holders = capacity.holders(placement.ring(), order.block(), order.length());
+    try {
+      return commit(command.apply(build(order, holders, capacity)));
+    } catch (FsException e) {
+      // Harmless if the command was applied after all: the ID is closed then.
+      commit(
+          new Mutation.Repack(
+              order.inode(),
+              new BlockInfo(order.block(), (int) order.length(), 0, holders, holders.size()),
+              List.of()));
+      throw e;
+    }
   }
 
   private Map<BlockId, BlockInfo> rowsOf(List<Extent> extents) {
@@ -197,7 +249,9 @@ final class Repacker {
             .filter(row -> facts.block(row.block()) == null)
             .mapToLong(row -> SparsePlanner.allocated(row.length()))
             .sum();
-    freedBytes.addAndGet(freed - SparsePlanner.allocated(built.length()));
+    if (order.inline().length() == 0) { // inline data took no space in blocks before
+      freedBytes.addAndGet(freed - SparsePlanner.allocated(built.length()));
+    }
     if (freed > 0) {
       freeingUntilNanos = Scheduler.current().nanos() + FREEING_NANOS;
     }
@@ -219,7 +273,11 @@ final class Repacker {
   @GuardedBy("turn")
   private Result commit(Mutation mutation) {
     context.requireActive();
-    Outcome outcome = context.await(context.commands().propose(mutation));
+    Outcome outcome =
+        context.await(
+            Footprint.of(mutation).affectsLeases()
+                ? context.commands().proposeGated(mutation)
+                : context.commands().propose(mutation));
     if (outcome.errno() != Errno.OK) {
       grantEnd = nextBlock; // another leader has replaced the grant in between
       throw new FsException(

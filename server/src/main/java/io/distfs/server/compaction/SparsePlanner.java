@@ -5,6 +5,7 @@ import io.distfs.server.namespace.ExtentTable;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,9 +45,6 @@ final class SparsePlanner {
 
   private record Candidate(BlockCensus.Usage usage, ExtentTable.Referenced row) {}
 
-  /** An extent with its file. */
-  record Owned(InodeId inode, Extent extent) {}
-
   /**
    * What to do in one range of block IDs.
    *
@@ -57,7 +55,11 @@ final class SparsePlanner {
    * @param reclaimableBytes what {@link #EAGER_PERCENT} would free
    */
   record Plan(
-      List<List<Owned>> blocks, long end, boolean partial, long liveBytes, long reclaimableBytes) {}
+      List<List<OwnedExtent>> blocks,
+      long end,
+      boolean partial,
+      long liveBytes,
+      long reclaimableBytes) {}
 
   private SparsePlanner(ExtentTable table, int percent) {
     this.table = table;
@@ -68,7 +70,8 @@ final class SparsePlanner {
   static Plan plan(ExtentTable table, ExtentTable.Inodes inodes, long from, long to, int percent) {
     SparsePlanner planner = new SparsePlanner(table, percent);
     long end = planner.choose(BlockCensus.take(table, inodes, from, to));
-    List<List<Owned>> blocks = planner.best.isEmpty() ? List.of() : planner.collectOwners(inodes);
+    List<List<OwnedExtent>> blocks =
+        planner.best.isEmpty() ? List.of() : planner.collectOwners(inodes);
     return new Plan(blocks, end, planner.partial, planner.liveBytes, planner.reclaimableBytes);
   }
 
@@ -100,34 +103,44 @@ final class SparsePlanner {
     }
   }
 
-  private List<List<Owned>> collectOwners(ExtentTable.Inodes inodes) {
-    Map<BlockId, List<Owned>> owners = new HashMap<>();
+  private List<List<OwnedExtent>> collectOwners(ExtentTable.Inodes inodes) {
+    Map<BlockId, List<OwnedExtent>> owners = new HashMap<>();
     best.forEach(each -> owners.put(each.usage().block(), new ArrayList<>(each.usage().extents())));
     table.forEach(
         inodes,
         (inode, extent) -> {
-          List<Owned> ofBlock = owners.get(extent.block());
+          List<OwnedExtent> ofBlock = owners.get(extent.block());
           if (ofBlock != null) {
-            ofBlock.add(new Owned(inode, extent));
+            ofBlock.add(new OwnedExtent(inode, extent));
           }
         });
-    List<List<Owned>> blocks = new ArrayList<>();
+    List<List<OwnedExtent>> blocks = new ArrayList<>();
     for (Candidate candidate : best.stream().sorted(EMPTIEST_FIRST).toList()) {
-      List<Owned> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
-      if (allocatedAfter(ofBlock, candidate.row()) < allocated(candidate.row().storedLength())) {
+      List<OwnedExtent> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
+      if ((table.supportsPacks() && isShared(ofBlock))
+          || allocatedAfter(ofBlock, candidate.row()) < allocated(candidate.row().storedLength())) {
         blocks.add(ofBlock);
       }
     }
     return blocks;
   }
 
-  /** Each file gets a block of its own, so many small clones can take more than they shared. */
-  private static long allocatedAfter(List<Owned> owners, ExtentTable.Referenced row) {
+  /** Whether a block holds data of several files, which then goes into a pack. */
+  static boolean isShared(List<OwnedExtent> owners) {
+    InodeId first = SnapshotIds.live(owners.getFirst().inode());
+    return owners.stream().anyMatch(owner -> !SnapshotIds.live(owner.inode()).equals(first));
+  }
+
+  /**
+   * Without a pack each file gets a block of its own, so many small clones can take more than they
+   * shared.
+   */
+  private static long allocatedAfter(List<OwnedExtent> owners, ExtentTable.Referenced row) {
     Map<InodeId, Long> bytes =
         owners.stream()
             .collect(
                 Collectors.groupingBy(
-                    Owned::inode, Collectors.summingLong(each -> each.extent().length())));
+                    OwnedExtent::inode, Collectors.summingLong(each -> each.extent().length())));
     return bytes.values().stream().mapToLong(row::stored).map(SparsePlanner::allocated).sum();
   }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when to scan all extents: only after something has happened that may give work, so never
  * on an idle cluster, and for a fiftieth of the time at most. Confined to one thread.
  */
-final class SurveySchedule {
+public final class SurveySchedule {
   private static final long REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
   private static final int REST_FACTOR = 50;
 
@@ -26,9 +26,10 @@ final class SurveySchedule {
    * @param changes grows whenever extents are overwritten or compacted
    * @param servers how many can take new blocks
    */
-  record Situation(long term, long changes, boolean low, int servers) {}
+  public record Situation(long term, long changes, boolean low, int servers) {}
 
-  boolean isDue(Situation now, long nowNanos) {
+  /** Whether a survey should begin. */
+  public boolean isDue(Situation now, long nowNanos) {
     if (surveyed == null) {
       return true;
     }
@@ -42,7 +43,8 @@ final class SurveySchedule {
    *
    * @param repeatAfterNanos when to look again even if nothing changes, for work that was put off
    */
-  void ended(Situation atStart, long nowNanos, long scanNanos, OptionalLong repeatAfterNanos) {
+  public void ended(
+      Situation atStart, long nowNanos, long scanNanos, OptionalLong repeatAfterNanos) {
     surveyed = atStart;
     endedNanos = nowNanos;
     restNanos = Math.max(REST_NANOS_MIN, REST_FACTOR * scanNanos);

@@ -12,6 +12,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
@@ -47,22 +48,24 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   /** The leader's view, or this server's own if there is none. */
   ClusterSummary summary(Supplier<HealthReport> health) {
     try {
-      return new ClusterSummary(
-          ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion())),
-          activities(),
-          health.get());
+      ClusterState state =
+          ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion()));
+      MaintenanceStatus work = work();
+      return new ClusterSummary(state, work.activities(), health.get(), work.storage());
     } catch (FsException _) {
       return new ClusterSummary(own.get(), List.of(), health.get());
     }
   }
 
-  private List<Activity> activities() {
+  private MaintenanceStatus work() {
     try {
-      return MaintenanceCodec.decodeStatus(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
-          .activities();
+      return MaintenanceCodec.decodeStatus(
+          ask(MessageKind.ACTIVITIES, MaintenanceCodec.encodeStatusRequest()));
     } catch (FsException e) {
-      return List.of(
-          new Activity("leader", "background work not reported: " + e.detail(), 0, -1, false));
+      return new MaintenanceStatus(
+          List.of(
+              new Activity("leader", "background work not reported: " + e.detail(), 0, -1, false)),
+          -1);
     }
   }
 

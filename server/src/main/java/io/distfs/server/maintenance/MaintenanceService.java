@@ -9,6 +9,7 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RequestHandler;
@@ -35,6 +36,7 @@ public final class MaintenanceService {
   private final Map<Operation, LongFunction<Job>> starters = new ConcurrentHashMap<>();
   private final List<Supplier<List<Activity>>> activities = new CopyOnWriteArrayList<>();
   private volatile LongSupplier reclaimableBytes = MaintenanceStatus.UNKNOWN::reclaimableBytes;
+  private volatile Supplier<StorageUsage> storage = () -> StorageUsage.UNKNOWN;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -67,6 +69,11 @@ public final class MaintenanceService {
     reclaimableBytes = source;
   }
 
+  /** Sets the source of {@link MaintenanceStatus#storage}. */
+  public void setStorage(Supplier<StorageUsage> source) {
+    storage = source;
+  }
+
   /** Serves {@code MAINTAIN}. */
   public RequestHandler jobHandler() {
     return PooledHandler.ofHeaders(
@@ -76,15 +83,24 @@ public final class MaintenanceService {
 
   /** Serves {@code ACTIVITIES}. */
   public RequestHandler statusHandler() {
-    return PooledHandler.ofHeaders(pool, _ -> MaintenanceCodec.encodeStatus(status()));
+    return PooledHandler.ofHeaders(
+        pool,
+        request ->
+            MaintenanceCodec.encodeStatus(
+                request.hasRemaining() ? status() : status(StorageUsage.UNKNOWN)));
   }
 
   /** The background work; may ask other servers. Throws NotLeaderException. */
   public MaintenanceStatus status() {
+    return status(storage.get());
+  }
+
+  private MaintenanceStatus status(StorageUsage usage) {
     requireLeader(raft.term());
     return new MaintenanceStatus(
         activities.stream().flatMap(source -> source.get().stream()).toList(),
-        reclaimableBytes.getAsLong());
+        reclaimableBytes.getAsLong(),
+        usage);
   }
 
   private JobProgress poll(JobRequest request) {

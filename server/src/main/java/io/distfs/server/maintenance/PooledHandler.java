@@ -2,6 +2,7 @@ package io.distfs.server.maintenance;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
@@ -11,17 +12,30 @@ import io.distfs.shared.transport.Responder;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves a request without payload on a bounded pool, because its response may block. */
+/** Serves a request on a bounded pool, because its response may block. */
 public record PooledHandler(Executor pool, Function<ByteBuffer, Reply> service)
     implements RequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PooledHandler.class);
 
-  /** For a response that has no payload either. */
+  /** For a request with a payload, which is copied to the heap, and a response without one. */
+  public static RequestHandler ofUploads(
+      Executor pool, BiFunction<ByteBuffer, ByteString, ByteBuffer> service) {
+    return (request, responder) -> {
+      byte[] bytes = new byte[request.payload().bytes()];
+      Stream.of(request.payload().views()).forEach(ByteBuffer.wrap(bytes)::put);
+      ofHeaders(pool, header -> service.apply(header, ByteString.wrap(bytes)))
+          .handle(request, responder);
+    };
+  }
+
+  /** For a request and a response without payload. */
   public static PooledHandler ofHeaders(Executor pool, UnaryOperator<ByteBuffer> service) {
     return new PooledHandler(pool, header -> new Reply(service.apply(header), Payload.empty()));
   }

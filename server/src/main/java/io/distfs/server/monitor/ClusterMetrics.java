@@ -9,6 +9,7 @@ import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
@@ -84,6 +85,11 @@ public final class ClusterMetrics {
         "Space that compaction could free.",
         sample -> sample.maintenance().reclaimableBytes() < 0 ? null : sample.maintenance(),
         MaintenanceStatus::reclaimableBytes);
+    gauge(
+        "inline_bytes",
+        "File data that is stored in the metadata.",
+        sample -> sample.maintenance().storage().isKnown() ? sample.maintenance().storage() : null,
+        StorageUsage::inlineBytes);
     figure("inodes", "Files, directories and other inodes.", LeaderFigures::inodes);
     figure("sessions", "Client sessions, stale ones included.", LeaderFigures::sessions);
     figure(

@@ -200,6 +200,7 @@ public final class Repair {
       case Mutation.AppendData append -> anyMisplaced(append.blocks());
       case Mutation.RelocateData relocate -> anyMisplaced(relocate.blocks());
       case Mutation.Repack repack -> anyMisplaced(List.of(repack.block()));
+      case Mutation.Pack pack -> anyMisplaced(List.of(pack.block()));
       case Mutation.Together together ->
           together.parts().stream().anyMatch(part -> needsScan(part.mutation()));
       case Mutation.Heal(HealingChange.MarkBad _), Mutation.PlaceBlocks _ -> true;

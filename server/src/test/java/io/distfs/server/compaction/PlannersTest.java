@@ -26,7 +26,7 @@ class PlannersTest {
   private static final InodeId FILE = new InodeId(10);
   private static final InodeId CLONE = new InodeId(11);
 
-  private final List<SparsePlanner.Owned> rows = new ArrayList<>();
+  private final List<OwnedExtent> rows = new ArrayList<>();
   private final ExtentTable table =
       new ExtentTable() {
         @Override
@@ -44,9 +44,7 @@ class PlannersTest {
       };
 
   private void add(InodeId inode, long page, int pages, long block) {
-    rows.add(
-        new SparsePlanner.Owned(
-            inode, new Extent(page * PAGE, pages * PAGE, new BlockId(block), 0)));
+    rows.add(new OwnedExtent(inode, new Extent(page * PAGE, pages * PAGE, new BlockId(block), 0)));
   }
 
   private List<Long> picked(ExtentTable.Inodes inodes, int percent) {
@@ -75,8 +73,7 @@ class PlannersTest {
       add(inode, 100, 45, 2);
     }
     for (int tiny = 0; tiny < 100; tiny++) {
-      rows.add(
-          new SparsePlanner.Owned(new InodeId(100 + tiny), new Extent(0, 1, new BlockId(3), 0)));
+      rows.add(new OwnedExtent(new InodeId(100 + tiny), new Extent(0, 1, new BlockId(3), 0)));
     }
     assertThat(picked(ExtentTable.Inodes.of(FILE), SparsePlanner.EAGER_PERCENT)).isEmpty();
     assertThat(picked(ExtentTable.Inodes.ALL, SparsePlanner.EAGER_PERCENT)).containsExactly(1L);
@@ -93,7 +90,7 @@ class PlannersTest {
     assertThat(FragmentPlanner.files(table, ExtentTable.Inodes.ALL, FragmentPlanner.EAGER_EXTENTS))
         .containsOnlyKeys(FILE);
     assertThat(FragmentPlanner.windows(table, FILE, 0, FragmentPlanner.EAGER_EXTENTS))
-        .containsExactly(rows.subList(0, 10).stream().map(SparsePlanner.Owned::extent).toList());
+        .containsExactly(rows.subList(0, 10).stream().map(OwnedExtent::extent).toList());
   }
 
   @Test

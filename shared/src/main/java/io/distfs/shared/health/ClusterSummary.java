@@ -3,6 +3,7 @@ package io.distfs.shared.health;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
@@ -22,12 +23,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param health the only source of the verdict
  */
-public record ClusterSummary(ClusterState state, List<Activity> activities, HealthReport health) {
+public record ClusterSummary(
+    ClusterState state, List<Activity> activities, HealthReport health, StorageUsage storage) {
 
   /** Shows the servers at their advertised addresses. */
   public ClusterSummary {
     state = state.asOthersReachIt();
     activities = List.copyOf(activities);
+  }
+
+  /** Without the storage classes. */
+  public ClusterSummary(ClusterState state, List<Activity> activities, HealthReport health) {
+    this(state, activities, health, StorageUsage.UNKNOWN);
   }
 
   /** {@code distfs status --json}. */
@@ -48,6 +55,12 @@ public record ClusterSummary(ClusterState state, List<Activity> activities, Heal
     json.put("levelOfAllServers", levelOfAll());
     json.put("rawTotalBytes", totalBytes());
     json.put("rawUsedBytes", usedBytes());
+    json.put("inlineBytes", storage.isKnown() ? storage.inlineBytes() : null);
+    json.put(
+        "classes",
+        storage.isKnown()
+            ? storage.classes().stream().map(StorageUsage.OfClass::json).toList()
+            : null);
     RepairStatus repair = state.local().repair();
     json.put("repair", repair == null ? null : json(repair));
     json.put("waiting", state.local().waiting().stream().map(this::json).toList());

@@ -26,7 +26,8 @@ public enum HealthCode {
       Severity.WARNING, "free space on that disk, or grow it; small files are stored there"),
   METADATA_DISK_FULL(Severity.CRITICAL, "free space on the disk of its data directory"),
   INLINE_DATA_FULL(
-      Severity.WARNING, "remove small files or their snapshots; until then new ones go to blocks"),
+      Severity.WARNING,
+      "lower pack-inline-above, or remove small files; until then new ones go to blocks"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

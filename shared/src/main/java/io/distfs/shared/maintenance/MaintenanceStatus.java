@@ -7,11 +7,17 @@ import java.util.List;
  *
  * @param reclaimableBytes what compaction could free, of one replica; negative until measured
  */
-public record MaintenanceStatus(List<Activity> activities, long reclaimableBytes) {
+public record MaintenanceStatus(
+    List<Activity> activities, long reclaimableBytes, StorageUsage storage) {
   /** Where there is no leader, or one from before this message. */
   public static final MaintenanceStatus UNKNOWN = new MaintenanceStatus(List.of(), -1);
 
   public MaintenanceStatus {
     activities = List.copyOf(activities);
+  }
+
+  /** In the form that older programs understand. */
+  public MaintenanceStatus(List<Activity> activities, long reclaimableBytes) {
+    this(activities, reclaimableBytes, StorageUsage.UNKNOWN);
   }
 }

@@ -6,5 +6,8 @@ public enum Operation {
   COMPACT,
   SCRUB,
   DRAIN,
-  REBALANCE
+  REBALANCE,
+  MIGRATE,
+  /** {@link #MIGRATE} whatever the age of the files. */
+  MIGRATE_NOW
 }

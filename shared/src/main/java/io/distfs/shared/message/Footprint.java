@@ -180,6 +180,7 @@ public record Footprint(
           noInodes(MutationKind.MAINTENANCE);
       case Mutation.Trash trash -> ofTrash(trash.change());
       case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
+      case Mutation.Pack pack -> packing(pack);
       case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
       case Mutation.Repack _ ->
           noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
@@ -204,6 +205,25 @@ public record Footprint(
       case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);
       case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
     };
+  }
+
+  /** Mounts cache and predict a live file's inline bytes. Extents and snapshots need no recall. */
+  private static Footprint packing(Mutation.Pack pack) {
+    List<InodeId> files =
+        pack.ranges().stream()
+            .filter(PackRange.Inline.class::isInstance)
+            .map(PackRange::inode)
+            .filter(inode -> !SnapshotIds.isVirtual(inode))
+            .distinct()
+            .toList();
+    return new Footprint(
+        MutationKind.PACK,
+        files,
+        files,
+        List.of(),
+        List.of(),
+        List.of(),
+        Cost.ofRange(false, Mutation.Repack.VISITS_MAX));
   }
 
   private static Footprint ofTrash(TrashChange change) {

@@ -499,6 +499,20 @@ public sealed interface Mutation {
   record GrantRepack() implements Mutation {}
 
   /**
+   * By the leader: {@link Repack} for ranges of many files, inline data included. A range that has
+   * changed is skipped. The result is {@link Result.Collected}, with the number of files that now
+   * reference the block.
+   */
+  record Pack(BlockInfo block, List<PackRange> ranges) implements Mutation {
+    /** Greatest number of ranges. */
+    public static final int RANGES_MAX = 1024;
+
+    public Pack {
+      ranges = List.copyOf(ranges);
+    }
+  }
+
+  /**
    * By the leader: points extents of a file at a new block that holds the same bytes. Changes no
    * attribute, version or time, and so needs no lease. Outcome None; ESTALE if the block's ID is
    * not above all used ones of the open {@link GrantRepack}.

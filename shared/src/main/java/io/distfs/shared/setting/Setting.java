@@ -23,7 +23,14 @@ public enum Setting {
   /** Inodes that may be exceeded for the grace period. */
   QUOTA_FILES_SOFT(8, "quota-files-soft", false, Long.MAX_VALUE),
   /** Seconds; off stands for {@link QuotaStatus#GRACE_SECONDS_DEFAULT}. */
-  QUOTA_GRACE(9, "quota-grace", false, Integer.MAX_VALUE);
+  QUOTA_GRACE(9, "quota-grace", false, Integer.MAX_VALUE),
+  /** Seconds; absent stands for {@link #CLASS_AFTER_DEFAULT}. */
+  CLASS_AFTER(11, "class-after", true, 3650L * 24 * 3600),
+  /** 1 for on. */
+  PACK(12, "pack", true, 1);
+
+  /** The age of a file's ctime at which it is packed and moved. */
+  public static final Duration CLASS_AFTER_DEFAULT = Duration.ofDays(1);
 
   /** The feature is disabled. */
   public static final long OFF = 0;
@@ -70,7 +77,7 @@ public enum Setting {
   public boolean isLimit() {
     return switch (this) {
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> true;
-      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE -> false;
+      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE, CLASS_AFTER, PACK -> false;
     };
   }
 
@@ -82,6 +89,11 @@ public enum Setting {
   /** Whether it belongs to soft limits, which need feature level 15. */
   public boolean isSoft() {
     return this == QUOTA_SOFT || this == QUOTA_FILES_SOFT || this == QUOTA_GRACE;
+  }
+
+  /** Whether it says how cold data is stored, which needs feature level 15. */
+  public boolean isOfStorage() {
+    return this == CLASS_AFTER || this == PACK;
   }
 
   /** Whether the setting can have this value. */

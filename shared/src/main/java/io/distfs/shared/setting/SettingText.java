@@ -53,24 +53,25 @@ public final class SettingText {
   /** A value, or {@link Setting#INHERIT}. A zero is refused: it could mean none or unlimited. */
   public static long parse(Setting setting, String text) {
     String word = text.strip().toLowerCase(Locale.ROOT);
-    if (word.equals("off") || word.equals("inherit")) {
+    boolean canBeOff = setting != Setting.CLASS_AFTER;
+    if ((canBeOff && word.equals("off")) || word.equals("inherit")) {
       return word.equals("off") ? Setting.OFF : Setting.INHERIT;
     }
     long value =
         switch (setting) {
           case COMPRESSION -> CODECS.indexOf(word.equals("on") ? "zstd" : word);
-          case DEDUP -> word.equals("on") ? 1 : INVALID;
+          case DEDUP, PACK -> word.equals("on") ? 1 : INVALID;
           case SNAPSHOTS -> parseSchedule(word);
           case QUOTA, QUOTA_SOFT -> Objects.requireNonNullElse(ByteSize.parse(word), INVALID);
           case QUOTA_FILES, QUOTA_FILES_SOFT -> number(word);
-          case QUOTA_GRACE -> seconds(word);
+          case QUOTA_GRACE, CLASS_AFTER -> seconds(word);
           case TRASH -> number(word.replaceFirst(" *(d|days?)$", ""));
         };
     if (value == Setting.OFF || !setting.accepts(value)) {
       throw new FsException(
           Errno.EINVAL,
-          "invalid value '%s' for %s; use off, inherit or %s"
-              .formatted(text, setting.key(), expected(setting)));
+          "invalid value '%s' for %s; use %sinherit or %s"
+              .formatted(text, setting.key(), canBeOff ? "off, " : "", expected(setting)));
     }
     return value;
   }
@@ -78,11 +79,12 @@ public final class SettingText {
   private static String expected(Setting setting) {
     return switch (setting) {
       case COMPRESSION -> "one of zstd, lz4 and on";
-      case DEDUP -> "on";
+      case DEDUP, PACK -> "on";
       case SNAPSHOTS ->
           "any of minutely:N,hourly:N,daily:N,weekly:N,monthly:N with N from 1 to "
               + SnapshotSchedule.COUNT_MAX;
       case QUOTA_GRACE -> "a time of at least 1s, such as 12h or 7d";
+      case CLASS_AFTER -> "a time from 1s to 3650d";
       case QUOTA, QUOTA_SOFT -> "a size above 0, such as 100GiB";
       case QUOTA_FILES, QUOTA_FILES_SOFT -> "a count above 0, such as 1000000";
       case TRASH -> "1 to 36500 days, such as 7d";
@@ -122,14 +124,14 @@ public final class SettingText {
   /** The text that {@link #parse} reads as this value. Sizes are in bytes. */
   public static String format(Setting setting, long value) {
     if (value == Setting.OFF) {
-      return "off";
+      return setting == Setting.CLASS_AFTER ? TimeSpan.text(Setting.CLASS_AFTER_DEFAULT) : "off";
     }
     return switch (setting) {
       case COMPRESSION -> CODECS.get((int) value);
-      case DEDUP -> "on";
+      case DEDUP, PACK -> "on";
       case SNAPSHOTS -> format(new SnapshotSchedule(value));
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> Long.toString(value);
-      case QUOTA_GRACE -> TimeSpan.text(Duration.ofSeconds(value));
+      case QUOTA_GRACE, CLASS_AFTER -> TimeSpan.text(Duration.ofSeconds(value));
       case TRASH -> value + "d";
     };
   }

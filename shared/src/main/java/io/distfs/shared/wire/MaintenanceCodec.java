@@ -8,6 +8,7 @@ import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.maintenance.StorageUsage;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -106,6 +107,14 @@ public final class MaintenanceCodec {
     return counts;
   }
 
+  /**
+   * The request {@code ACTIVITIES}. Its one byte asks for {@link StorageUsage}; older leaders
+   * ignore it.
+   */
+  public static ByteBuffer encodeStatusRequest() {
+    return ByteBuffer.wrap(new byte[] {1});
+  }
+
   /** The response to {@code ACTIVITIES}. */
   public static ByteBuffer encodeStatus(MaintenanceStatus status) {
     WireWriter writer = new WireWriter();
@@ -118,6 +127,9 @@ public final class MaintenanceCodec {
       writer.flag(activity.problem());
     }
     writer.i64(status.reclaimableBytes());
+    if (status.storage().isKnown()) {
+      write(writer, status.storage());
+    }
     return writer.toBuffer();
   }
 
@@ -132,7 +144,8 @@ public final class MaintenanceCodec {
                     reader,
                     reader.count8("activities", ENTRIES_MAX, Long.BYTES),
                     MaintenanceCodec::readActivity),
-                reader.i64()));
+                reader.i64(),
+                reader.remaining() == 0 ? StorageUsage.UNKNOWN : readUsage(reader)));
   }
 
   /** The request {@code SCRUB}. */
@@ -182,6 +195,27 @@ public final class MaintenanceCodec {
                     reader.count16("blocks", ScrubReport.LOST_MAX, Long.BYTES),
                     IdCodec::readBlock),
                 reader.text("failure")));
+  }
+
+  private static void write(WireWriter writer, StorageUsage usage) {
+    writer.u63("inline bytes", usage.inlineBytes());
+    writer.count8("classes", usage.classes().size(), ENTRIES_MAX);
+    for (StorageUsage.OfClass each : usage.classes()) {
+      writer.text("class", each.name());
+      writer.i64(each.blocks());
+      writer.i64(each.bytes());
+      writer.i64(each.rawBytes());
+    }
+  }
+
+  private static StorageUsage readUsage(WireReader reader) {
+    return new StorageUsage(
+        reader.u63("inline bytes"),
+        Decoding.readAll(
+            reader,
+            reader.count8("classes", ENTRIES_MAX, Long.BYTES),
+            each ->
+                new StorageUsage.OfClass(each.text("class"), each.i64(), each.i64(), each.i64())));
   }
 
   private static Activity readActivity(WireReader reader) {

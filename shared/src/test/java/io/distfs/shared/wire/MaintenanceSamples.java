@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -56,7 +57,7 @@ final class MaintenanceSamples {
                 List.of(new Extent(65_536, 4096, old, 8192)),
                 List.of(new BlockInfo(old, 16_384, 0x1234_5678, List.of(new ServerId(2)), 1))),
             RepackCodec::encodeBuild,
-            RepackCodec::decodeBuild),
+            header -> RepackCodec.decodeBuild(header, ByteString.EMPTY)),
         new Sample<>(
             "maintenance/build-reply",
             new BlockBuild.Built(0x1234_5678, BlockEncoding.PLAIN),

@@ -38,6 +38,7 @@ import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.PackRange;
 import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.setting.Setting;
@@ -233,6 +234,14 @@ public final class MutationSamples {
             new InodeId(34),
             new BlockInfo(new BlockId(9), 4096, 0x1234_5678, List.of(new ServerId(2)), 1),
             List.of(new Extent(65_536, 4096, new BlockId(7), 8192))));
+    all.put(
+        "pack",
+        new Mutation.Pack(
+            new BlockInfo(new BlockId(9), 4196, 0x1234_5678, List.of(new ServerId(2)), 1),
+            List.of(
+                new PackRange.Stored(
+                    new InodeId(34), new Extent(65_536, 4096, new BlockId(7), 8192), 0),
+                new PackRange.Inline(new InodeId(35), 3, 16, 100, 4096))));
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("count-usage", new Mutation.CountUsage());

@@ -95,11 +95,22 @@ public final class TestMount implements AutoCloseable {
     }
   }
 
+  /** A mount of an earlier version. */
+  public static TestMount released(ReleasedBuild build, TestCluster cluster, Path folder) {
+    return mount(
+        List.of(), build.bin("distfs-mount"), folder, List.of("--servers", cluster.addresses()));
+  }
+
   private static TestMount mount(Path folder, List<String> arguments) {
     return mount(List.of(), folder, arguments);
   }
 
   private static TestMount mount(List<String> prefix, Path folder, List<String> arguments) {
+    return mount(prefix, Checkout.bin("distfs-mount"), folder, arguments);
+  }
+
+  private static TestMount mount(
+      List<String> prefix, String launcher, Path folder, List<String> arguments) {
 
     TestMount mount = new TestMount(folder);
     try {
@@ -108,7 +119,7 @@ public final class TestMount implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(List.of(Checkout.bin("distfs-mount"), mount.point.toString()));
+    command.addAll(List.of(launcher, mount.point.toString()));
     command.addAll(List.of("-o", "rescue-directory=" + folder.resolve("rescue")));
     command.addAll(arguments);
     command.addAll(

@@ -60,6 +60,11 @@ enum Action {
   DRAIN_DISK(Kind.ADMIN, 1),
   JOIN(Kind.ADMIN, 1),
 
+  // Only in the scenarios of StorageMaker: see ClassChanges.
+  SET_CLASS(Kind.STORAGE, 1),
+  MIGRATE(Kind.STORAGE, 1),
+  CRASH_IN_MOVE(Kind.CRASH_POINT, 1),
+
   // To a server; the actor 0 is whichever leads.
   KILL_SERVER(Kind.SERVER_FAULT, 4),
   CUT_POWER(Kind.SERVER_FAULT, 3),
@@ -104,6 +109,8 @@ enum Action {
     LARGE,
     DELIVERY,
     ADMIN,
+    STORAGE,
+    CRASH_POINT,
     SERVER_FAULT,
     DISK_FAULT,
     MOUNT_FAULT;
@@ -113,7 +120,11 @@ enum Action {
     }
 
     boolean isFault() {
-      return !isCall() && this != ADMIN;
+      return !isCall() && !isCommand();
+    }
+
+    boolean isCommand() {
+      return this == ADMIN || this == STORAGE;
     }
   }
 

@@ -47,6 +47,7 @@ final class Administrator {
 
   final Host host = new Host("admin");
   final Commands commands;
+  final ClassChanges classes;
 
   /** A client without leases, as the Java API gives. */
   final SimulatedKernel kernel;
@@ -62,6 +63,7 @@ final class Administrator {
   Administrator(Cluster cluster) {
     this.cluster = cluster;
     this.commands = new Commands(cluster, host);
+    this.classes = new ClassChanges(cluster, commands);
     Cluster.awaitTrue(
         () ->
             commands.state().reports().stream().filter(member -> !member.report().opening()).count()
@@ -166,6 +168,9 @@ final class Administrator {
                                   : new TrashChange.EmptyPart(0, workload.treesDirectory, 0))));
       case COMPACT -> commands.complete(Operation.COMPACT, 0);
       case SCRUB -> commands.complete(Operation.SCRUB, 0);
+      case SET_CLASS ->
+          inSession(session -> classes.set(session.metadata(), step, workload.treesDirectory));
+      case MIGRATE -> classes.beginMigration(step);
       case VERIFY -> commands.mark();
       case DRAIN -> drain(server);
       case DRAIN_DISK -> drainDisk(server);

@@ -61,6 +61,7 @@ final class Aftermath {
     if (cluster.troubles.hasOccurred(Action.ROT_BLOCKS)) {
       JobProgress _ = commands.complete(Operation.SCRUB, 0);
     }
+    administrator.classes.check();
     if (cluster.scenario.has(Knob.LAST_DRAIN)) {
       drainLastStruck();
     }

@@ -31,6 +31,10 @@ final class Faults {
   }
 
   void run(Step step) {
+    if (step.action() == Action.CRASH_IN_MOVE) {
+      CrashPoint.await(cluster, step).ifPresent(this::run);
+      return;
+    }
     if (step.action().kind == Action.Kind.MOUNT_FAULT) {
       SimulatedMount mount = cluster.mounts.get(step.actor() % cluster.mounts.size());
       if (step.action() == Action.LATE_MESSAGES) {

@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import io.distfs.shared.transport.MessageKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** A machine on the simulated network. It outlasts its processes. */
 final class Host {
@@ -19,6 +20,9 @@ final class Host {
 
   final List<Delay> delays = new ArrayList<>();
 
+  /** Told of each request that it sends, and (true) of each response that it gets. */
+  final List<BiConsumer<MessageKind, Boolean>> observers = new ArrayList<>();
+
   Host(String name) {
     this.name = name;
   }
@@ -29,6 +33,7 @@ final class Host {
 
   /** Runs a delivery now, or when a delay ends. */
   void pass(MessageKind kind, boolean isResponse, Runnable delivery) {
+    observers.forEach(observer -> observer.accept(kind, isResponse));
     if (delays.stream().noneMatch(delay -> delay.holds(kind, isResponse, delivery))) {
       delivery.run();
     }

@@ -24,9 +24,45 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 .filter(bug -> !OF_JRAFT.contains(bug))
                 .map(bug -> new InjectedBug(bug.name(), bug.edits(), bug::parts)),
             ofBatching().stream(),
+            ofStorage().stream(),
             released().stream())
         .flatMap(Function.identity())
         .toList();
+  }
+
+  /** The seeds that must find it. */
+  String seeds() {
+    long first =
+        ofStorage().stream().anyMatch(bug -> bug.name.equals(name)) ? StorageMaker.SEED_FIRST : 1;
+    return first + ".." + (first + 499);
+  }
+
+  static List<InjectedBug> ofStorage() {
+    return List.of(
+        inSource(
+            "A_PACK_PASSES_THE_GATE",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    "server/compaction/Repacker",
+                    "Footprint.of(mutation).affectsLeases()",
+                    "false"))),
+        inSource(
+            "A_PACK_IGNORES_THE_CONTENT_VERSION",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/PackRule",
+                    "range.contentVersion()",
+                    "inode.contentVersion"))),
+        inSource(
+            "A_SNAPSHOT_TRUSTS_ITS_INLINE_BYTES",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/SegmentScan",
+                    "!SnapshotIds.isVirtual(inode.id)",
+                    "true"))));
   }
 
   private static List<InjectedBug> ofBatching() {

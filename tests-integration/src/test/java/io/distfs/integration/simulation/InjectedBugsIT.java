@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whether the simulation's seeds would show it if the product had a bug. */
 final class InjectedBugsIT {
   private static final Duration SEARCH_MAX = Duration.ofMinutes(14);
-  private static final String SEEDS = "1..500";
 
   @TempDir private Path directory;
 
@@ -26,7 +25,7 @@ final class InjectedBugsIT {
       SourceEdit.compile(bug.edits(), directory);
     }
     List<String> arguments =
-        Stream.concat(Stream.of("--bug", bug.name(), SEEDS), Stream.of(options)).toList();
+        Stream.concat(Stream.of("--bug", bug.name(), bug.seeds()), Stream.of(options)).toList();
     String text =
         SimulationJvm.withoutPasses(
             new SimulationJvm(directory).run(SEARCH_MAX, SimulationMain.class, arguments).text());

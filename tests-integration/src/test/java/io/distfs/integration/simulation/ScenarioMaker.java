@@ -50,7 +50,10 @@ final class ScenarioMaker {
             0.6);
     adminActions = subset(calls, action -> action.kind == Action.Kind.ADMIN, 0.4);
     faultActions =
-        subset(faults, action -> action.kind.isFault(), faults.nextBoolean() ? 0.1 : 0.4);
+        subset(
+            faults,
+            action -> action.kind.isFault() && action.kind != Action.Kind.CRASH_POINT,
+            faults.nextBoolean() ? 0.1 : 0.4);
     targets = calls.ints(1 + calls.nextInt(6), 0, TARGETS).toArray();
   }
 
@@ -58,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (StorageMaker.takes(seed)) {
+      return StorageMaker.of(seed, knobs);
+    }
     return topology.nextInt(3) == 0
         ? new Scenario(knobs, new ScenarioMaker(seed).steps())
         : RaceMaker.of(seed, knobs);

@@ -89,7 +89,7 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
       }
     }
     for (Step step : scenario.steps()) {
-      if (step.action().kind == Action.Kind.ADMIN) {
+      if (step.action().kind.isCommand()) {
         workload.awaitTime(step);
         administrator.run(step, workload);
       }

@@ -106,4 +106,15 @@ final class SimulationIT {
   void seeds5001To10000KeepAllInvariants() {
     assertThat(passing(LONG_MAX, List.of("5001..10000"))).contains("10000: passed");
   }
+
+  @Test
+  void changingClassesKeepAllInvariants() {
+    assertThat(passing(SHORT_MAX, List.of("10001..10025"))).contains("10025: passed");
+  }
+
+  @Test
+  @Tag("full")
+  void seeds10001To12000KeepAllInvariants() {
+    assertThat(passing(LONG_MAX, List.of("10001..12000"))).contains("12000: passed");
+  }
 }

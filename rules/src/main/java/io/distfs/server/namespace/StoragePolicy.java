@@ -1,0 +1,45 @@
+package io.distfs.server.namespace;
+
+import io.distfs.shared.fs.BlockEncoding;
+import io.distfs.shared.setting.Setting;
+import java.util.Map;
+
+/**
+ * How the files of a directory are stored once they are cold. Immutable.
+ *
+ * @param settings the inherited ones that are in effect
+ * @param isSelected whether the directory is one that a command has named, or lies below it
+ */
+public record StoragePolicy(Map<Setting, Long> settings, boolean isInTrash, boolean isSelected) {
+  static final StoragePolicy NONE = new StoragePolicy(Map.of(), false, false);
+
+  /** Whether small files are packed. */
+  public boolean packs() {
+    return get(Setting.PACK) != Setting.OFF;
+  }
+
+  /** The age of a ctime from which a file is cold. */
+  public long afterSeconds() {
+    long seconds = get(Setting.CLASS_AFTER);
+    return seconds == Setting.OFF ? Setting.CLASS_AFTER_DEFAULT.toSeconds() : seconds;
+  }
+
+  /** How inline data is compressed when it is packed. */
+  public BlockEncoding.Codec codec() {
+    return BlockEncoding.Codec.of(get(Setting.COMPRESSION));
+  }
+
+  private long get(Setting setting) {
+    return settings.getOrDefault(setting, Setting.OFF);
+  }
+
+  /** That of a subdirectory, whose own settings are taken over. */
+  StoragePolicy below(Map<Setting, Long> own, boolean isTrash, boolean isNamed) {
+    if (own.isEmpty() && !isTrash && !isNamed) {
+      return this;
+    }
+    own.keySet().removeIf(setting -> !setting.isInherited());
+    settings.forEach(own::putIfAbsent);
+    return new StoragePolicy(own, isInTrash || isTrash, isSelected || isNamed);
+  }
+}
