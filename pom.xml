@@ -56,6 +56,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <aircompressor.version>3.17</aircompressor.version>
+    <!-- Its erasure coder is no public API: ErasureCoderTest has the shards that must not change. -->
+    <hadoop.version>3.5.0</hadoop.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -316,6 +318,18 @@
         <groupId>io.airlift</groupId>
         <artifactId>aircompressor-v3</artifactId>
         <version>${aircompressor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.hadoop</groupId>
+        <artifactId>hadoop-common</artifactId>
+        <version>${hadoop.version}</version>
+        <exclusions>
+          <!-- The coder needs only SLF4J. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -1,12 +1,18 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountServices;
+import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.place.MountedFile;
 import io.distfs.cli.place.Mounts;
 import io.distfs.cli.view.FileView;
+import io.distfs.cli.view.LocationView;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.wire.DirectoryAttribute;
+import io.distfs.shared.wire.LayoutAttribute;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,25 +43,55 @@ final class InfoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     requireOnMount();
-    AdminClient.FileLayout layout = layout();
-    FileView view =
-        new FileView(path.toString(), layout.attributes(), layout.segments(), layout.blocks());
+    FileView view = view();
     options.print(view::json, () -> view.text(all));
     return ExitCodes.OK;
   }
 
   /** From the mount, as servers do not talk to everybody; from them where they are named. */
-  private AdminClient.FileLayout layout() throws IOException {
+  private FileView view() throws IOException {
     InodeId inode = MountServices.inode(path);
     List<HostPort> servers = options.servers(path);
-    Optional<AdminClient.FileLayout> told =
-        options.namesServers() ? Optional.empty() : MountedFile.layout(path);
-    if (told.isPresent()) {
-      return told.get();
+    if (!options.namesServers()) {
+      Optional<AdminClient.FileLayout> located =
+          MountedFile.layout(path, LayoutAttribute.LOCATED_PREFIX);
+      if (located.isPresent()) {
+        Path directory =
+            Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                ? path
+                : path.toAbsolutePath().resolveSibling(".");
+        return view(
+            located.get(), classIn(new MountedDirectory(directory, inode).attribute()), true);
+      }
+      Optional<AdminClient.FileLayout> older = MountedFile.layout(path, LayoutAttribute.PREFIX);
+      if (older.isPresent()) {
+        return view(older.get(), null, false);
+      }
     }
     try (AdminClient client = options.client(servers)) {
-      return client.layout(inode);
+      return view(client.layout(inode), classIn(client.settings(inode)), true);
     }
+  }
+
+  private FileView view(
+      AdminClient.FileLayout layout, @Nullable String setting, boolean isLocated) {
+    return new FileView(
+        path.toString(),
+        layout.attributes(),
+        layout.segments(),
+        layout.blocks(),
+        new LocationView(setting, isLocated));
+  }
+
+  /** Null if the settings could not be read. */
+  private static @Nullable String classIn(List<DirectoryAttribute.Line> settings) {
+    return settings.isEmpty()
+        ? null
+        : settings.stream()
+            .filter(line -> line.key().equals(Setting.CLASS.key()))
+            .map(DirectoryAttribute.Line::value)
+            .findAny()
+            .orElse(StorageClass.REPLICAS.toString());
   }
 
   /** Below a mount point by name alone there may be another filesystem, with inodes of its own. */

@@ -2,8 +2,10 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.SettingsView;
+import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Setting;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Parameters;
       "  quota-files-soft=COUNT     The same for inodes.",
       "  quota-grace=TIME           That period (default: 7d).",
       "  trash=DAYSd                Keep removed files in /.trash. Inherited.",
+      "  class=replicas|ec:K+M      How cold data is stored. Inherited.",
       "  pack=on                    Pack small, cold files into blocks. Inherited.",
       "  class-after=TIME           When a file is cold (default: 1d). Inherited."
     })
@@ -63,7 +66,10 @@ final class SetCommand implements Callable<Integer> {
     SettingsView view;
     long changedNanos;
     try (AdminSession session = options.sessionForChanges(directory, "distfs set")) {
-      change(session, new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
+      change(
+          session,
+          directory,
+          new Mutation.ChangeSettings(SettingsOwner.of(directory.inode()), values));
       changedNanos = System.nanoTime();
       new UsageRequests(session, options).awaitEnforced(values);
       view =
@@ -77,11 +83,16 @@ final class SetCommand implements Callable<Integer> {
       options.tell(
           "Data written from now on is compressed. Mounts older than 0.2.0 cannot read it.");
     }
+    if (values.getOrDefault(Setting.CLASS, Setting.OFF) > Setting.OFF) {
+      advice(directory, values).warnings().forEach(options::tell);
+    }
     options.print(view::json, () -> "");
     return ExitCodes.OK;
   }
 
-  private void change(AdminSession session, Mutation change) throws IOException {
+  private void change(
+      AdminSession session, MountedDirectory directory, Mutation.ChangeSettings change)
+      throws IOException {
     try {
       Result _ = session.metadata().mutate(change);
     } catch (FsException e) {
@@ -91,9 +102,18 @@ final class SetCommand implements Callable<Integer> {
                 "the feature level is not enabled; upgrade all servers, then run 'distfs upgrade --now'";
             case EROFS -> "snapshots are read-only";
             case ESTALE -> "the directory was removed";
+            case ENODEV -> throw new IOException(advice(directory, change.values()).refusal(), e);
             default -> throw e;
           };
       throw new IOException("cannot change the settings of " + path + ": " + reason, e);
+    }
+  }
+
+  private ClassAdvice advice(MountedDirectory directory, Map<Setting, Long> values)
+      throws IOException {
+    try (AdminClient client = options.client(options.servers(directory.path()))) {
+      return new ClassAdvice(
+          StorageClass.of(values.getOrDefault(Setting.CLASS, Setting.OFF)), client.clusterState());
     }
   }
 }

@@ -30,8 +30,6 @@ import java.util.Optional;
  * What a mount itself tells of a file, the place of its bytes to whoever may read it. Stateless.
  */
 public final class MountedFile {
-  /** Java leaves the namespace out. */
-  private static final String NAME = LayoutAttribute.PREFIX.substring("user.".length());
 
   /** The kernel's limit of a value. */
   private static final int VALUE_BYTES_MAX = 64 << 10;
@@ -40,8 +38,9 @@ public final class MountedFile {
 
   /**
    * Where a file lies; nothing where the mount does not tell: an older one, or no right to read.
+   * The prefix is one of {@link LayoutAttribute}.
    */
-  public static Optional<FileLayout> layout(Path path) throws IOException {
+  public static Optional<FileLayout> layout(Path path, String prefix) throws IOException {
     if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
       return Optional.of(new FileLayout(withoutContent(path), List.of(), Map.of()));
     }
@@ -50,7 +49,7 @@ public final class MountedFile {
             path, UserDefinedFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     FileMap map;
     try {
-      map = ask(view, 0);
+      map = ask(view, prefix + 0);
     } catch (AccessDeniedException e) {
       throw e;
     } catch (FileSystemException e) {
@@ -61,7 +60,7 @@ public final class MountedFile {
     map.blocks().forEach(block -> blocks.put(block.block(), block));
     long at = map.end();
     while (at < map.attributes().size() && at > 0) {
-      FileMap next = ask(view, at);
+      FileMap next = ask(view, prefix + at);
       segments.addAll(next.segments());
       next.blocks().forEach(block -> blocks.put(block.block(), block));
       at = next.end() > at ? next.end() : Long.MAX_VALUE;
@@ -98,9 +97,10 @@ public final class MountedFile {
     return new Timestamp(instant.getEpochSecond(), instant.getNano());
   }
 
-  private static FileMap ask(UserDefinedFileAttributeView view, long offset) throws IOException {
+  private static FileMap ask(UserDefinedFileAttributeView view, String name) throws IOException {
     ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES_MAX);
-    int length = view.read(NAME + offset, value);
+    int length = view.read(name.substring("user.".length()), value); // Java adds the namespace
+
     byte[] bytes = new byte[length];
     value.flip().get(bytes);
     return LayoutAttribute.decode(bytes);

@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
@@ -9,7 +10,6 @@ import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
-import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.Printable;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param segments all of the file's, in order
  */
 public record FileView(
-    String path, Attributes attributes, List<Segment> segments, Map<BlockId, BlockInfo> blocks) {
+    String path,
+    Attributes attributes,
+    List<Segment> segments,
+    Map<BlockId, BlockInfo> blocks,
+    LocationView locations) {
 
   /** More rows than that are summed up for people, unless they ask for all. */
   private static final int ROWS_MAX = 40;
@@ -44,6 +50,10 @@ public record FileView(
     text.append(", of which inline ").append(Units.bytes(inlineBytes())).append('\n');
     if (blocks.values().stream().anyMatch(block -> block.encoding().isCompressed())) {
       text.append("stored     ").append(Units.bytes(storedBytes())).append(" after compression\n");
+    }
+    String setting = locations.setting();
+    if (setting != null && !setting.equals(StorageClass.REPLICAS.toString())) {
+      text.append("class      ").append(setting).append('\n');
     }
     if (!segments.isEmpty()) {
       TextTable table = new TextTable("OFFSET", "LENGTH", "BLOCK", "SERVERS", "STATE");
@@ -69,7 +79,7 @@ public record FileView(
   private long storedBytes() {
     long bytes = 0;
     for (Segment segment : segments) {
-      BlockInfo block = segment instanceof Extent extent ? blocks.get(extent.block()) : null;
+      BlockInfo block = blockOf(segment);
       bytes +=
           block == null
               ? segment.length()
@@ -98,10 +108,25 @@ public record FileView(
     json.put("allocatedBytes", attributes.content().allocatedBytes());
     json.put("storedBytes", storedBytes());
     json.put("inlineBytes", inlineBytes());
+    json.put("class", locations.setting());
+    json.put("classBytes", locations.isLocated() ? classBytes() : null);
     List<Map<String, @Nullable Object>> list = new ArrayList<>();
     segments.forEach(segment -> list.add(segmentJson(segment)));
     json.put("segments", list);
     return json;
+  }
+
+  private Map<String, Long> classBytes() {
+    Map<String, Long> bytes = new TreeMap<>();
+    segments.forEach(
+        segment ->
+            bytes.merge(
+                LocationView.classOf(blockOf(segment)), (long) segment.length(), Long::sum));
+    return bytes;
+  }
+
+  private @Nullable BlockInfo blockOf(Segment segment) {
+    return segment instanceof Extent extent ? blocks.get(extent.block()) : null;
   }
 
   private void row(TextTable table, Segment segment) {
@@ -126,11 +151,20 @@ public record FileView(
       json.put("blockOffset", extent.blockOffset());
       json.put(
           "servers",
-          block == null ? List.of() : block.servers().stream().map(ServerId::value).toList());
-      json.put("replicasWanted", block == null ? null : block.replicasWanted());
+          block == null
+              ? List.of()
+              : LocationView.holders(block).stream().map(ServerId::value).toList());
+      json.put(
+          "replicasWanted",
+          block == null
+              ? null
+              : block.location().isMoved()
+                  ? LocationView.holders(block).size()
+                  : block.replicasWanted());
     } else {
       json.put("inline", true);
     }
+    locations.addTo(json, blockOf(segment));
     return json;
   }
 
@@ -141,12 +175,17 @@ public record FileView(
   private static String servers(@Nullable BlockInfo block) {
     return block == null
         ? "?"
-        : block.servers().stream().map(ServerId::toString).collect(Collectors.joining(","));
+        : LocationView.holders(block).stream()
+            .map(ServerId::toString)
+            .collect(Collectors.joining(","));
   }
 
   private static String shortfall(@Nullable BlockInfo block) {
     if (block == null) {
       return "unknown block";
+    }
+    if (block.location().isMoved()) {
+      return LocationView.state(block);
     }
     int missing = block.replicasWanted() - block.servers().size();
     return missing > 0 ? missing + " replica(s) short" : "ok";

@@ -36,7 +36,7 @@ class FileViewTest {
       BlockId id = new BlockId(i);
       blocks.put(id, new BlockInfo(id, LENGTH, 0, servers, 2));
     }
-    return new FileView("f", attributes(), segments, blocks);
+    return new FileView("f", attributes(), segments, blocks, new LocationView(null, true));
   }
 
   private static Attributes attributes() {
@@ -58,7 +58,10 @@ class FileViewTest {
 
   @Test
   void pathCannotControlTheTerminal() {
-    assertThat(new FileView("a\033[2J", attributes(), List.of(), Map.of()).text(false))
+    assertThat(
+            new FileView(
+                    "a\033[2J", attributes(), List.of(), Map.of(), new LocationView(null, true))
+                .text(false))
         .doesNotContain("\033");
   }
 

@@ -12,6 +12,8 @@ import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.ClusterState;
@@ -20,6 +22,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -164,8 +167,12 @@ public final class BlockClient implements AutoCloseable {
   public BlockRange read(BlockInfo block, int offset, int length, Duration limit) {
     BlockSlice logical = new BlockSlice(block, offset, length);
     BlockSlice stored = stored(logical);
+    Deadline end = Deadline.in(clock, limit);
     return decode(
-        logical, reader.read(block, stored.offset(), stored.length(), Deadline.in(clock, limit)));
+        logical,
+        block.location() instanceof Location.Coded(Stripe stripe)
+            ? new CodedReader(reader).read(stored, stripe, end)
+            : reader.read(block, stored.offset(), stored.length(), end));
   }
 
   /**
@@ -173,15 +180,27 @@ public final class BlockClient implements AutoCloseable {
    * is null for a slice that failed; {@link #read} then retries it and reports the cause.
    */
   public List<@Nullable BlockRange> tryRead(List<BlockSlice> slices, Duration limit) {
-    List<@Nullable BlockRange> ranges =
-        vectors.read(slices.stream().map(BlockClient::stored).toList(), limit);
-    for (int i = 0; i < ranges.size(); i++) {
-      BlockRange stored = ranges.get(i);
+    List<Integer> asked = new ArrayList<>();
+    List<BlockSlice> requests = new ArrayList<>();
+    List<@Nullable BlockRange> ranges = new ArrayList<>();
+    for (BlockSlice slice : slices) {
+      BlockSlice request = CodedReader.onServer(stored(slice));
+      if (request != null) {
+        asked.add(ranges.size());
+        requests.add(request);
+      }
+      ranges.add(null);
+    }
+    List<@Nullable BlockRange> responses = vectors.read(requests, limit);
+    for (int i = 0; i < responses.size(); i++) {
+      BlockRange read = responses.get(i);
+      BlockSlice slice = slices.get(asked.get(i));
       try {
-        ranges.set(i, stored == null ? null : decode(slices.get(i), stored));
+        ranges.set(
+            asked.get(i),
+            read == null ? null : decode(slice, CodedReader.fromServer(stored(slice), read)));
       } catch (FsException e) {
         LOG.debug("left to a single read: {}", e.getMessage());
-        ranges.set(i, null);
       }
     }
     return ranges;
@@ -214,7 +233,7 @@ public final class BlockClient implements AutoCloseable {
    */
   public void announce(List<BlockInfo> soon, Supplier<List<BlockInfo>> later) {
     if (local != null) {
-      local.announce(soon, later);
+      local.announce(CodedReader.onServers(soon), () -> CodedReader.onServers(later.get()));
     }
   }
 

@@ -54,6 +54,10 @@ final class BlockReader {
     int away;
     int without;
     int unknown;
+
+    /** Gateways that cannot reach the shards or the store. */
+    int waiting;
+
     String last = "";
   }
 
@@ -63,7 +67,10 @@ final class BlockReader {
    * EHOSTDOWN as its cause.
    */
   BlockRange read(BlockInfo block, int offset, int length, Deadline deadline) {
-    BlockRange found = local == null ? null : local.read(block, offset, length, deadline);
+    BlockRange found =
+        local == null || block.location().isMoved()
+            ? null
+            : local.read(block, offset, length, deadline);
     if (found != null) {
       return found;
     }
@@ -76,6 +83,12 @@ final class BlockReader {
         BlockRange range = ask(server, new BlockSlice(block, offset, length), end, round);
         if (range != null) {
           return range;
+        }
+        if (round.waiting > 0) {
+          if (end.passed()) {
+            break;
+          }
+          continue;
         }
         // Time beyond the limit was progress on a slow link: the next replica must not pay for it.
         end = end.extendedBy(Math.max(0, leftBefore - end.leftNanos() - ATTEMPT_LIMIT.toNanos()));
@@ -111,6 +124,19 @@ final class BlockReader {
       }
       Waiting.pause(end.leftAtMost(ROUND_PAUSE));
     }
+  }
+
+  /**
+   * One attempt at a shard. Null if it fails or its server is suspected: a gateway can decode it.
+   */
+  @Nullable BlockRange tryShard(BlockSlice shard, Deadline deadline) {
+    ServerId server = shard.block().servers().getFirst();
+    if (!health.live(server)) {
+      return null;
+    }
+    BlockRange found =
+        local == null ? null : local.read(shard.block(), shard.offset(), shard.length(), deadline);
+    return found != null ? found : ask(server, shard, deadline, new Round());
   }
 
   /** Whether repair has had a server to restore the block on. */
@@ -160,6 +186,10 @@ final class BlockReader {
       round.last = String.valueOf(e.getMessage());
       switch (e.errno()) {
         case ENOENT -> round.without++;
+        case EBUSY -> {
+          round.away++;
+          round.waiting++;
+        }
         case EHOSTDOWN, ETIMEDOUT, EAGAIN -> {
           round.away++;
           health.suspect(server, SUSPECT_TIME);

@@ -21,6 +21,7 @@ public final class QueryNegotiation {
 
   private final Function<Query, Answer> leader;
   private volatile boolean hasCompressed;
+  private volatile long unlocatedUntilNanos = Scheduler.current().nanos();
   private volatile long oldUntilNanos = Scheduler.current().nanos();
 
   /** Over a way to the leader that throws refusals. */
@@ -44,6 +45,13 @@ public final class QueryNegotiation {
 
   /** One compressed block proves that all servers know the new form, for good. */
   private Answer askMap(Query.GetFileMap query) {
+    if (Scheduler.current().nanos() - unlocatedUntilNanos >= 0) {
+      Answer located = askUnless(Errno.EBADMSG, query.includingLocations());
+      if (located != null) {
+        return located;
+      }
+      unlocatedUntilNanos = Scheduler.current().nanos() + RETRY_NANOS;
+    }
     Answer answer = hasCompressed ? null : askUnless(Errno.EOPNOTSUPP, query);
     if (answer == null) {
       answer = leader.apply(query.includingCompressed());

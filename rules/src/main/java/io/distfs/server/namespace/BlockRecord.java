@@ -2,10 +2,12 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * A row of the block table. Immutable.
@@ -53,6 +55,7 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
     if (!info.encoding().isPlain()) {
       writeEncoding(out.u8(ENCODING_TAG), info.encoding());
     }
+    LocationField.write(out, info.location());
     return out.toBytes();
   }
 
@@ -88,8 +91,12 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
     int wanted = in.u8();
     long references = in.i64();
     try {
-      BlockInfo info = new BlockInfo(block, length, checksum, readServers(in), wanted);
-      BlockRow row = readFields(in, info);
+      List<ServerId> servers = readServers(in);
+      BlockRow row =
+          readFields(
+              in,
+              (encoding, location) ->
+                  new BlockInfo(block, length, checksum, servers, wanted, encoding, location));
       return new BlockRecord(row.info(), references, row.version(), row.bad());
     } catch (IllegalArgumentException e) {
       throw new CorruptStateException("stored block " + block + ": " + e.getMessage());
@@ -97,20 +104,22 @@ record BlockRecord(BlockInfo info, long references, long version, List<ServerId>
   }
 
   /** An unknown tag is refused: it might say where the data is. */
-  private static BlockRow readFields(ValueReader in, BlockInfo plain) {
-    BlockInfo info = plain;
+  private static BlockRow readFields(
+      ValueReader in, BiFunction<BlockEncoding, Location, BlockInfo> info) {
+    BlockEncoding encoding = BlockEncoding.PLAIN;
+    Location location = Location.REPLICATED;
     long version = 0;
     List<ServerId> bad = List.of();
     while (in.hasMore()) {
       int tag = in.u8();
       switch (tag) {
         case VERSION_TAG -> version = in.i64();
-        case ENCODING_TAG -> info = plain.withEncoding(readEncoding(in));
+        case ENCODING_TAG -> encoding = readEncoding(in);
         case BAD_TAG -> bad = readServers(in);
-        default -> throw new IllegalArgumentException("unknown field " + tag);
+        default -> location = LocationField.read(tag, in);
       }
     }
-    return new BlockRow(info, version, bad);
+    return new BlockRow(info.apply(encoding, location), version, bad);
   }
 
   private static List<ServerId> readServers(ValueReader in) {

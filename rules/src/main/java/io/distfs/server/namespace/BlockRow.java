@@ -1,9 +1,12 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -39,5 +42,34 @@ public record BlockRow(BlockInfo info, long version, List<ServerId> bad) {
     return isIntactOn(server)
         ? new BlockRow(info, version + 1, Stream.concat(bad.stream(), Stream.of(server)).toList())
         : this;
+  }
+
+  /** Whether the data can be read if only these servers count. A shard can also be decoded. */
+  public boolean survivesOn(Predicate<ServerId> counts) {
+    boolean hasReplica = info.servers().stream().filter(this::isIntactOn).anyMatch(counts);
+    return switch (info.location()) {
+      case Location.Replicated _ -> hasReplica;
+      case Location.Coded(Stripe stripe) -> stripe.spare(counts) >= 0;
+      case Location.Shard(Stripe stripe) -> hasReplica || stripe.spare(counts) >= 0;
+    };
+  }
+
+  /** Whether the block is moved, and no shard of it is bad or on another server than these. */
+  public boolean isMovedWhole(Predicate<ServerId> counts) {
+    return info.location() instanceof Location.Coded(Stripe stripe)
+        ? stripe.spare(counts) == stripe.code().parity()
+        : info.location().isMoved();
+  }
+
+  /** How many servers should hold the block under its ID, given the replication factor. */
+  public int wanted(int replicas) {
+    return info.location() instanceof Location.Replicated ? replicas : info.servers().size();
+  }
+
+  /** For a shard, the servers of the other shards; else none. */
+  public List<ServerId> siblings() {
+    return info.location() instanceof Location.Shard(Stripe stripe)
+        ? stripe.servers().stream().filter(server -> !info.servers().contains(server)).toList()
+        : List.of();
   }
 }

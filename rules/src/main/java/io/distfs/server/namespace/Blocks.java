@@ -105,6 +105,12 @@ final class Blocks {
       }
       SavingsRow.add(transaction, block.length() - block.logicalLength(), 0, queued ? -1 : 0);
     }
+    queueReplicas(transition, block, repacked);
+    MovedBlocks.release(transition, block, repacked);
+  }
+
+  /** Has the servers of a row delete the block, after a moment if {@code repacked}. */
+  static void queueReplicas(Transition transition, BlockInfo block, boolean repacked) {
     for (ServerId server : block.servers()) {
       if (transition.level() < Level.MEMBERS || transition.cluster().server(server) != null) {
         queueReclaim(transition, server, block.block(), repacked);

@@ -7,6 +7,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -25,6 +26,7 @@ final class ContentCheck {
   private final Records records;
   private final Containment containment;
   private final EncodingCheck encodings;
+  private final LocationCheck locations;
   private long inlineBytes;
 
   /** The last file that was found to have lost data: it is named once. */
@@ -35,6 +37,7 @@ final class ContentCheck {
   ContentCheck(Inspection inspection) {
     this.inspection = inspection;
     this.encodings = new EncodingCheck(inspection);
+    this.locations = new LocationCheck(inspection);
     this.records = inspection.records();
     this.containment = new Containment(records.reader());
   }
@@ -52,6 +55,7 @@ final class ContentCheck {
     long blocks =
         inspection.eachNamed(Table.BLOCK, extents.andThen(encodings::countAliases), this::block);
     encodings.finish(extents);
+    locations.finish();
     inspection.compare("number of blocks", inspection.counters().blocks, blocks);
     inspection.each(Table.RECLAIM, this::reclaim);
   }
@@ -149,8 +153,7 @@ final class ContentCheck {
               + block.info().logicalLength());
     } else if (inode != null
         && !inode.equals(lastLost)
-        && block.info().servers().stream()
-            .allMatch(server -> isGone(server) || block.bad().contains(server))) {
+        && !block.row().survivesOn(server -> !isGone(server))) {
       lastLost = inode;
       if (inspection.hasRoom()) {
         inspection.problem(
@@ -252,9 +255,10 @@ final class ContentCheck {
     BlockId id = new BlockId(Keys.numberAt(key, 0));
     BlockRecord block = BlockRecord.decode(id, value);
     encodings.block(block.info());
+    locations.block(block);
     String what = "block " + id;
     inspection.compare(what + "'s reference count", block.references(), counted);
-    if (counted == 0) {
+    if (counted == 0 && !(block.info().location() instanceof Location.Shard)) {
       inspection.problem(what + " is in the table but no extent names it");
     }
     if (id.value() < 1 || id.value() >= inspection.counters().nextBlock) {

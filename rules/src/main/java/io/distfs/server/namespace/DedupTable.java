@@ -50,6 +50,9 @@ public final class DedupTable {
    */
   public boolean areEnough(BlockRow original, List<ServerId> verified, ClusterMap map) {
     ServerStates states = ServerStates.read(reader);
+    if (original.info().location().isMoved()) { // one server verifies all of its moved form
+      return !verified.isEmpty() && original.isMovedWhole(states.inService(map)::contains);
+    }
     long lasting =
         verified.stream()
             .distinct()

@@ -31,9 +31,10 @@ public interface ExtentTable {
    *
    * @param length logical bytes
    * @param references from extents of all files, and from aliases
-   * @param dedup whether it was cut for deduplication, which merging extents would undo
+   * @param keepsLayout whether it was cut for deduplication or moved to another class, which
+   *     merging extents would undo
    */
-  record Referenced(int length, long references, int storedLength, boolean dedup) {
+  record Referenced(int length, long references, int storedLength, boolean keepsLayout) {
     /** A plain block. */
     public Referenced(int length, long references) {
       this(length, references, length, false);

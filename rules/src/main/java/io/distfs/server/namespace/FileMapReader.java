@@ -5,9 +5,11 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import java.util.ArrayList;
@@ -40,7 +42,7 @@ final class FileMapReader {
       if (inode == null || inode.orphanSequence != 0 || !(inode.isRegular() || inode.isSymlink())) {
         continue;
       }
-      FileMap map = fromStart(records, inode);
+      FileMap map = fromStart(records, inode, query.withLocations());
       bytes += map.heapBytes();
       if (bytes > Query.GetFileMaps.BYTES_MAX) {
         break;
@@ -63,12 +65,12 @@ final class FileMapReader {
     return new Answer.Maps(maps);
   }
 
-  private static FileMap fromStart(Records records, Inode inode) {
+  private static FileMap fromStart(Records records, Inode inode, boolean withLocations) {
     if (inode.isSymlink()) {
       Segment target = new InlineSegment(0, inode.target);
       return new FileMap(inode.attributes(), List.of(target), List.of(), Long.MAX_VALUE);
     }
-    Query.GetFileMap whole = new Query.GetFileMap(inode.id, 0, Long.MAX_VALUE, true);
+    Query.GetFileMap whole = new Query.GetFileMap(inode.id, 0, Long.MAX_VALUE, true, withLocations);
     return map(records, inode, whole, Query.GetFileMaps.SEGMENTS_MAX);
   }
 
@@ -88,7 +90,9 @@ final class FileMapReader {
             break;
           }
           if (segment instanceof Extent extent) {
-            BlockInfo block = blocks.computeIfAbsent(extent.block(), id -> info(records, id));
+            BlockInfo block =
+                blocks.computeIfAbsent(
+                    extent.block(), id -> info(records, id, query.withLocations()));
             // An older client would return the compressed bytes as the file's.
             Refusal.when(
                 block.encoding().isCompressed() && !query.withCompressed(), Errno.EOPNOTSUPP);
@@ -124,9 +128,14 @@ final class FileMapReader {
   }
 
   /** Readers see neither aliases nor the dedup flag, so older clients read deduplicated files. */
-  private static BlockInfo info(Records records, BlockId block) {
+  private static BlockInfo info(Records records, BlockId block, boolean withLocations) {
     BlockRecord record = records.referenced(block);
     BlockInfo info = record.info();
+    if (info.location().isMoved()) {
+      List<ServerId> gateways =
+          Gateways.of(info, records.clusterMap(), ServerStates.read(records.reader()));
+      info = info.at(withLocations ? info.location() : Location.REPLICATED, gateways);
+    }
     return info.withEncoding(info.encoding().withDedup(false));
   }
 }

@@ -42,7 +42,7 @@ final class HealingRule {
       ReplicaInvariant.Accepted accepted =
           ReplicaInvariant.apply(record.row(), update, transition.cluster(), states);
       if (accepted != null) {
-        Blocks.put(transition, record.withRow(accepted.row()));
+        MovedBlocks.update(transition, record.withRow(accepted.row()));
         accepted
             .deletions()
             .forEach(server -> Blocks.queueReclaim(transition, server, update.block()));
@@ -66,7 +66,7 @@ final class HealingRule {
     for (BlockId block : replicas.blocks()) {
       BlockRecord record = transition.records().block(block);
       if (record != null) {
-        Blocks.put(transition, record.withRow(record.row().withBad(replicas.server())));
+        MovedBlocks.update(transition, record.withRow(record.row().withBad(replicas.server())));
       }
     }
   }

@@ -144,6 +144,7 @@ final class HotRecords implements MetaReader {
           ALIAS,
           USAGE,
           TRASH,
+          STORE,
           LOCK_COUNT ->
           store.scan(table, from, to);
     };
@@ -237,6 +238,7 @@ final class HotRecords implements MetaReader {
           ALIAS,
           USAGE,
           TRASH,
+          STORE,
           LOCK_COUNT -> {}
     }
   }
@@ -269,7 +271,8 @@ final class HotRecords implements MetaReader {
           LINK,
           DEDUP,
           ALIAS,
-          TRASH ->
+          TRASH,
+          STORE ->
           false;
       case RESERVED, LOCK, LOCK_COUNT -> false;
     };

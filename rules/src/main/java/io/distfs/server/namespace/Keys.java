@@ -56,6 +56,8 @@ final class Keys {
 
   static final int META_LINK_INDEX_TAG = 31;
   static final byte[] META_LINK_INDEX = {META_LINK_INDEX_TAG};
+  static final int META_MOVE_GRANT_TAG = 41;
+  static final byte[] META_MOVE_GRANT = {META_MOVE_GRANT_TAG};
   static final int META_SAVINGS_TAG = 20;
   static final int META_NONCE_TAG = 6;
 

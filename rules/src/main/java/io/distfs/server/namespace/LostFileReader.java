@@ -74,8 +74,7 @@ final class LostFileReader {
 
   private void note(InodeId file, Extent extent) {
     BlockRecord block = records.referenced(extent.block());
-    if (block.info().servers().stream()
-        .noneMatch(server -> counts.test(server) && !block.bad().contains(server))) {
+    if (!block.row().survivesOn(counts)) {
       found.add(file);
     }
   }

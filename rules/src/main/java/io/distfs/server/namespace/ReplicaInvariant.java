@@ -2,6 +2,7 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;
 import java.util.Collections;
@@ -10,7 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a row's replicas may change. No other code deletes a replica of live data. Pure.
+ * Decides whether a row's replicas may change. Besides {@link MoveRule}, no other code deletes a
+ * replica of live data. Pure.
  *
  * <p><b>A replica is deleted only by the update that adds a just-verified one, or after the wanted
  * number of others were just verified.</b>
@@ -36,7 +38,7 @@ public final class ReplicaInvariant {
     List<ServerId> verified = update.verified().stream().distinct().toList();
     if (update.version() != row.version()
         || verified.isEmpty()
-        || !Collections.disjoint(verified, update.dropped())
+        || (!row.info().location().isMoved() && !Collections.disjoint(verified, update.dropped()))
         || verified.stream().anyMatch(id -> map.server(id) == null || states.of(id).leaving())) {
       return null;
     }
@@ -46,8 +48,16 @@ public final class ReplicaInvariant {
     // A drained server may be removed at any moment, so its replica justifies no deletion.
     List<ServerId> lasting = verified.stream().filter(id -> states.of(id).acceptsBlocks()).toList();
     BlockInfo info = row.info();
+    int replicas = row.wanted(map.replicas());
+    if (info.location()
+        .isMoved()) { // the servers have verified the moved form, and only strays can go
+      return row.isMovedWhole(
+              id -> map.server(id) != null && !states.of(id).out() && !states.of(id).leaving())
+          ? new Accepted(new BlockRow(info, row.version() + 1, List.of()), deletions)
+          : null;
+    }
     long added = lasting.stream().filter(id -> !info.servers().contains(id)).count();
-    if (deletions.size() > added && lasting.size() < map.replicas()) {
+    if (deletions.size() > added && lasting.size() < replicas) {
       return null;
     }
     List<ServerId> servers =
@@ -55,12 +65,13 @@ public final class ReplicaInvariant {
             .distinct()
             .filter(id -> !update.dropped().contains(id))
             .toList();
-    if (servers.size() > BlockInfo.REPLICAS_MAX) {
+    int serversMax = info.location() instanceof Location.Shard ? 1 : BlockInfo.REPLICAS_MAX;
+    if (servers.size() > serversMax || !Collections.disjoint(servers, row.siblings())) {
       return null;
     }
     List<ServerId> bad =
         row.bad().stream().filter(id -> servers.contains(id) && !verified.contains(id)).toList();
-    int wanted = Math.max(map.replicas(), servers.size());
+    int wanted = Math.max(replicas, servers.size());
     BlockInfo placed = info.withServers(servers, wanted);
     return new Accepted(new BlockRow(placed, row.version() + 1, bad), deletions);
   }

@@ -34,7 +34,9 @@ final class RoomReader {
 
   /** What an overwrite frees: not the data that the newest snapshot of the file shows. */
   private static long replaced(MetaReader reader, Inode inode, ByteRange range, long snapshot) {
-    boolean saves = !SavingsRow.read(reader).equals(Answer.Savings.NONE);
+    boolean saves =
+        !SavingsRow.read(reader).equals(Answer.Savings.NONE)
+            || RepackGrant.ofMoves(reader).end() > 0;
     long bytes = 0;
     try (SegmentScan scan = new SegmentScan(reader, inode.id, range.offset(), range.end())) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
@@ -50,10 +52,13 @@ final class RoomReader {
     return bytes;
   }
 
-  /** Compressed bytes free only their share of a block, and deduplicated ones may free nothing. */
+  /**
+   * Compressed bytes free only their share of a block, and deduplicated or moved ones may free
+   * nothing.
+   */
   private static long stored(MetaReader reader, Extent extent, long logicalBytes) {
     BlockRecord record = new Records(reader).block(extent.block());
-    return record == null || record.info().encoding().dedup()
+    return record == null || record.info().encoding().dedup() || record.info().location().isMoved()
         ? 0
         : logicalBytes * record.info().length() / record.info().logicalLength();
   }

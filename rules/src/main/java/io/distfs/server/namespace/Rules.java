@@ -43,7 +43,8 @@ final class Rules {
       case Mutation.AppendData wish -> ContentRule.append(transition, wish);
       case Mutation.Allocate wish -> AllocateRule.allocate(transition, wish);
       case Mutation.CloneRange wish -> CloneRule.clone(transition, wish);
-      case Mutation.GrantRepack _ -> RepackGrant.open(transition);
+      case Mutation.GrantRepack _ -> RepackGrant.open(transition, Keys.META_REPACK_GRANT);
+      case Mutation.Storage storage -> MoveRule.change(transition, storage.change());
       case Mutation.Repack wish -> RepackRule.repack(transition, wish);
       case Mutation.Pack pack -> PackRule.pack(transition, pack);
       case Mutation.CopyNodes copy -> new CopyRule(transition).nodes(copy);

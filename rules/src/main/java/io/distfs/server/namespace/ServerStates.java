@@ -44,6 +44,11 @@ public record ServerStates(Map<ServerId, ServerState> states) {
     return map.servers().stream().map(ServerInfo::id).filter(id -> !of(id).isDeparting()).toList();
   }
 
+  /** The servers of the map that take new blocks. */
+  public List<ServerId> inService(ClusterMap map) {
+    return map.servers().stream().map(ServerInfo::id).filter(id -> of(id).acceptsBlocks()).toList();
+  }
+
   static ServerStates read(MetaReader reader) {
     byte[] value = reader.get(Table.META, Keys.META_SERVER_STATES);
     return value == null ? NORMAL : decode(value);

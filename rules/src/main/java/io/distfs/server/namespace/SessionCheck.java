@@ -270,7 +270,7 @@ final class SessionCheck {
         Inspection.checkLength(key, 1 + Short.BYTES);
         NumberCodec.decode(value);
       }
-      case Keys.META_REPACK_GRANT_TAG -> {
+      case Keys.META_REPACK_GRANT_TAG, Keys.META_MOVE_GRANT_TAG -> {
         Inspection.checkLength(key, 1);
         RepackGrant.decode(value).check(inspection);
       }

@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -38,6 +39,9 @@ final class SettingsRule {
                 values.remove(setting);
               } else {
                 Refusal.when(!setting.accepts(value), Errno.EINVAL);
+                if (setting == Setting.CLASS) {
+                  MoveRule.requirePossible(transition, StorageClass.of(value));
+                }
                 values.put(setting, value);
               }
             });

@@ -4,6 +4,8 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
@@ -237,6 +239,14 @@ public final class StateFacts {
     return record == null ? null : record.row();
   }
 
+  /** For a shard, the block that extents reference; any other block itself. */
+  public BlockId parentOf(BlockId block) {
+    BlockInfo row = block(block);
+    return row != null && row.location() instanceof Location.Shard(Stripe stripe)
+        ? stripe.parent()
+        : block;
+  }
+
   /** What the block table says of a block, or null. */
   public @Nullable BlockInfo block(BlockId block) {
     BlockRecord record = records.block(block);
@@ -253,9 +263,10 @@ public final class StateFacts {
         && !isInOpenGrant(block);
   }
 
-  /** Whether a live session or compaction may still name the block for the first time. */
+  /** Whether a live session, compaction or a move may still name the block for the first time. */
   public boolean isInOpenGrant(BlockId block) {
-    if (RepackGrant.read(records.reader()).contains(block)) {
+    if (RepackGrant.read(records.reader()).contains(block)
+        || RepackGrant.ofMoves(records.reader()).contains(block)) {
       return true;
     }
     byte[] from = Keys.tagged(Keys.SESSION_GRANTS_TAG, 0);
@@ -268,6 +279,11 @@ public final class StateFacts {
       }
     }
     return false;
+  }
+
+  /** Whether a leader has ever drawn IDs for moves. */
+  public boolean hasMoveGrant() {
+    return RepackGrant.ofMoves(records.reader()).end() > 0;
   }
 
   /** The live session whose open grant contains the block, or null. */

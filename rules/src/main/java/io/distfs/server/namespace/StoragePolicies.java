@@ -29,7 +29,9 @@ public final class StoragePolicies {
     this.trash = state == null ? 0 : state.root();
   }
 
-  /** Whether any directory has a setting about cold data. Reads all settings. */
+  /**
+   * Whether any directory has a setting about cold data, or any block is moved. Reads all settings.
+   */
   public static boolean exist(MetaReader reader) {
     Set<Setting> used = EnumSet.noneOf(Setting.class);
     new StoredSettings(reader)
@@ -41,7 +43,9 @@ public final class StoragePolicies {
                         used.add(setting);
                       }
                     }));
-    return used.contains(Setting.PACK);
+    return used.contains(Setting.PACK)
+        || used.contains(Setting.CLASS)
+        || new StorageTable(reader).hasMovedBlocks();
   }
 
   /** That of a file, live or in a snapshot. */

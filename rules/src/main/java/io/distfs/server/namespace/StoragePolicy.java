@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.BlockEncoding;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.setting.Setting;
 import java.util.Map;
 
@@ -15,7 +16,17 @@ public record StoragePolicy(Map<Setting, Long> settings, boolean isInTrash, bool
 
   /** Whether small files are packed. */
   public boolean packs() {
-    return get(Setting.PACK) != Setting.OFF;
+    return get(Setting.PACK) != Setting.OFF || get(Setting.CLASS) != Setting.OFF;
+  }
+
+  /** Where cold data belongs. */
+  public StorageClass storageClass() {
+    return StorageClass.of(get(Setting.CLASS));
+  }
+
+  /** Whether a directory sets the class, be it to replicas. */
+  public boolean hasClass() {
+    return settings.containsKey(Setting.CLASS);
   }
 
   /** The age of a ctime from which a file is cold. */

@@ -52,7 +52,11 @@ public final class StoredExtents implements ExtentTable {
     BlockInfo info = record.info();
     // The data of an alias is shared, so no count of its extents may seem to cover all references.
     long references = info.block().equals(block) ? record.references() : Long.MAX_VALUE;
-    return new Referenced(info.logicalLength(), references, info.length(), info.encoding().dedup());
+    return new Referenced(
+        info.logicalLength(),
+        references,
+        info.length(),
+        info.encoding().dedup() || info.location().isMoved());
   }
 
   /** The block that holds an extent's data: its own, or the one that this was merged into. */

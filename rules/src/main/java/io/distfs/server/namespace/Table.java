@@ -52,7 +52,9 @@ public enum Table {
   /** (kind, directory or user or group) → bytes and inodes. */
   USAGE(39),
   /** inode → where and when it was removed. */
-  TRASH(40);
+  TRASH(40),
+  /** See {@link StorageTable}. */
+  STORE(41);
 
   private final int number;
 

@@ -77,7 +77,9 @@ class EncodedBlockRulesTest {
   }
 
   private FileMap map() {
-    return ((Answer.Map) fs.ask(new Query.GetFileMap(file, 0, Long.MAX_VALUE, true))).map();
+    return ((Answer.Map)
+            fs.ask(new Query.GetFileMap(file, 0, Long.MAX_VALUE).includingCompressed()))
+        .map();
   }
 
   @Test

@@ -79,6 +79,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Claim.class);
       kinds.remove(Mutation.GrantRepack.class);
       kinds.remove(Mutation.Repack.class);
+      kinds.remove(Mutation.Storage.class);
       kinds.remove(Mutation.Pack.class);
       assertThat(SUCCEEDED.keySet())
           .as("successes by kind: %s", SUCCEEDED)

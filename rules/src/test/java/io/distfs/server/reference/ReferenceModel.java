@@ -229,6 +229,7 @@ public final class ReferenceModel {
           Mutation.CopyNodes _,
           Mutation.CopyAttributes _,
           Mutation.Repack _,
+          Mutation.Storage _,
           Mutation.Pack _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");

@@ -2,6 +2,7 @@ package io.distfs.server.assembly;
 
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.replication.CopyService;
+import io.distfs.server.tier.Gateway;
 import io.distfs.shared.metrics.Metrics;
 import java.util.concurrent.ExecutorService;
 
@@ -13,7 +14,9 @@ record ServerPools(
     ExecutorService copiers,
     ExecutorService verifier,
     ExecutorService maintenance,
-    ExecutorService builders) {
+    ExecutorService builders,
+    ExecutorService movers,
+    ExecutorService decoders) {
   private static final int READERS = 4;
   private static final int READS_QUEUED_MAX = 1024;
 
@@ -31,6 +34,11 @@ record ServerPools(
   /** A leader orders one at a time; the others are of its predecessors. */
   private static final int BUILDS_QUEUED_MAX = 4;
 
+  /** Each holds a block with its shards: up to 20 MiB of the heap. */
+  private static final int MOVERS = 2;
+
+  private static final int DECODERS = 4;
+
   static ServerPools start(Closing closing, Metrics metrics) {
     return new ServerPools(
         Pools.of(closing, metrics, "distfs-read", READERS, READS_QUEUED_MAX),
@@ -40,6 +48,8 @@ record ServerPools(
         Pools.of(closing, metrics, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-verify", 1, VerifyService.QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
-        Pools.of(closing, metrics, "distfs-block-build", 1, BUILDS_QUEUED_MAX));
+        Pools.of(closing, metrics, "distfs-block-build", 1, BUILDS_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-move", MOVERS, COPIES_QUEUED_MAX),
+        Pools.of(closing, metrics, "distfs-decode", DECODERS, Gateway.READS_MAX));
   }
 }

@@ -2,19 +2,27 @@ package io.distfs.server.assembly;
 
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Packer;
+import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.server.tier.BlockRows;
+import io.distfs.server.tier.Gateway;
 import io.distfs.server.tier.InlineRelief;
 import io.distfs.server.tier.Migrator;
+import io.distfs.server.tier.MoveWorker;
+import io.distfs.server.tier.Mover;
 import io.distfs.server.tier.TierContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.maintenance.Operation;
-import io.distfs.shared.maintenance.StorageUsage;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /** Wires the storage classes. All of it waits for feature level 15. */
 final class TierServices {
@@ -23,18 +31,46 @@ final class TierServices {
   private final ServerCore core;
   private final Migrator migrator;
   private final InlineRelief relief;
+  private final MoveWorker worker;
+  private final BlockRows rows;
 
-  TierServices(ServerCore core, CompactionContext cluster, Packer packer) {
+  TierServices(
+      ServerCore core,
+      CompactionContext cluster,
+      Packer packer,
+      BlockServices blocks,
+      DiskArray store) {
     this.core = core;
-    TierContext context = new TierContext(cluster, packer);
+    worker = new MoveWorker(blocks.replicas(), store, core::call, core.tasks());
+    rows = new BlockRows(core.raft(), core.state(), core::call);
+    Gateway gateway =
+        new Gateway(rows, blocks.replicas(), core.pools().readers(), _ -> core.pools().decoders());
+    blocks.transfers().readMovedBy(gateway::take);
+    core.metrics()
+        .totals(
+            "gateway_read_bytes_total",
+            "Moved data that this server has read for clients.",
+            List.of(),
+            out -> out.add((double) gateway.bytes()));
+
+    // As the leader.
+    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core::call));
+    core.exportMaintenance("migration", context.mover()::bytesMoved);
     migrator = new Migrator(context);
     relief = new InlineRelief(context, () -> core.live().packInlineAboveBytes());
     core.state().onApplied((commands, _) -> migrator.noteApplied(commands));
     core.maintenance().register(Operation.MIGRATE, inode -> migrate(inode, false));
     core.maintenance().register(Operation.MIGRATE_NOW, inode -> migrate(inode, true));
     core.maintenance().addActivities(migrator::activities);
-    core.maintenance()
-        .setStorage(() -> new StorageUsage(cluster.facts(StateFacts::inlineBytes), List.of()));
+    core.maintenance().setStorage(() -> cluster.read(state -> new StorageTable(state).usage()));
+  }
+
+  Map<MessageKind, RequestHandler> handlers() {
+    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
+    handlers.put(MessageKind.BLOCK_MOVE, worker.moveHandler(core.pools().movers()));
+    handlers.put(MessageKind.SHARD_WRITE, worker.shardHandler(core.pools().copiers()));
+    handlers.put(MessageKind.BLOCK_ROW, rows.handler(core.pools().readers()));
+    return handlers;
   }
 
   void schedule(Closing closing) {

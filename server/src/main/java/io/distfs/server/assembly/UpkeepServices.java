@@ -85,7 +85,7 @@ final class UpkeepServices {
         new CompactionContext(
             core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
-    tiers = new TierServices(core, context, compactor.packer());
+    tiers = new TierServices(core, context, compactor.packer(), services, blocks);
     deduplicator =
         new Deduplicator(
             context,
@@ -128,11 +128,11 @@ final class UpkeepServices {
   }
 
   Map<MessageKind, RequestHandler> handlers() {
-    return Map.of(
-        MessageKind.BLOCK_BUILD,
-        builder.handler(core.pools().builders()),
-        MessageKind.SCRUB,
-        PooledHandler.ofHeaders(core.pools().readers(), this::serveScrub));
+    Map<MessageKind, RequestHandler> handlers = tiers.handlers();
+    handlers.put(MessageKind.BLOCK_BUILD, builder.handler(core.pools().builders()));
+    handlers.put(
+        MessageKind.SCRUB, PooledHandler.ofHeaders(core.pools().readers(), this::serveScrub));
+    return handlers;
   }
 
   void schedule(Closing closing, TaskLane chores) {

@@ -102,7 +102,7 @@ final class RecoverCommand implements Callable<Integer> {
         .ifPresent(
             evidence ->
                 print(
-                    "Warning: %s. The new cluster deletes the blocks that were written since.",
+                    "Warning: %s. The new cluster deletes the blocks that were written, packed or moved to another class since.",
                     evidence));
     for (ServerInfo silent : OtherServers.requireMinority(folder, recovery.members())) {
       print("Server %s at %s does not respond.", silent.id(), silent.address());

@@ -10,6 +10,8 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.ring.Ring;
 import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
 
 /**
  * The servers that can take new blocks now, and their free space. Immutable.
@@ -34,7 +36,23 @@ public record Capacity(ClusterMap map, List<ServerReport> usable) {
             .toList());
   }
 
-  boolean isLow() {
+  /** Their IDs. */
+  public List<ServerId> servers() {
+    return usable.stream().map(ServerReport::server).toList();
+  }
+
+  /** Those with so many bytes free, in a random order that favours them by their free space. */
+  public List<ServerId> shuffled(long bytes, RandomGenerator random) {
+    return usable.stream()
+        .filter(report -> free(report) >= bytes && !report.diskFull())
+        .map(report -> Map.entry(report.server(), random.nextExponential() / free(report)))
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Whether a server has less than a tenth of its space free. */
+  public boolean isLow() {
     return headroomBytes() < 0;
   }
 
@@ -56,7 +74,7 @@ public record Capacity(ClusterMap map, List<ServerReport> usable) {
    *
    * @throws FsException EHOSTDOWN or ENOSPC if too few servers can take it
    */
-  List<ServerId> holders(Ring ring, BlockId block, long bytes) {
+  public List<ServerId> holders(Ring ring, BlockId block, long bytes) {
     if (usable.size() < replicasNeeded()) {
       throw new FsException(
           Errno.EHOSTDOWN,

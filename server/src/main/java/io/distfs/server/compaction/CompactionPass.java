@@ -3,6 +3,7 @@ package io.distfs.server.compaction;
 import io.distfs.server.namespace.ExtentTable;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoragePolicies;
 import io.distfs.server.namespace.StoredExtents;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -10,6 +11,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
@@ -121,10 +123,14 @@ final class CompactionPass {
   private Map<InodeId, List<Extent>> nextGroup(
       Iterator<List<OwnedExtent>> blocks, PackPlanner packs) {
     Map<InodeId, List<Extent>> files = new LinkedHashMap<>();
+    boolean isLow = context.capacity().isLow();
     long room =
         Math.clamp(context.capacity().headroomBytes() / 8, GROUP_BYTES_MIN, GROUP_BYTES_MAX);
     while (room > 0 && blocks.hasNext()) {
       List<OwnedExtent> owners = blocks.next();
+      if (isLow && wouldGrow(owners)) {
+        continue;
+      }
       room -= owners.stream().mapToLong(owned -> owned.extent().length()).sum();
       if (context.state().level() >= Level.RESILIENCE && SparsePlanner.isShared(owners)) {
         packs.add(kindOf(owners.getFirst()), PackSource.of(owners));
@@ -138,11 +144,31 @@ final class CompactionPass {
     return files;
   }
 
+  /**
+   * What is left of a moved block lands replicated, which can take more local space than all of it
+   * does now.
+   */
+  private boolean wouldGrow(List<OwnedExtent> owners) {
+    return context.facts(
+        facts -> {
+          BlockInfo row = facts.block(owners.getFirst().extent().block());
+          if (row == null || !row.location().isMoved()) {
+            return false;
+          }
+          long live = owners.stream().mapToLong(owned -> owned.extent().length()).sum();
+          return !(row.location().storageClass() instanceof StorageClass.Coded code)
+              || live * facts.clusterMap().replicas() * code.data()
+                  >= (long) row.logicalLength() * code.shards();
+        });
+  }
+
   private PackPlan.Kind kindOf(OwnedExtent owner) {
     return context.read(
         reader -> {
           BlockInfo row = new StateFacts(reader).block(owner.extent().block());
-          return new PackPlan.Kind(row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
+          return new PackPlan.Kind(
+              new StoragePolicies(reader, InodeId.ROOT).of(owner.inode()).storageClass(),
+              row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
         });
   }
 

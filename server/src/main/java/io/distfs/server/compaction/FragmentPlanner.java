@@ -86,7 +86,9 @@ final class FragmentPlanner {
 
   private static boolean isExclusive(ExtentTable table, BlockCensus.Usage usage) {
     ExtentTable.Referenced row = table.referenced(usage.block());
-    return !row.dedup() && row.references() == usage.extents() && usage.bytes() <= row.length();
+    return !row.keepsLayout()
+        && row.references() == usage.extents()
+        && usage.bytes() <= row.length();
   }
 
   private void scan(ExtentTable table, ExtentTable.Inodes inodes) {

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.Mutation;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
  */
 public record PackPlan(Kind kind, List<PackSource> sources) {
   /** What all data in a pack has in common. */
-  public record Kind(BlockEncoding.Codec codec) {}
+  public record Kind(StorageClass storageClass, BlockEncoding.Codec codec) {}
 
   public PackPlan {
     sources =
@@ -44,7 +45,8 @@ public record PackPlan(Kind kind, List<PackSource> sources) {
         && IntStream.range(1, sources.size()).noneMatch(this::beginsBlock);
   }
 
-  List<Extent> extents() {
+  /** The sources that lie in blocks. */
+  public List<Extent> extents() {
     return sources.stream()
         .map(PackSource::data)
         .filter(Extent.class::isInstance)

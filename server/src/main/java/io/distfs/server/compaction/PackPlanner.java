@@ -53,7 +53,7 @@ public final class PackPlanner {
   /** Adds inline data of a file. */
   public void addInline(FileWalk.File file, List<InlineSegment> segments) {
     add(
-        new PackPlan.Kind(file.policy().codec()),
+        new PackPlan.Kind(file.policy().storageClass(), file.policy().codec()),
         segments.stream()
             .map(segment -> PackSource.of(file.inode(), file.contentVersion(), segment))
             .toList());

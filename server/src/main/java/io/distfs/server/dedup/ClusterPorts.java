@@ -64,10 +64,12 @@ record ClusterPorts(
   @Override
   public List<ServerId> verify(BlockInfo block) {
     Map<ServerId, CompletableFuture<?>> orders = new LinkedHashMap<>();
-    block
-        .servers()
-        .forEach(
-            server -> orders.put(server, copies.apply(server, new BlockCopy(block, 0, false))));
+    List<ServerId> verifiers =
+        block.location().isMoved()
+            ? context.capacity().servers().stream().limit(1).toList()
+            : block.servers();
+    verifiers.forEach(
+        server -> orders.put(server, copies.apply(server, new BlockCopy(block, 0, false))));
     List<ServerId> intact = new ArrayList<>();
     orders.forEach(
         (server, order) -> {

@@ -2,6 +2,7 @@ package io.distfs.server.monitor;
 
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCode;
@@ -9,7 +10,6 @@ import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.MaintenanceStatus;
-import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
@@ -90,6 +90,10 @@ public final class ClusterMetrics {
         "File data that is stored in the metadata.",
         sample -> sample.maintenance().storage().isKnown() ? sample.maintenance().storage() : null,
         StorageUsage::inlineBytes);
+    ofClasses(
+        "class_bytes", "Data in each storage class but replicas.", StorageUsage.OfClass::bytes);
+    ofClasses(
+        "class_raw_bytes", "The same with parity or encryption.", StorageUsage.OfClass::rawBytes);
     figure("inodes", "Files, directories and other inodes.", LeaderFigures::inodes);
     figure("sessions", "Client sessions, stale ones included.", LeaderFigures::sessions);
     figure(
@@ -288,5 +292,18 @@ public final class ClusterMetrics {
         values.accept(known, out);
       }
     };
+  }
+
+  private void ofClasses(String name, String help, ToLongFunction<StorageUsage.OfClass> field) {
+    metrics.gauges(
+        name,
+        help,
+        List.of("class"),
+        source(
+            sample -> sample.maintenance().storage(),
+            (usage, out) ->
+                usage
+                    .classes()
+                    .forEach(each -> out.add((double) field.applyAsLong(each), each.name()))));
   }
 }

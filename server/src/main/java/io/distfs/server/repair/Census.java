@@ -1,6 +1,9 @@
 package io.distfs.server.repair;
 
 import io.distfs.server.namespace.BlockRow;
+import io.distfs.shared.cluster.ShardPlacement;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.RepairStatus;
 import java.util.EnumMap;
@@ -45,15 +48,23 @@ final class Census {
 
   /** Counts a row's replicas. Returns why the block cannot stay as it is, or null if it can. */
   @Nullable Priority count(BlockRow row) {
+    if (row.info().location() instanceof Location.Coded(Stripe stripe)) {
+      countStripe(stripe);
+      return null;
+    }
+    boolean isShard = row.info().location() instanceof Location.Shard;
+    int wanted = row.wanted(cluster.wanted());
     long bytes = row.info().length();
     List<Node> holders = cluster.holders(row.info());
     holders.forEach(node -> listedBytes.merge(node.id(), bytes, Long::sum));
     holders.removeIf(node -> row.bad().contains(node.id()));
-    if (holders.size() == 1) {
+    if (holders.size() == 1
+        && !row.survivesOn(
+            server -> !server.equals(holders.getFirst().id()) && cluster.node(server) != null)) {
       soleReplicas.merge(holders.getFirst().id(), 1L, Long::sum);
     }
     List<Node> good = cluster.goodHolders(row);
-    if (good.stream().filter(Node::isAvailable).count() < cluster.wanted()) {
+    if (!isShard && good.stream().filter(Node::isAvailable).count() < wanted) {
       lacking++;
     }
     if (good.size() > 1
@@ -61,16 +72,39 @@ final class Census {
         && good.stream().skip(1).allMatch(good.getFirst()::failsWith)) {
       inOneDomain++;
     }
-    if (good.size() >= cluster.wanted()) {
+    if (good.size() >= wanted) {
       return good.stream().anyMatch(node -> node.state().draining()) ? Priority.DRAIN : null;
     }
-    bytesToCopy += bytes * (cluster.wanted() - good.size());
-    switch (good.size()) {
+    bytesToCopy += bytes * (wanted - good.size());
+    if (!isShard) {
+      countShortage(good.size());
+    }
+    return Priority.ofShortage(cluster.redundancy(row));
+  }
+
+  /** A coded block counts once for health. The rows of its shards give the work. */
+  private void countStripe(Stripe stripe) {
+    int spare = stripe.spare(cluster::counts);
+    if (spare < stripe.code().parity()) {
+      countShortage(Math.max(0, spare + 1));
+    }
+    if (spare < stripe.code().parity()
+        || !cluster.nodes(stripe.servers()).stream().allMatch(Node::isAvailable)) {
+      lacking++;
+    }
+    if (hasDomains
+        && spare == stripe.code().parity()
+        && !new ShardPlacement(cluster.map(), stripe.code()).fits(stripe.servers())) {
+      inOneDomain++;
+    }
+  }
+
+  private void countShortage(int redundancy) {
+    switch (redundancy) {
       case 0 -> lost++;
       case 1 -> lastReplica++;
       default -> underReplicated++;
     }
-    return Priority.ofShortage(good.size());
   }
 
   /** Counts an action that is possible. */
@@ -128,7 +162,10 @@ final class Census {
     return lacking;
   }
 
-  /** Blocks whose replicas all lie in one of several failure domains. */
+  /**
+   * Blocks whose replicas all lie in one of several failure domains, or more shards than can be
+   * lost.
+   */
   long inOneDomain() {
     return inOneDomain;
   }

@@ -1,9 +1,11 @@
 package io.distfs.server.repair;
 
 import io.distfs.server.cluster.ServerRoles;
+import io.distfs.shared.cluster.ShardPlacement;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerReport;
 import java.util.List;
@@ -64,6 +66,20 @@ record DepartureChecks(RepairProgress progress, Node node) {
       requireDrained(lost);
     } else if (!lost) {
       requireHealed();
+    }
+  }
+
+  /** The remaining servers must be able to hold the shards of these classes. */
+  void requireFitting(Set<StorageClass> inUse, String what) {
+    List<ServerId> left = others().stream().map(Node::id).toList();
+    for (StorageClass used : inUse) {
+      if (used instanceof StorageClass.Coded code
+          && !new ShardPlacement(progress.cluster().map(), code).fits(left)) {
+        throw refusal(
+            what,
+            "the other %d servers cannot hold the %d shards of %s; add a server, or set another class and run 'distfs migrate --now --wait' first. Removed files keep their class: 'distfs status' shows what is left, and 'distfs trash empty' frees it"
+                .formatted(left.size(), code.shards(), code));
+      }
     }
   }
 

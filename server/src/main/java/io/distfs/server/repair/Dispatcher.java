@@ -151,6 +151,9 @@ final class Dispatcher {
    */
   private BlockInfo withSources(Action action, Topology cluster) {
     BlockInfo info = action.row().info();
+    if (info.location().isMoved()) {
+      return info; // without servers, the order is to verify it
+    }
     List<ServerId> sources =
         new ArrayList<>(
             cluster.servers(node -> node.isAvailable() && action.row().isIntactOn(node.id())));

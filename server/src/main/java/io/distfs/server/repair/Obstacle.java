@@ -1,6 +1,8 @@
 package io.distfs.server.repair;
 
 import io.distfs.server.namespace.BlockRow;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,9 +20,12 @@ record Obstacle(String reason, boolean lasting) {
    */
   static Obstacle of(BlockRow row, Topology cluster) {
     List<Node> holders = cluster.holders(row.info());
-    if (holders.stream().noneMatch(Node::isAvailable)) {
+    holders.addAll(cluster.nodes(row.siblings()));
+    if (!cluster.hasSource(row)) {
       return new Obstacle(
-          "no running server has a replica of some blocks; start the missing servers",
+          row.siblings().isEmpty()
+              ? "no running server has a replica of some blocks; start the missing servers"
+              : "too few running servers have shards of some blocks; start the missing servers",
           holders.stream().noneMatch(Node::isSilent));
     }
     List<ServerId> silent = cluster.servers(Node::isSilent);
@@ -36,13 +41,20 @@ record Obstacle(String reason, boolean lasting) {
           cluster.isSettled());
     }
     int inService = cluster.servers(Node::isWritable).size();
+    boolean isLasting = !cluster.any(node -> node.state().out() && node.isAvailable());
+    if (row.info().location() instanceof Location.Shard(Stripe stripe)) {
+      return new Obstacle(
+          "no server for a shard: %s needs %d servers, with %d in service; start or add a server, or set another class"
+              .formatted(stripe.code(), stripe.code().shards(), inService),
+          isLasting);
+    }
     return new Obstacle(
         "no server for another replica: "
             + cluster.wanted()
             + " replicas are wanted, with "
             + inService
             + " in service; start or add a server, or lower 'distfs copies'",
-        !cluster.any(node -> node.state().out() && node.isAvailable()));
+        isLasting);
   }
 
   /** As in "server 3" or "servers 3, 4". */

@@ -1,5 +1,7 @@
 package io.distfs.server.repair;
 
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.HashMap;
@@ -19,6 +21,13 @@ final class Orders {
   static final long BYTES_MAX = 32L << 20;
 
   private final Set<BlockId> blocks = new HashSet<>();
+
+  /**
+   * One shard of each at a time: siblings that are planned together would pick the same server or
+   * domain.
+   */
+  private final Set<BlockId> stripes = new HashSet<>();
+
   private final Map<ServerId, Integer> counts = new HashMap<>();
   private final Map<ServerId, Long> bytes = new HashMap<>();
 
@@ -28,20 +37,23 @@ final class Orders {
 
   /** Ignores the action's own size, or small blocks would starve a large, more urgent one. */
   boolean admits(Action action) {
-    return action.targets().stream()
-        .allMatch(
-            target ->
-                counts.getOrDefault(target, 0) < BLOCKS_MAX
-                    && bytes.getOrDefault(target, 0L) < BYTES_MAX);
+    return !stripes.contains(parentOf(action))
+        && action.targets().stream()
+            .allMatch(
+                target ->
+                    counts.getOrDefault(target, 0) < BLOCKS_MAX
+                        && bytes.getOrDefault(target, 0L) < BYTES_MAX);
   }
 
   void begin(Action action) {
     blocks.add(action.block());
+    stripes.add(parentOf(action));
     book(action, 1);
   }
 
   void end(Action action) {
     blocks.remove(action.block());
+    stripes.remove(parentOf(action));
     book(action, -1);
   }
 
@@ -54,5 +66,11 @@ final class Orders {
       counts.merge(target, sign, Integer::sum);
       bytes.merge(target, (long) sign * action.bytes(), Long::sum);
     }
+  }
+
+  private static BlockId parentOf(Action action) {
+    return action.row().info().location() instanceof Location.Shard(Stripe stripe)
+        ? stripe.parent()
+        : action.block();
   }
 }

@@ -50,7 +50,7 @@ public record RepairActivities(Repair repair, Supplier<Timestamp> clock)
     progress.cluster().nodes().forEach(node -> all.addAll(ofServer(node, verdicts)));
     if (census.inOneDomain() > 0) {
       String detail =
-          "blocks with all replicas in one failure domain, whose loss would lose them: "
+          "blocks with all replicas in one failure domain, or too many shards, whose loss would lose them: "
               + census.inOneDomain();
       all.add(new Activity(Health.BLOCKS_IN_ONE_DOMAIN, detail, 0, UNKNOWN, false));
     }

@@ -2,8 +2,11 @@ package io.distfs.server.repair;
 
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.StorageTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.HealingChange;
@@ -13,6 +16,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.ServerRequestCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
@@ -64,6 +68,7 @@ public final class RepairCommands {
     DepartureChecks checks = checks(server);
     if (!checks.node().state().draining()) {
       checks.requireDrainable();
+      checks.requireFitting(classesInUse(), "drained");
       commit(new HealingChange.SetDraining(server, true));
     }
     return new RepairJob(repair, false, verdicts -> drainProgress(verdicts, server));
@@ -87,6 +92,7 @@ public final class RepairCommands {
     switch (request) {
       case ServerRequest.EstimateDrain _ -> {
         checks.requireDrainable();
+        checks.requireFitting(classesInUse(), "drained");
         RepairProgress progress = checks.progress();
         return ServerRequestCodec.encodeEstimate(
             new ServerRequest.DrainEstimate(
@@ -110,7 +116,16 @@ public final class RepairCommands {
       throw new FsException(Errno.EAGAIN, "server " + node.id() + " is starting; try again");
     }
     checks.requireRemovable(lost, parts.state().members().pair(), parts.board().roles());
+    if (!lost) {
+      checks.requireFitting(classesInUse(), "removed");
+    }
     commit(new HealingChange.Leave(node.id(), checks.progress().cluster().map().epoch()));
+  }
+
+  private Set<StorageClass> classesInUse() {
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      return new StorageTable(snapshot).classesInUse();
+    }
   }
 
   private DepartureChecks checks(ServerId server) {

@@ -2,6 +2,7 @@ package io.distfs.server.repair;
 
 import io.distfs.server.namespace.BlockRow;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.ServerId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +39,11 @@ final class RepairPlanner {
   private final Hints hints;
   private final List<Node> listed;
   private final List<Node> good;
+  private final int wanted;
+
+  /** Of a shard: the servers of the other shards. */
+  private final List<Node> siblings;
+
   private final @Nullable Node stray;
 
   private RepairPlanner(BlockRow row, Topology cluster, Hints hints) {
@@ -46,6 +52,8 @@ final class RepairPlanner {
     this.hints = hints;
     this.listed = cluster.holders(row.info());
     this.good = cluster.goodHolders(row);
+    this.wanted = row.wanted(cluster.wanted());
+    this.siblings = cluster.nodes(row.siblings());
     Node reported = cluster.node(hints.stray());
     this.stray = reported == null || listed.contains(reported) ? null : reported;
   }
@@ -56,7 +64,10 @@ final class RepairPlanner {
   }
 
   private Optional<Action> next() {
-    if (good.size() < cluster.wanted()) {
+    if (row.info().location().isMoved()) {
+      return dropStray();
+    }
+    if (good.size() < wanted) {
       return heal();
     }
     if (cluster.mode() == Topology.Mode.ADD_ONLY) {
@@ -64,17 +75,36 @@ final class RepairPlanner {
     }
     List<Node> staying = new ArrayList<>(good);
     staying.removeIf(node -> node.state().draining());
-    if (staying.size() < cluster.wanted()) {
+    if (staying.size() < wanted) {
       return drain(staying);
     }
-    if (listed.size() > cluster.wanted() || stray != null) {
+    if (listed.size() > wanted || stray != null) {
       return trim(staying);
     }
     return separateDomains().or(this::balance);
   }
 
+  /** The server of the stray verifies the moved form first. */
+  private Optional<Action> dropStray() {
+    return Optional.ofNullable(stray)
+        .filter(node -> canOrder(node) && row.isMovedWhole(cluster::counts))
+        .map(node -> action(Priority.SURPLUS, List.of(node), List.of(node)));
+  }
+
+  private boolean isShard() {
+    return row.info().location() instanceof Location.Shard;
+  }
+
   private Optional<Action> heal() {
-    Priority priority = Priority.ofShortage(good.size());
+    int redundancy = cluster.redundancy(row);
+    Priority priority = Priority.ofShortage(redundancy);
+    if (isShard()
+        && stray != null
+        && stray.isWritable()
+        && canOrder(stray)
+        && !siblings.contains(stray)) {
+      return Optional.of(action(priority, List.of(stray), listed));
+    }
     // Needs no source: a block file that was unreadable may be back.
     Optional<Node> inPlace =
         listed.stream()
@@ -83,7 +113,8 @@ final class RepairPlanner {
     if (inPlace.isPresent()) {
       return inPlace.map(node -> action(priority, List.of(node), List.of()));
     }
-    if (stray != null
+    if (!isShard()
+        && stray != null
         && stray.counts()
         && canOrder(stray)
         && listed.size() < BlockInfo.REPLICAS_MAX) {
@@ -91,13 +122,13 @@ final class RepairPlanner {
     }
     // A bad or unreachable replica is kept for as long as the row has no more than it wants.
     List<Node> replaced =
-        listed.size() < cluster.wanted()
+        listed.size() < wanted
             ? List.of()
             : listed.stream().filter(node -> !good.contains(node)).limit(1).toList();
-    int fillMax = good.size() <= 1 || replaced.isEmpty() ? FILL_MAX_URGENT : FILL_MAX;
+    int fillMax = redundancy <= 1 || replaced.isEmpty() ? FILL_MAX_URGENT : FILL_MAX;
     List<Node> candidates = candidates(good, fillMax);
     return onRing(
-            good.size() <= 1
+            redundancy <= 1
                 ? candidates
                 : emptiest(candidates, Topology.SPREAD_START, HEAL_TARGETS_MIN))
         .map(node -> action(priority, List.of(node), replaced));
@@ -135,7 +166,7 @@ final class RepairPlanner {
       return Optional.empty();
     }
     List<Node> kept = new ArrayList<>(staying);
-    while (kept.size() > cluster.wanted()) {
+    while (kept.size() > wanted) {
       kept.remove(
           Collections.max(
               kept,
@@ -150,6 +181,14 @@ final class RepairPlanner {
   }
 
   private Optional<Action> separateDomains() {
+    if (isShard()) {
+      Node from = good.getFirst();
+      return siblingsBeside(from) == 0 || cluster.any(Node::isSilent)
+          ? Optional.empty()
+          : moveTarget(List.of())
+              .filter(to -> siblingsBeside(to) < siblingsBeside(from))
+              .map(to -> action(Priority.DOMAIN, List.of(to), good));
+    }
     return good.stream()
         .filter(node -> sharesDomain(node, good))
         .max(BY_FILL)
@@ -189,7 +228,15 @@ final class RepairPlanner {
         && to.fillPercentWith(bytes) <= from.fillPercentWith(-bytes);
   }
 
+  /** How many other shards would fail with this server's domain. */
+  private long siblingsBeside(Node node) {
+    return siblings.stream().filter(node::failsWith).count();
+  }
+
   private boolean keepsDomains(Node from, Node to) {
+    if (isShard()) {
+      return siblingsBeside(to) <= siblingsBeside(from);
+    }
     return !sharesDomain(to, good) || sharesDomain(from, good) || to.failsWith(from);
   }
 
@@ -212,11 +259,15 @@ final class RepairPlanner {
 
   /** The servers that can take a replica, outside the others' domains if possible. */
   private List<Node> candidates(List<Node> others, int fillMax) {
-    if (listed.stream().noneMatch(Node::isAvailable)) {
+    if (!cluster.hasSource(row)) {
       return List.of();
     }
     List<Node> able = cluster.nodes().stream().filter(node -> canTake(node, fillMax)).toList();
-    List<Node> apart = able.stream().filter(node -> !sharesDomain(node, others)).toList();
+    long fewest = able.stream().mapToLong(this::siblingsBeside).min().orElse(0);
+    List<Node> apart =
+        able.stream()
+            .filter(node -> !sharesDomain(node, others) && siblingsBeside(node) == fewest)
+            .toList();
     return apart.isEmpty() ? able : apart;
   }
 
@@ -233,6 +284,7 @@ final class RepairPlanner {
     return node.isWritable()
         && canOrder(node)
         && !row.info().servers().contains(node.id())
+        && !siblings.contains(node)
         && node.freeBytesBelow(fillMax) >= row.info().length();
   }
 

@@ -3,6 +3,8 @@ package io.distfs.server.repair;
 import io.distfs.server.namespace.BlockRow;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.ring.Ring;
 import java.util.ArrayList;
@@ -51,8 +53,13 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
 
   /** The servers of the map that a block lists. */
   List<Node> holders(BlockInfo block) {
-    List<Node> holders = new ArrayList<>(block.servers().size());
-    for (ServerId server : block.servers()) {
+    return nodes(block.servers());
+  }
+
+  /** Those of these servers that are in the map. */
+  List<Node> nodes(List<ServerId> servers) {
+    List<Node> holders = new ArrayList<>(servers.size());
+    for (ServerId server : servers) {
       Node node = node(server);
       if (node != null) {
         holders.add(node);
@@ -66,6 +73,29 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
     List<Node> good = holders(row.info());
     good.removeIf(node -> !node.counts() || row.bad().contains(node.id()));
     return good;
+  }
+
+  /** See {@link Node#counts}. */
+  boolean counts(ServerId server) {
+    Node node = node(server);
+    return node != null && node.counts();
+  }
+
+  /**
+   * How many failures would lose the data: the good replicas, or one more than the spare shards.
+   */
+  int redundancy(BlockRow row) {
+    return row.info().location() instanceof Location.Shard(Stripe stripe)
+        ? Math.max(0, stripe.spare(this::counts) + 1)
+        : goodHolders(row).size();
+  }
+
+  /** Whether enough servers are up to attempt a copy. Parts of a bad replica may be intact. */
+  boolean hasSource(BlockRow row) {
+    return holders(row.info()).stream().anyMatch(Node::isAvailable)
+        || (row.info().location() instanceof Location.Shard(Stripe stripe)
+            && nodes(row.siblings()).stream().filter(Node::isAvailable).count()
+                >= stripe.code().data());
   }
 
   /** The IDs of the servers that meet a condition. */

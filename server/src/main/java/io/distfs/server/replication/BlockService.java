@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -81,6 +82,7 @@ public final class BlockService {
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
+  private volatile BiPredicate<BlockRead, Responder> gateway = (_, _) -> false;
 
   /** What the service works with; the pool is a bounded one of platform threads. */
   public record Parts(
@@ -107,6 +109,14 @@ public final class BlockService {
   /** While the condition holds, new blocks are forwarded down their chain but not stored here. */
   public void refuseUploadsWhile(BooleanSupplier isDraining) {
     draining = isDraining;
+  }
+
+  /**
+   * Offers it the reads of clients for blocks that are not here. It returns whether it will
+   * respond.
+   */
+  public void readMovedBy(BiPredicate<BlockRead, Responder> reader) {
+    gateway = reader;
   }
 
   /** How long ago a client last wrote or read a block here. */
@@ -278,6 +288,11 @@ public final class BlockService {
         responder,
         () -> {
           BlockRead wanted = BlockCodec.decodeRead(request.header());
+          if (!request.fromServer()
+              && !store.contains(wanted.block())
+              && gateway.test(wanted, responder)) {
+            return;
+          }
           store
               .readers(wanted.block())
               .execute(() -> answer(responder, () -> read(wanted, arrivedNanos, responder)));

@@ -39,9 +39,17 @@ public final class ReplicaKeeper {
    * @throws FsException if that is impossible; a damaged replica then keeps its bytes
    */
   void ensure(BlockInfo row) {
-    boolean intact = store.contains(row.block()) ? verify(row) : copyFromOneSource(row);
+    boolean isMoved = row.location().isMoved();
+    if (isMoved && !row.servers().contains(self)) {
+      reader.verifyMoved(row);
+      return;
+    }
+    boolean intact = store.contains(row.block()) ? verify(row) : !isMoved && copyFromOneSource(row);
     if (!intact) {
       store.replace(row, reader.assemble(row));
+      if (isMoved) {
+        store.verifyOnDisk(row); // the moved form is about to be deleted
+      }
     }
   }
 

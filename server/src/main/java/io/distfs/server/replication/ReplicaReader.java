@@ -1,6 +1,7 @@
 package io.distfs.server.replication;
 
 import io.distfs.server.block.RawReplica;
+import io.distfs.server.coding.StripeReader;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.shared.checksum.Crc32c;
@@ -9,6 +10,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.transport.Lane;
@@ -28,18 +31,23 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Reads blocks for a server's own use, each 4 KiB from any replica where it is intact. All that it
- * returns is verified against the block's row. Thread-safe; blocks on disk and network.
+ * Reads blocks for a server's own use, each 4 KiB from any replica where it is intact, or from its
+ * moved form. All that it returns is verified against the block's row. Thread-safe; blocks on disk
+ * and network.
  */
 public final class ReplicaReader {
   private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
   private static final int CHUNK_BYTES = 512 << 10;
   private static final Duration CHUNK_LIMIT = Duration.ofSeconds(30);
 
+  /** Clients wait for these reads, and other shards may do. */
+  private static final Duration SHARD_LIMIT = Duration.ofSeconds(3);
+
   private final ServerId self;
   private final Peers peers;
   private final RpcClient rpc;
   private final DiskArray store;
+  private final StripeReader stripes = new StripeReader(this::readShard);
 
   /** A reader over these parts, which stay the caller's. */
   public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, DiskArray store) {
@@ -62,6 +70,58 @@ public final class ReplicaReader {
    */
   public ByteBuffer read(BlockInfo row, int offset, int length) {
     int from = offset / UNIT * UNIT;
+    int span = Math.ceilDiv(offset + length, UNIT) * UNIT - from;
+    ByteBuffer data =
+        switch (row.location()) {
+          case Location.Replicated _ -> readReplicas(row, offset, length, CHUNK_LIMIT);
+          case Location.Coded(Stripe stripe) ->
+              stripes.read(stripe, from, span).slice(offset - from, length);
+          case Location.Shard(Stripe stripe) ->
+              stripes
+                  .read(stripe, new Stripe.Part(stripe.indexOf(row.block()), from, span))
+                  .slice(offset - from, length);
+        };
+    if (length == row.length()
+        && !(row.location() instanceof Location.Replicated)
+        && new Crc32c().ofBlock(data) != row.checksum()) {
+      throw new FsException(
+          Errno.EIO, "block " + row.block() + " was decoded to other bytes than its row wants");
+    }
+    return data;
+  }
+
+  /** Fails as {@link #read} unless all of a moved block's form is intact. */
+  public void verifyMoved(BlockInfo row) {
+    if (row.location() instanceof Location.Coded(Stripe stripe)) {
+      stripes.verify(stripe);
+    } else {
+      ByteBuffer _ = assemble(row);
+    }
+  }
+
+  /**
+   * Decoding hides damage from the reader, so the holder is made to find and report it by a read of
+   * its own.
+   */
+  private ByteBuffer readShard(BlockInfo shard, int offset, int length) {
+    try {
+      return readReplicas(shard, offset, length, SHARD_LIMIT);
+    } catch (FsException e) {
+      HostPort holder = peers.address(shard.servers().getFirst());
+      if (e.errno() == Errno.EIO && holder != null) {
+        var _ =
+            rpc.question(
+                holder,
+                MessageKind.BLOCK_READ,
+                BlockCodec.encodeRead(new BlockRead(shard.block(), offset, length)),
+                SHARD_LIMIT);
+      }
+      throw e;
+    }
+  }
+
+  private ByteBuffer readReplicas(BlockInfo row, int offset, int length, Duration limit) {
+    int from = offset / UNIT * UNIT;
     int to = Math.min(row.length(), Math.ceilDiv(offset + length, UNIT) * UNIT);
     Set<ServerId> holders = new LinkedHashSet<>(List.of(self));
     holders.addAll(row.servers());
@@ -73,7 +133,7 @@ public final class ReplicaReader {
                 .formatted(row.block(), row.servers()));
     for (ServerId holder : holders) {
       try {
-        RawReplica replica = fetch(holder, new BlockRead(row.block(), from, to - from));
+        RawReplica replica = fetch(holder, new BlockRead(row.block(), from, to - from), limit);
         if (replica.checksums().count() == Crc32c.unitsOf(row.length())) {
           replicas.add(replica);
           ByteBuffer data = Salvage.combine(row, from, replicas);
@@ -95,7 +155,7 @@ public final class ReplicaReader {
     throw failure;
   }
 
-  private RawReplica fetch(ServerId holder, BlockRead range) {
+  private RawReplica fetch(ServerId holder, BlockRead range, Duration limit) {
     if (holder.equals(self)) {
       return store.salvage(range.block(), range.offset(), range.length());
     }
@@ -111,12 +171,12 @@ public final class ReplicaReader {
               range.block(),
               range.offset() + data.position(),
               Math.min(CHUNK_BYTES, data.remaining()));
-      checksums = fetchChunk(address, chunk, data);
+      checksums = fetchChunk(address, chunk, data, limit);
     } while (data.hasRemaining());
     return new RawReplica(checksums, data.flip());
   }
 
-  private Checksums fetchChunk(HostPort address, BlockRead chunk, ByteBuffer into) {
+  private Checksums fetchChunk(HostPort address, BlockRead chunk, ByteBuffer into, Duration limit) {
     Reply reply;
     try {
       reply =
@@ -125,7 +185,7 @@ public final class ReplicaReader {
                   Lane.BULK,
                   MessageKind.BLOCK_SALVAGE,
                   RpcClient.Outgoing.of(BlockCodec.encodeRead(chunk)),
-                  CHUNK_LIMIT)
+                  limit)
               .join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof FsException known ? known : e;
@@ -148,7 +208,7 @@ public final class ReplicaReader {
         pool,
         header -> {
           BlockRead range = BlockCodec.decodeRead(header);
-          RawReplica replica = fetch(self, range);
+          RawReplica replica = fetch(self, range, CHUNK_LIMIT);
           return new Reply(
               BlockCodec.encodeReadReply(new BlockRead.Reply(0, replica.checksums())),
               Payload.of(replica.data()));

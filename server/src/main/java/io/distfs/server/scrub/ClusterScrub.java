@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,6 +127,8 @@ public record ClusterScrub(
         () -> {
           try (MetaStore.Snapshot snapshot = state.snapshot()) {
             StoredExtents table = new StoredExtents(snapshot);
+            Set<BlockId> lost =
+                blocks.stream().map(new StateFacts(snapshot)::parentOf).collect(Collectors.toSet());
             Set<InodeId> files = new HashSet<>();
             table
                 .withHistory()
@@ -133,7 +136,7 @@ public record ClusterScrub(
                     ExtentTable.Inodes.ALL,
                     (inode, extent) -> {
                       if (files.size() < JobProgress.FILES_MAX
-                          && blocks.contains(table.holderOf(extent))) {
+                          && lost.contains(table.holderOf(extent))) {
                         files.add(inode);
                       }
                     });

@@ -81,8 +81,6 @@ final class OnlyCopies {
 
   private static boolean isOnlyThere(BlockRow block, ServerId server, ClusterMap map) {
     return block.isIntactOn(server)
-        && block.info().servers().stream()
-            .filter(block::isIntactOn)
-            .noneMatch(other -> !other.equals(server) && map.server(other) != null);
+        && !block.survivesOn(other -> !other.equals(server) && map.server(other) != null);
   }
 }

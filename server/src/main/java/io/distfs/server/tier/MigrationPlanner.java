@@ -6,8 +6,11 @@ import io.distfs.server.compaction.PackSource;
 import io.distfs.server.namespace.FileWalk;
 import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StorageTable;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.StorageClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,6 +22,8 @@ import java.util.OptionalLong;
 final class MigrationPlanner implements FileWalk.Visitor {
   private final Selection selection;
   private final PackPlanner packs = new PackPlanner();
+  private final List<Mover.Request> moves = new ArrayList<>();
+  private boolean hasMovedBlocks;
   private SharedBlocks blocks;
   private FileWalk walk;
   private boolean isFirstWalk = true;
@@ -26,9 +31,10 @@ final class MigrationPlanner implements FileWalk.Visitor {
   private long nextColdSeconds = Long.MAX_VALUE;
 
   /** The work that one page has completed. */
-  record Page(List<PackPlan> packs, boolean isLast) {
+  record Page(List<PackPlan> packs, List<Mover.Request> moves, boolean isLast) {
     long bytes() {
-      return packs.stream().mapToLong(PackPlan::bytes).sum();
+      return packs.stream().mapToLong(PackPlan::bytes).sum()
+          + moves.stream().mapToLong(Mover.Request::bytes).sum();
     }
   }
 
@@ -39,14 +45,20 @@ final class MigrationPlanner implements FileWalk.Visitor {
   }
 
   Page next(MetaReader reader) {
+    hasMovedBlocks = new StorageTable(reader).hasMovedBlocks();
+    moves.clear();
     boolean hasMore = walk.step(reader) || beginNextWalk(reader);
     List<PackPlan> plans = new ArrayList<>();
     for (PackPlan plan : hasMore ? packs.takeFull() : packs.takeAll()) {
       if (!plan.isOfOneBlock()) {
         plans.add(plan);
+      } else if (!plan.kind().storageClass().equals(StorageClass.REPLICAS)) {
+        moves.add(
+            new Mover.Request(
+                plan.extents().getFirst().block(), plan.kind().storageClass(), plan.bytes()));
       }
     }
-    return new Page(plans, !hasMore);
+    return new Page(plans, List.copyOf(moves), !hasMore);
   }
 
   /** Whether concurrent changes may have hidden some work. */
@@ -85,8 +97,8 @@ final class MigrationPlanner implements FileWalk.Visitor {
    */
   @Override
   public boolean wantsExtents(FileWalk.File file) {
-    boolean isDue = file.policy().packs() && isCold(file);
-    return isDue || file.role() != FileWalk.Role.LIVE;
+    boolean isDue = (hasMovedBlocks || file.policy().packs()) && isCold(file);
+    return isDue || hasMovedBlocks || file.role() != FileWalk.Role.LIVE;
   }
 
   private boolean isCold(FileWalk.File file) {
@@ -108,9 +120,13 @@ final class MigrationPlanner implements FileWalk.Visitor {
     if (complete == null || !complete.verdict().isDue()) {
       return;
     }
+    BlockInfo block = complete.block();
+    StorageClass wanted = complete.verdict().wanted();
     if (complete.verdict().packs() && !complete.owners().isEmpty()) {
       packs.add(
-          new PackPlan.Kind(complete.block().encoding().codec()), PackSource.of(complete.owners()));
+          new PackPlan.Kind(wanted, block.encoding().codec()), PackSource.of(complete.owners()));
+    } else if (!wanted.equals(block.location().storageClass())) {
+      moves.add(new Mover.Request(block.block(), wanted, block.length()));
     }
   }
 }

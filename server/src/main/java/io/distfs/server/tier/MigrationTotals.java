@@ -18,6 +18,10 @@ final class MigrationTotals {
     bytesLeft.updateAndGet(left -> Math.max(0, left - bytes));
   }
 
+  void moved(long bytes) {
+    bytesMoved.addAndGet(bytes);
+  }
+
   void packed(int files) {
     filesPacked.addAndGet(files);
   }

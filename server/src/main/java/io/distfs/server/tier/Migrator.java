@@ -8,6 +8,7 @@ import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Command;
@@ -91,7 +92,8 @@ public final class Migrator implements Task {
       return List.of(job.activity());
     }
     if (cause != null) {
-      return List.of(new Activity(ACTIVITY, "some cold data waits: " + cause, 0, -1, false));
+      return List.of(
+          new Activity(Health.CLASS_STALLED, "some cold data waits: " + cause, 0, -1, false));
     }
     return totals == null
         ? List.of()
@@ -100,6 +102,7 @@ public final class Migrator implements Task {
 
   @Override
   public Step step() {
+    context.mover().closeAbandonedIds();
     commands.removeIf(MigrateJob::isOutdated);
     MigrateJob job = commands.peek();
     if (job != null) {

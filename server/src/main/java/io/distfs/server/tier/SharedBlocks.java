@@ -49,13 +49,14 @@ final class SharedBlocks {
 
   private static final class Tally {
     private final long references;
-    private final Verdict verdict = new Verdict();
+    private final Verdict verdict;
     private final List<OwnedExtent> owners = new ArrayList<>(0);
     private final Map<BlockId, Long> aliases = new HashMap<>(0);
     private long met;
 
-    Tally(long references) {
-      this.references = references;
+    Tally(FileWalk.Target target) {
+      references = target.references();
+      verdict = new Verdict(target.block().location().storageClass());
     }
 
     int items() {
@@ -81,7 +82,7 @@ final class SharedBlocks {
     }
     Tally known = waiting.remove(id);
     items -= known == null ? 0 : known.items();
-    Tally tally = known == null ? new Tally(target.references()) : known;
+    Tally tally = known == null ? new Tally(target) : known;
     tally.verdict.add(file, selection);
     if (isSmall(target)) {
       tally.owners.add(new OwnedExtent(file.inode(), extent));
@@ -121,6 +122,7 @@ final class SharedBlocks {
     BlockInfo block = target.block();
     return block.logicalLength() < SMALL_BYTES
         && target.references() <= SMALL_REFERENCES
-        && !block.encoding().dedup();
+        && !block.encoding().dedup()
+        && !block.location().isMoved();
   }
 }

@@ -47,7 +47,7 @@ const tile = (title, tone, figure, ...details) =>
 
 const unknown = (title, reason) => tile(title, 'unknown', 'Unknown', note(reason));
 
-function redundancy({status: {repair, replicas}, servers, snapshots}) {
+function redundancy({status: {repair, replicas, classes}, servers, snapshots}) {
   const title = 'Data safety';
   if (!repair) return unknown(title, hasReports(servers) ? 'replicas are not counted yet' : 'only a leader counts replicas');
   const kept = snapshots?.count && note(`${plural(snapshots.count, 'snapshot')}, newest ${new Date(snapshots.newestSeconds * 1000).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'short'})}`);
@@ -60,10 +60,10 @@ function redundancy({status: {repair, replicas}, servers, snapshots}) {
   if (silent.length) return state('warning', 'Reduced', `replicas on ${plural(silent.length, 'server')} are unreachable`);
   const copies = Math.min(replicas, servers.filter(server => server.role !== 'joining' && server.alive).length);
   if (copies < replicas) return state('warning', 'Reduced', `${plural(copies, 'server')} for ${replicas} replicas`);
-  return replicas > 1 ? state('ok', `${replicas} replicas`, 'of every block') : state('', '1 replica', 'no redundancy: a failed disk loses data');
+  return replicas > 1 ? state('ok', `${replicas} replicas`, classes?.length ? 'of every block that is in no other class' : 'of every block') : state('', '1 replica', 'no redundancy: a failed disk loses data');
 }
 
-function space({space, savings, snapshots, health, unavailable}) {
+function space({status, space, savings, snapshots, health, unavailable}) {
   if (!space?.totalBytes) return unknown('Space', unavailable.space ?? 'the servers have not reported yet');
   const used = space.totalBytes - space.freeBytes;
   const saved = savings && savings.compressionBytes + savings.dedupBytes;
@@ -71,6 +71,7 @@ function space({space, savings, snapshots, health, unavailable}) {
     bar(used, space.totalBytes),
     note(`${bytes(space.freeBytes)} free of ${bytes(space.totalBytes)}`),
     saved && note(`${bytes(saved)} saved by compression and dedup`),
+    ...(status.classes ?? []).map(each => note(`${bytes(each.bytes)} in ${each.class}`)),
     snapshots?.heldBytes && note(`${bytes(snapshots.heldBytes)} held by snapshots`));
 }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,6 +20,7 @@ public final class FaultyMedium implements BlockFileMedium {
   private static final int SECTOR_BYTES = 512;
 
   private final String name;
+  private volatile IntPredicate garbles = _ -> false;
   private final byte[] cache;
   private final byte[] durable;
   private int forcesUntilFailure = Integer.MAX_VALUE;
@@ -102,7 +104,16 @@ public final class FaultyMedium implements BlockFileMedium {
     if (full) {
       throw new FsException(Errno.ENOSPC, name + " is full");
     }
-    bytes.get(cache, Math.toIntExact(offset), bytes.remaining());
+    int length = bytes.remaining();
+    bytes.get(cache, Math.toIntExact(offset), length);
+    if (garbles.test(length)) {
+      cache[Math.toIntExact(offset)] ^= 1;
+    }
+  }
+
+  /** Writes for whose length the condition holds silently store a wrong first byte. */
+  public void garbleIf(IntPredicate condition) {
+    garbles = condition;
   }
 
   @Override

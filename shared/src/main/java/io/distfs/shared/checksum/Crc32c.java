@@ -116,4 +116,9 @@ public final class Crc32c {
     }
     return sum;
   }
+
+  /** The checksum that a block with these bytes has in its row. */
+  public int ofBlock(ByteBuffer... buffers) {
+    return ofChecksums(Checksums.wrap(units(buffers)));
+  }
 }

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param length stored bytes, 1..{@link Extent#BLOCK_BYTES_MAX}
  * @param checksum CRC32C over the block's CRC32Cs (one per 4 KiB, little-endian, in order)
- * @param servers which servers have forced it, 1..{@link #REPLICAS_MAX}, distinct
+ * @param servers which servers have forced it, 1..{@link #REPLICAS_MAX}, distinct. A moved block
+ *     has none in the table, and in a file map those that read it for a client
  * @param replicasWanted how many there should be; more than {@code servers} means repair is due
  */
 @Supported
@@ -20,7 +21,8 @@ public record BlockInfo(
     int checksum,
     List<ServerId> servers,
     int replicasWanted,
-    BlockEncoding encoding) {
+    BlockEncoding encoding,
+    Location location) {
   /** Greatest number of replicas. */
   public static final int REPLICAS_MAX = 7;
 
@@ -36,7 +38,7 @@ public record BlockInfo(
       throw new IllegalArgumentException(
           "block of " + length + " bytes with frames of " + encoding.frameBytes());
     }
-    if (servers.isEmpty() || servers.size() > REPLICAS_MAX) {
+    if ((servers.isEmpty() && !location.isMoved()) || servers.size() > REPLICAS_MAX) {
       throw new IllegalArgumentException("block with " + servers.size() + " servers");
     }
     for (int i = 1; i < servers.size(); i++) {
@@ -47,6 +49,17 @@ public record BlockInfo(
     if (replicasWanted < 1 || replicasWanted > REPLICAS_MAX) {
       throw new IllegalArgumentException("block that wants " + replicasWanted + " replicas");
     }
+  }
+
+  /** A replicated block. */
+  public BlockInfo(
+      BlockId block,
+      int length,
+      int checksum,
+      List<ServerId> servers,
+      int replicasWanted,
+      BlockEncoding encoding) {
+    this(block, length, checksum, servers, replicasWanted, encoding, Location.REPLICATED);
   }
 
   /**
@@ -64,12 +77,23 @@ public record BlockInfo(
 
   /** The same block on other servers. */
   public BlockInfo withServers(List<ServerId> holders, int wanted) {
-    return new BlockInfo(block, length, checksum, holders, wanted, encoding);
+    return new BlockInfo(block, length, checksum, holders, wanted, encoding, location);
   }
 
   /** The same stored bytes, described by this encoding. */
   public BlockInfo withEncoding(BlockEncoding described) {
-    return new BlockInfo(block, length, checksum, servers, replicasWanted, described);
+    return new BlockInfo(block, length, checksum, servers, replicasWanted, described, location);
+  }
+
+  /** Internal: the same bytes in another form, on these servers. */
+  public BlockInfo at(Location form, List<ServerId> holders) {
+    return new BlockInfo(
+        block, length, checksum, holders, Math.max(1, holders.size()), encoding, form);
+  }
+
+  /** As older clients see it: the servers that read a moved block pass for its holders. */
+  public BlockInfo withoutLocation() {
+    return location.isMoved() ? at(Location.REPLICATED, servers) : this;
   }
 
   /** Whether the rows allow that both hold the same data. Only their bytes can prove it. */

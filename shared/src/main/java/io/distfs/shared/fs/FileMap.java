@@ -20,6 +20,7 @@ public record FileMap(
   private static final int SEGMENT_BYTES = 80;
   private static final int BLOCK_BYTES = 256;
   private static final int FRAME_BYTES = 20;
+  private static final int SHARD_BYTES = 80;
 
   public FileMap {
     segments = List.copyOf(segments);
@@ -35,6 +36,9 @@ public record FileMap(
     }
     for (BlockInfo block : blocks) {
       bytes += BLOCK_BYTES + FRAME_BYTES * block.encoding().frameBytes().size();
+      if (block.location() instanceof Location.Coded(Stripe stripe)) {
+        bytes += SHARD_BYTES * stripe.members().size();
+      }
     }
     return bytes;
   }

@@ -1,9 +1,9 @@
 package io.distfs.shared.health;
 
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
-import io.distfs.shared.maintenance.StorageUsage;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;

@@ -29,6 +29,9 @@ public final class Health {
   /** The name of the activity by which the leader reports {@link HealthCode#INLINE_DATA_FULL}. */
   public static final String INLINE_DATA_FULL = "inline data";
 
+  /** The name of the activity by which the leader reports {@link HealthCode#CLASS_STALLED}. */
+  public static final String CLASS_STALLED = "stalled";
+
   /** The name of the activity by which the leader reports {@link HealthCode#TRASH_PURGED_EARLY}. */
   public static final String TRASH_PURGED_EARLY = "early purge";
 
@@ -381,6 +384,8 @@ public final class Health {
       add(HealthCode.QUOTA_NEAR_LIMIT, activity.detail());
     } else if (activity.name().equals(INLINE_DATA_FULL)) {
       add(HealthCode.INLINE_DATA_FULL, activity.detail());
+    } else if (activity.name().equals(CLASS_STALLED)) {
+      add(HealthCode.CLASS_STALLED, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
       add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }

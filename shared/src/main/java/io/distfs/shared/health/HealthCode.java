@@ -28,6 +28,8 @@ public enum HealthCode {
   INLINE_DATA_FULL(
       Severity.WARNING,
       "lower pack-inline-above, or remove small files; until then new ones go to blocks"),
+  CLASS_STALLED(
+      Severity.WARNING, "the data stays as it is; remove the cause, or set another class"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

@@ -1,5 +1,6 @@
 package io.distfs.shared.maintenance;
 
+import io.distfs.shared.fs.StorageUsage;
 import java.util.List;
 
 /**

@@ -7,7 +7,8 @@ import io.distfs.shared.fs.BlockInfo;
  * else fetches or restores it from those that have one. Answered when the copy is forced; the reply
  * has no fields. EAGAIN: not now.
  *
- * @param block its row in the block table: length, checksum, and the servers to ask, in this order
+ * @param block its row in the block table: length, checksum, and the servers to ask, in this order.
+ *     A moved block is copied only by the servers listed; any other verifies its moved form
  * @param deletedBefore the copy counts only on a server that has carried out its queue of deletions
  *     up to this sequence, and never will again
  * @param urgent whether the block is near to being lost, or a command waits: then the target does

@@ -181,6 +181,7 @@ public record Footprint(
       case Mutation.Trash trash -> ofTrash(trash.change());
       case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
       case Mutation.Pack pack -> packing(pack);
+      case Mutation.Storage _ -> noInodes(MutationKind.STORAGE);
       case Mutation.GrantRepack _ -> noInodes(MutationKind.REPACK);
       case Mutation.Repack _ ->
           noInodes(MutationKind.REPACK, Cost.ofRange(false, Mutation.Repack.VISITS_MAX));

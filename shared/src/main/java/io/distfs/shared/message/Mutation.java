@@ -498,6 +498,9 @@ public sealed interface Mutation {
    */
   record GrantRepack() implements Mutation {}
 
+  /** By the leader: see {@link StorageChange}. */
+  record Storage(StorageChange change) implements Mutation {}
+
   /**
    * By the leader: {@link Repack} for ranges of many files, inline data included. A range that has
    * changed is skipped. The result is {@link Result.Collected}, with the number of files that now

@@ -84,7 +84,7 @@ public sealed interface Query {
    * The whole maps of regular files and symlinks: {@link Answer.Maps}. Omits missing inodes, other
    * types, and files that exceed a limit.
    */
-  record GetFileMaps(List<InodeId> inodes) implements Prefetch {
+  record GetFileMaps(List<InodeId> inodes, boolean withLocations) implements Prefetch {
     /** Most inodes in one query. */
     public static final int INODES_MAX = 256;
 
@@ -96,6 +96,11 @@ public sealed interface Query {
 
     public GetFileMaps {
       inodes = List.copyOf(inodes);
+    }
+
+    /** Moved blocks pass for replicated ones, as in {@link GetFileMap}. */
+    public GetFileMaps(List<InodeId> inodes) {
+      this(inodes, false);
     }
   }
 
@@ -143,17 +148,25 @@ public sealed interface Query {
    *
    * @param withCompressed false, as older clients send it, gets EOPNOTSUPP for a range with a
    *     compressed block
+   * @param withLocations false shows a moved block as replicated on the servers that read it for
+   *     clients
    */
-  record GetFileMap(InodeId inode, long offset, long length, boolean withCompressed)
+  record GetFileMap(
+      InodeId inode, long offset, long length, boolean withCompressed, boolean withLocations)
       implements Query {
     /** As every server understands it. */
     public GetFileMap(InodeId inode, long offset, long length) {
-      this(inode, offset, length, false);
+      this(inode, offset, length, false, false);
     }
 
     /** As servers with compression understand it. */
     public GetFileMap includingCompressed() {
-      return new GetFileMap(inode, offset, length, true);
+      return new GetFileMap(inode, offset, length, true, false);
+    }
+
+    /** As servers with storage classes understand it. */
+    public GetFileMap includingLocations() {
+      return new GetFileMap(inode, offset, length, true, true);
     }
   }
 

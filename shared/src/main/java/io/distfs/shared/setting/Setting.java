@@ -1,5 +1,6 @@
 package io.distfs.shared.setting;
 
+import io.distfs.shared.fs.StorageClass;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ public enum Setting {
   QUOTA_FILES_SOFT(8, "quota-files-soft", false, Long.MAX_VALUE),
   /** Seconds; off stands for {@link QuotaStatus#GRACE_SECONDS_DEFAULT}. */
   QUOTA_GRACE(9, "quota-grace", false, Integer.MAX_VALUE),
+  /** The number of a {@link StorageClass}. */
+  CLASS(10, "class", true, Long.MAX_VALUE),
   /** Seconds; absent stands for {@link #CLASS_AFTER_DEFAULT}. */
   CLASS_AFTER(11, "class-after", true, 3650L * 24 * 3600),
   /** 1 for on. */
@@ -77,7 +80,7 @@ public enum Setting {
   public boolean isLimit() {
     return switch (this) {
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> true;
-      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE, CLASS_AFTER, PACK -> false;
+      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE, CLASS, CLASS_AFTER, PACK -> false;
     };
   }
 
@@ -93,12 +96,12 @@ public enum Setting {
 
   /** Whether it says how cold data is stored, which needs feature level 15. */
   public boolean isOfStorage() {
-    return this == CLASS_AFTER || this == PACK;
+    return this == CLASS || this == CLASS_AFTER || this == PACK;
   }
 
   /** Whether the setting can have this value. */
   public boolean accepts(long value) {
-    return value >= OFF && value <= valueMax;
+    return value >= OFF && value <= valueMax && (this != CLASS || StorageClass.find(value) != null);
   }
 
   /** The setting with this tag, or null. */

@@ -4,6 +4,7 @@ import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.setting.SnapshotSchedule.Period;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,12 +64,16 @@ public final class SettingText {
           case COMPRESSION -> CODECS.indexOf(word.equals("on") ? "zstd" : word);
           case DEDUP, PACK -> word.equals("on") ? 1 : INVALID;
           case SNAPSHOTS -> parseSchedule(word);
+          case CLASS ->
+              Optional.ofNullable(StorageClass.parse(word))
+                  .map(StorageClass::number)
+                  .orElse(INVALID);
           case QUOTA, QUOTA_SOFT -> Objects.requireNonNullElse(ByteSize.parse(word), INVALID);
           case QUOTA_FILES, QUOTA_FILES_SOFT -> number(word);
           case QUOTA_GRACE, CLASS_AFTER -> seconds(word);
           case TRASH -> number(word.replaceFirst(" *(d|days?)$", ""));
         };
-    if (value == Setting.OFF || !setting.accepts(value)) {
+    if ((value == Setting.OFF && setting != Setting.CLASS) || !setting.accepts(value)) {
       throw new FsException(
           Errno.EINVAL,
           "invalid value '%s' for %s; use %sinherit or %s"
@@ -85,6 +91,7 @@ public final class SettingText {
               + SnapshotSchedule.COUNT_MAX;
       case QUOTA_GRACE -> "a time of at least 1s, such as 12h or 7d";
       case CLASS_AFTER -> "a time from 1s to 3650d";
+      case CLASS -> "one of replicas and ec:K+M, with K from 2 to 16 and M from 1 to 4";
       case QUOTA, QUOTA_SOFT -> "a size above 0, such as 100GiB";
       case QUOTA_FILES, QUOTA_FILES_SOFT -> "a count above 0, such as 1000000";
       case TRASH -> "1 to 36500 days, such as 7d";
@@ -123,7 +130,7 @@ public final class SettingText {
 
   /** The text that {@link #parse} reads as this value. Sizes are in bytes. */
   public static String format(Setting setting, long value) {
-    if (value == Setting.OFF) {
+    if (value == Setting.OFF && setting != Setting.CLASS) {
       return setting == Setting.CLASS_AFTER ? TimeSpan.text(Setting.CLASS_AFTER_DEFAULT) : "off";
     }
     return switch (setting) {
@@ -132,6 +139,7 @@ public final class SettingText {
       case SNAPSHOTS -> format(new SnapshotSchedule(value));
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> Long.toString(value);
       case QUOTA_GRACE, CLASS_AFTER -> TimeSpan.text(Duration.ofSeconds(value));
+      case CLASS -> StorageClass.of(value).toString();
       case TRASH -> value + "d";
     };
   }

@@ -102,6 +102,12 @@ public enum MessageKind {
   BLOCK_SALVAGE(52),
   /** The leader has a server assemble a new block from ranges of others. */
   BLOCK_BUILD(53),
+  /** The leader has a server write a block in another storage class. */
+  BLOCK_MOVE(90),
+  /** That server has another store a shard, and read it back from its device. */
+  SHARD_WRITE(91),
+  /** A server whose state may lag asks the leader for a block's row. */
+  BLOCK_ROW(92),
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
   DISK_ADMIN(60),
   /** On the admin socket: has the server make a checkpoint of its metadata. */

@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
@@ -14,6 +15,9 @@ public final class BlockInfoCodec {
   /** Set in the byte of wanted replicas if an encoding follows. Older decoders refuse the value. */
   private static final int ENCODED = 0x80;
 
+  /** Likewise if a location comes last. */
+  private static final int LOCATED = 0x40;
+
   private BlockInfoCodec() {}
 
   /** Writes a block. */
@@ -21,10 +25,17 @@ public final class BlockInfoCodec {
     IdCodec.write(writer, info.block());
     writer.i32(info.length());
     writer.i32(info.checksum());
-    writer.u8(info.replicasWanted() | (info.encoding().isPlain() ? 0 : ENCODED));
+    boolean isLocated = !(info.location() instanceof Location.Replicated);
+    writer.u8(
+        info.replicasWanted()
+            | (isLocated ? LOCATED : 0)
+            | (info.encoding().isPlain() ? 0 : ENCODED));
     IdCodec.writeServers(writer, info.servers(), BlockInfo.REPLICAS_MAX);
     if (!info.encoding().isPlain()) {
       writeEncoding(writer, info.encoding());
+    }
+    if (isLocated) {
+      LocationCodec.write(writer, info.location());
     }
   }
 
@@ -51,8 +62,17 @@ public final class BlockInfoCodec {
     }
   }
 
-  /** Reads a block. */
+  /** Reads a block in any form. */
+  static BlockInfo readLocated(WireReader reader) {
+    return read(reader, LOCATED);
+  }
+
+  /** Reads a replicated block: a writer must not claim another form. */
   public static BlockInfo read(WireReader reader) {
+    return read(reader, 0);
+  }
+
+  private static BlockInfo read(WireReader reader, int locatedFlag) {
     BlockId block = IdCodec.readBlock(reader);
     int length = reader.i32();
     int checksum = reader.i32();
@@ -63,8 +83,11 @@ public final class BlockInfoCodec {
     // A flag with a plain encoding stays in the value and is refused: older servers could not read
     // it.
     int wanted = encoding.isPlain() ? replicasWanted : replicasWanted & ~ENCODED;
+    Location location =
+        (wanted & locatedFlag) == 0 ? Location.REPLICATED : LocationCodec.read(reader);
+    wanted = location instanceof Location.Replicated ? wanted : wanted & ~LOCATED;
     try {
-      return new BlockInfo(block, length, checksum, servers, wanted, encoding);
+      return new BlockInfo(block, length, checksum, servers, wanted, encoding, location);
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want a block of the block table", e);
     }
@@ -80,5 +103,10 @@ public final class BlockInfoCodec {
   public static List<BlockInfo> readAll(WireReader reader, int limit) {
     int count = reader.count16("blocks", limit, BYTES_MIN);
     return Decoding.readAll(reader, count, BlockInfoCodec::read);
+  }
+
+  static List<BlockInfo> readAllLocated(WireReader reader, int limit) {
+    return Decoding.readAll(
+        reader, reader.count16("blocks", limit, BYTES_MIN), BlockInfoCodec::readLocated);
   }
 }

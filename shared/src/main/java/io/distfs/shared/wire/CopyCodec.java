@@ -38,7 +38,9 @@ public final class CopyCodec {
         bytes,
         reader ->
             new BlockCopy(
-                BlockInfoCodec.read(reader), reader.u63("deletions"), reader.flag("urgent")));
+                BlockInfoCodec.readLocated(reader),
+                reader.u63("deletions"),
+                reader.flag("urgent")));
   }
 
   /** Lost copies as a message. */

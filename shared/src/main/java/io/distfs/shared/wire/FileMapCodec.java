@@ -22,7 +22,7 @@ public final class FileMapCodec {
   public static FileMap read(WireReader reader) {
     Attributes attributes = AttributesCodec.read(reader);
     List<Segment> segments = SegmentCodec.readAll(reader, FileMap.SEGMENTS_MAX);
-    List<BlockInfo> blocks = BlockInfoCodec.readAll(reader, FileMap.SEGMENTS_MAX);
+    List<BlockInfo> blocks = BlockInfoCodec.readAllLocated(reader, FileMap.SEGMENTS_MAX);
     return new FileMap(attributes, segments, blocks, reader.u63("end"));
   }
 }

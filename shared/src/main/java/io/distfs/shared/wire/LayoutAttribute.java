@@ -28,7 +28,11 @@ public final class LayoutAttribute {
   /** What follows is an offset in decimal. */
   public static final String PREFIX = "user.distfs.map.";
 
+  /** The same with the locations of moved blocks, which older programs cannot decode. */
+  public static final String LOCATED_PREFIX = PREFIX + "located.";
+
   private static final ByteString PREFIX_BYTES = ByteString.of(PREFIX);
+  private static final ByteString LOCATED_PREFIX_BYTES = ByteString.of(LOCATED_PREFIX);
 
   /** Those of the greatest long; what is greater turns out negative. */
   private static final int DIGITS_MAX = 19;
@@ -36,27 +40,48 @@ public final class LayoutAttribute {
   /** Of an answer with the most segments and replicas there can be; more is refused. */
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Frame lengths hardly deflate, so fewer segments fit where blocks are compressed. */
+  /**
+   * Frame lengths and shard checksums hardly deflate, so fewer segments fit where blocks have them.
+   */
   private static final int COMPRESSED_SEGMENTS_MAX = 256;
 
   private LayoutAttribute() {}
 
   /** The offset a name asks for, or -1 if it is another attribute's. */
   public static long offset(ByteString name) {
-    int digits = name.length() - PREFIX_BYTES.length();
-    if (digits < 1
-        || digits > DIGITS_MAX
-        || !name.slice(0, PREFIX_BYTES.length()).equals(PREFIX_BYTES)) {
+    ByteString prefix = isLocated(name) ? LOCATED_PREFIX_BYTES : PREFIX_BYTES;
+    int digits = name.length() - prefix.length();
+    if (digits < 1 || digits > DIGITS_MAX || !startsWith(name, prefix)) {
       return -1;
     }
     long offset = 0;
-    for (byte digit : name.slice(PREFIX_BYTES.length(), name.length()).toByteArray()) {
+    for (byte digit : name.slice(prefix.length(), name.length()).toByteArray()) {
       if (digit < '0' || digit > '9') {
         return -1;
       }
       offset = 10 * offset + digit - '0';
     }
     return Math.max(-1, offset);
+  }
+
+  private static boolean isLocated(ByteString name) {
+    return startsWith(name, LOCATED_PREFIX_BYTES);
+  }
+
+  private static boolean startsWith(ByteString name, ByteString prefix) {
+    return name.length() >= prefix.length() && name.slice(0, prefix.length()).equals(prefix);
+  }
+
+  /** The value of the attribute with this name. */
+  public static ByteString encode(ByteString name, FileMap map) {
+    return encode(
+        isLocated(name)
+            ? map
+            : new FileMap(
+                map.attributes(),
+                map.segments(),
+                map.blocks().stream().map(BlockInfo::withoutLocation).toList(),
+                map.end()));
   }
 
   /** The value of the attribute. */
@@ -79,7 +104,8 @@ public final class LayoutAttribute {
 
   private static FileMap fitting(FileMap map) {
     if (map.segments().size() <= COMPRESSED_SEGMENTS_MAX
-        || map.blocks().stream().allMatch(block -> block.encoding().isPlain())) {
+        || map.blocks().stream()
+            .allMatch(block -> block.encoding().isPlain() && !block.location().isMoved())) {
       return map;
     }
     // Blocks are listed in the order of their first extents.

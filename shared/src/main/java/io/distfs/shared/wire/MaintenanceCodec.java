@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
@@ -8,7 +9,6 @@ import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
-import io.distfs.shared.maintenance.StorageUsage;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

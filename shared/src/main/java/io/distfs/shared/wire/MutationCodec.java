@@ -66,6 +66,7 @@ public final class MutationCodec {
   private static final int GRANT_REPACK = 70;
   private static final int REPACK = 71;
   private static final int PACK = 80;
+  private static final int STORAGE = 81;
   private static final int COPY_NODES = 72;
   private static final int COPY_ATTRIBUTES = 73;
   private static final int UNLINK_IN_RUN = 74;
@@ -93,6 +94,7 @@ public final class MutationCodec {
       case Mutation.GrantRepack _ -> {}
       case Mutation.Repack repack -> RepackCodec.write(writer, repack);
       case Mutation.Pack pack -> RepackCodec.write(writer, pack);
+      case Mutation.Storage storage -> MoveCodec.write(writer, storage.change());
       case Mutation.CopyNodes copy -> TreeCodec.write(writer, copy);
       case Mutation.CopyAttributes copy -> TreeCodec.write(writer, copy);
       case Mutation.RelocateData relocate -> InodeMutationCodec.write(writer, relocate);
@@ -171,6 +173,7 @@ public final class MutationCodec {
       case GRANT_REPACK -> new Mutation.GrantRepack();
       case REPACK -> RepackCodec.readRepack(reader);
       case PACK -> RepackCodec.readPack(reader);
+      case STORAGE -> new Mutation.Storage(MoveCodec.read(reader));
       case COPY_NODES -> TreeCodec.readNodes(reader);
       case COPY_ATTRIBUTES -> TreeCodec.readAttributes(reader);
       case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
@@ -240,6 +243,7 @@ public final class MutationCodec {
       case Mutation.GrantRepack _ -> GRANT_REPACK;
       case Mutation.Repack _ -> REPACK;
       case Mutation.Pack _ -> PACK;
+      case Mutation.Storage _ -> STORAGE;
       case Mutation.CopyNodes _ -> COPY_NODES;
       case Mutation.CopyAttributes _ -> COPY_ATTRIBUTES;
       case Mutation.RelocateData _ -> RELOCATE_DATA;

@@ -38,6 +38,8 @@ public final class QueryCodec {
   private static final int READ_DIRECTORIES = 21;
   private static final int AFTER_NEXT_CHANGE = 22;
   private static final int GET_FILE_MAPS = 70;
+  private static final int GET_FILE_MAP_LOCATED = 81;
+  private static final int GET_FILE_MAPS_LOCATED = 82;
   private static final int GET_LISTINGS = 71;
   private static final int GET_NAMES = 72;
   private static final int GET_INODES = 73;
@@ -87,7 +89,11 @@ public final class QueryCodec {
         TreeCodec.write(writer, changed);
       }
       case Query.GetFileMaps get ->
-          writePrefetch(writer, GET_FILE_MAPS, get, Query.GetFileMaps.INODES_MAX);
+          writePrefetch(
+              writer,
+              get.withLocations() ? GET_FILE_MAPS_LOCATED : GET_FILE_MAPS,
+              get,
+              Query.GetFileMaps.INODES_MAX);
       case Query.GetListings get -> writePrefetch(writer, GET_LISTINGS, get, Query.DIRECTORIES_MAX);
       case Query.GetNames get -> writePrefetch(writer, GET_NAMES, get, Query.DIRECTORIES_MAX);
       case Query.GetInodes get -> writePrefetch(writer, GET_INODES, get, Query.PAGE_MAX);
@@ -98,7 +104,8 @@ public final class QueryCodec {
       }
       case Query.ListXattrs list -> inode(writer, LIST_XATTRS, list.inode());
       case Query.GetFileMap get -> {
-        inode(writer, get.withCompressed() ? GET_FILE_MAP_COMPRESSED : GET_FILE_MAP, get.inode());
+        int older = get.withCompressed() ? GET_FILE_MAP_COMPRESSED : GET_FILE_MAP;
+        inode(writer, get.withLocations() ? GET_FILE_MAP_LOCATED : older, get.inode());
         writer.u63("offset", get.offset());
         writer.u63("length", get.length());
       }
@@ -164,7 +171,9 @@ public final class QueryCodec {
       case AFTER_NEXT_CHANGE -> new Query.AfterNextChange(readPage(reader));
       case READ_DIRECTORIES -> readDirectories(reader);
       case CHANGED_DIRECTORIES -> TreeCodec.readQuery(reader);
-      case GET_FILE_MAPS -> new Query.GetFileMaps(readInodes(reader, Query.GetFileMaps.INODES_MAX));
+      case GET_FILE_MAPS, GET_FILE_MAPS_LOCATED ->
+          new Query.GetFileMaps(
+              readInodes(reader, Query.GetFileMaps.INODES_MAX), tag == GET_FILE_MAPS_LOCATED);
       case GET_LISTINGS -> new Query.GetListings(readInodes(reader, Query.DIRECTORIES_MAX));
       case GET_NAMES -> new Query.GetNames(readInodes(reader, Query.DIRECTORIES_MAX));
       case GET_INODES -> new Query.GetInodes(readInodes(reader, Query.PAGE_MAX));
@@ -174,12 +183,13 @@ public final class QueryCodec {
               IdCodec.readInode(reader),
               BytesCodec.read(reader, "xattr name", WireLimits.XATTR_NAME_BYTES_MAX));
       case LIST_XATTRS -> new Query.ListXattrs(IdCodec.readInode(reader));
-      case GET_FILE_MAP, GET_FILE_MAP_COMPRESSED ->
+      case GET_FILE_MAP, GET_FILE_MAP_COMPRESSED, GET_FILE_MAP_LOCATED ->
           new Query.GetFileMap(
               IdCodec.readInode(reader),
               reader.u63("offset"),
               reader.u63("length"),
-              tag == GET_FILE_MAP_COMPRESSED);
+              tag != GET_FILE_MAP,
+              tag == GET_FILE_MAP_LOCATED);
       case ROOM_FOR, ROOM_FOR_SETTINGS -> readRoomFor(reader, tag == ROOM_FOR_SETTINGS);
       case LIST_LOST_FILES -> new Query.ListLostFiles(LostFilesCodec.readPosition(reader));
       case GET_SAVINGS -> new Query.GetSavings();

@@ -44,7 +44,7 @@ public final class RepackCodec {
             IdCodec.readBlock(reader),
             IdCodec.readInode(reader),
             readExtents(reader),
-            BlockInfoCodec.readAll(reader, Mutation.SEGMENTS_MAX));
+            BlockInfoCodec.readAllLocated(reader, Mutation.SEGMENTS_MAX));
     if (inline.length() == 0) {
       return build;
     }

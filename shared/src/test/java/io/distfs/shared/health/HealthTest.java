@@ -118,6 +118,7 @@ class HealthTest {
       case METADATA_DISK_LOW -> vitals = vitals.withMetadataDisk(new MetadataDisk(1, 9, true));
       case BLOCKS_IN_ONE_DOMAIN ->
           activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
+      case CLASS_STALLED -> activity = new Activity(Health.CLASS_STALLED, "waits", 0, -1, false);
       case INLINE_DATA_FULL ->
           activity = new Activity(Health.INLINE_DATA_FULL, "full", 0, -1, false);
       case TRASH_PURGED_EARLY ->

@@ -242,6 +242,7 @@ public final class MutationSamples {
                 new PackRange.Stored(
                     new InodeId(34), new Extent(65_536, 4096, new BlockId(7), 8192), 0),
                 new PackRange.Inline(new InodeId(35), 3, 16, 100, 4096))));
+    StorageSamples.changes().forEach((name, change) -> all.put(name, new Mutation.Storage(change)));
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("count-usage", new Mutation.CountUsage());

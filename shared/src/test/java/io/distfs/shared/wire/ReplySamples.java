@@ -77,7 +77,10 @@ final class ReplySamples {
     all.put("get-limits", new Query.GetLimits(new InodeId(9), Credentials.ROOT));
     all.put("list-trash", new Query.ListTrash(InodeId.ROOT, new InodeId(9), 16, Credentials.ROOT));
     all.put("get-savings", new Query.GetSavings());
-    all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2, true));
+    all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2).includingCompressed());
+    all.put(
+        "get-file-map-located", new Query.GetFileMap(new InodeId(34), 1, 2).includingLocations());
+    all.put("get-file-maps-located", new Query.GetFileMaps(List.of(new InodeId(34)), true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
     all.put("get-usage", new Query.GetUsage(FILE_ID));
     all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));

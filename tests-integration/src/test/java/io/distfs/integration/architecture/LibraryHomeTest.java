@@ -17,6 +17,7 @@ class LibraryHomeTest {
   private static final String TLS = "javax.net.ssl..";
   private static final String[] JRAFT = {"com.alipay..", "com.google.protobuf..", "com.lmax.."};
   private static final String CODECS = "io.airlift.compress..";
+  private static final String CODER = "org.apache.hadoop.io.erasurecode..";
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] JNR = {"jnr..", "com.kenai.jffi..", "ru.serce.jnrfuse.."};
   private static final String PROMETHEUS = "io.prometheus..";
@@ -61,6 +62,8 @@ class LibraryHomeTest {
   @ArchTest
   static final ArchRule codecsLiveInCompress = home("io.distfs.shared.compress..", CODECS);
 
+  @ArchTest static final ArchRule theCoderLivesInCoding = home("io.distfs.server.coding..", CODER);
+
   @ArchTest static final ArchRule jnrLivesInItsAdapter = home("io.distfs.mount.jnr..", JNR);
 
   @ArchTest
@@ -95,6 +98,7 @@ class LibraryHomeTest {
                       ROCKSDB,
                       JACKSON,
                       CODECS,
+                      CODER,
                       PROMETHEUS,
                       PICOCLI,
                       LOGBACK)

@@ -60,10 +60,12 @@ enum Action {
   DRAIN_DISK(Kind.ADMIN, 1),
   JOIN(Kind.ADMIN, 1),
 
-  // Only in the scenarios of StorageMaker: see ClassChanges.
+  // Only in the scenarios of StorageMaker: see ClassChanges and MoveFaults.
   SET_CLASS(Kind.STORAGE, 1),
   MIGRATE(Kind.STORAGE, 1),
-  CRASH_IN_MOVE(Kind.CRASH_POINT, 1),
+  CRASH_IN_MOVE(Kind.MOVE_FAULT, 1),
+  GARBLE_MOVES(Kind.MOVE_FAULT, 1),
+  SWEEP_IN_MOVE(Kind.MOVE_FAULT, 1),
 
   // To a server; the actor 0 is whichever leads.
   KILL_SERVER(Kind.SERVER_FAULT, 4),
@@ -110,7 +112,7 @@ enum Action {
     DELIVERY,
     ADMIN,
     STORAGE,
-    CRASH_POINT,
+    MOVE_FAULT,
     SERVER_FAULT,
     DISK_FAULT,
     MOUNT_FAULT;

@@ -8,8 +8,11 @@ import io.distfs.server.namespace.MetaReader;
 import io.distfs.server.namespace.PendingRemovals;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StateHash;
+import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.namespace.Verifier;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.id.BlockId;
@@ -113,8 +116,7 @@ final class Aftermath {
             .flatMap(row -> row.info().servers().stream())
             .toList();
     List<SimulatedServer> members = cluster.members();
-    int spare =
-        Math.min((members.size() - 1) / 2, members.size() - cluster.scenario.get(Knob.REPLICAS));
+    int spare = Math.min((members.size() - 1) / 2, members.size() - serversPerBlock());
     List<SimulatedServer> lost =
         members.stream()
             .filter(server -> holders.contains(server.id))
@@ -143,6 +145,13 @@ final class Aftermath {
     troubles.forEach(Troubles.Trouble::close);
   }
 
+  private int serversPerBlock() {
+    return new StorageTable(cluster.witness.rows())
+        .classesInUse().stream()
+            .mapToInt(used -> used instanceof StorageClass.Coded code ? code.shards() : 0)
+            .reduce(cluster.scenario.get(Knob.REPLICAS), Math::max);
+  }
+
   private @Nullable String unhealed() {
     List<ServerId> running =
         cluster.members().stream()
@@ -153,7 +162,8 @@ final class Aftermath {
         .filter(
             row ->
                 row.info().servers().stream().filter(running::contains).count()
-                    < cluster.scenario.get(Knob.REPLICAS))
+                        < row.wanted(cluster.scenario.get(Knob.REPLICAS))
+                    || (!row.siblings().isEmpty() && !row.bad().isEmpty()))
         .findFirst()
         .map(row -> "the repair of " + row)
         .orElse(null);
@@ -241,9 +251,11 @@ final class Aftermath {
     if (facts.hasReclaims()) {
       return "the deletion of blocks";
     }
-    // A quota near its limit is shown among the activities.
+    // These are health findings, although they are shown among the activities.
     List<Activity> activities =
-        commands.activities().stream().filter(one -> !one.name().equals("quota")).toList();
+        commands.activities().stream()
+            .filter(one -> !one.name().equals("quota") && !one.name().equals(Health.CLASS_STALLED))
+            .toList();
     if (!activities.isEmpty()) {
       return activities.toString();
     }

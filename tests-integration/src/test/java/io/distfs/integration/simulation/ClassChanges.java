@@ -2,7 +2,11 @@ package io.distfs.integration.simulation;
 
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.server.namespace.FileWalk;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
@@ -13,12 +17,14 @@ import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 
 /** The administrator's steps for storage classes, and what must hold after them. */
 final class ClassChanges {
   private final Cluster cluster;
   private final Commands commands;
   private boolean isUsed;
+  private boolean hasTwoClasses;
 
   ClassChanges(Cluster cluster, Commands commands) {
     this.cluster = cluster;
@@ -29,15 +35,42 @@ final class ClassChanges {
   void set(MetadataClient metadata, Step step, InodeId trees) {
     isUsed = true;
     InodeId directory = step.target() % 4 == 3 ? trees : InodeId.ROOT;
-    Result _ =
-        metadata.mutate(
-            new Mutation.ChangeSettings(
-                SettingsOwner.of(directory),
-                Map.of(
-                    Setting.PACK,
-                    1L,
-                    Setting.CLASS_AFTER,
-                    step.detail() % 3 == 0 ? 1 : Setting.INHERIT)));
+    hasTwoClasses |= directory.equals(trees);
+    StorageClass wanted = drawClass(step.random());
+    RunLog.note(() -> "class " + wanted + " for " + directory);
+    try {
+      Result _ =
+          metadata.mutate(
+              new Mutation.ChangeSettings(
+                  SettingsOwner.of(directory),
+                  Map.of(
+                      Setting.CLASS,
+                      wanted.number(),
+                      Setting.PACK,
+                      1L,
+                      Setting.CLASS_AFTER,
+                      step.detail() % 3 == 0 ? 1 : Setting.INHERIT)));
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENODEV || cluster.troubles.areAbsent()) {
+        throw e;
+      }
+    }
+  }
+
+  /** A code fits the servers that no step will remove. */
+  private StorageClass drawClass(RandomGenerator random) {
+    if (random.nextInt(3) == 0) {
+      return StorageClass.REPLICAS;
+    }
+    long losses =
+        cluster.scenario.steps().stream()
+            .filter(step -> step.action() == Action.LOSE_SERVER)
+            .count();
+    int shards =
+        random.nextInt(
+            3, (int) Math.max(3, cluster.scenario.get(Scenario.Knob.SERVERS) - losses) + 1);
+    int data = random.nextInt(2, shards);
+    return new StorageClass.Coded(data, shards - data);
   }
 
   /** Does not wait, so that the next steps meet it. */
@@ -59,7 +92,25 @@ final class ClassChanges {
     while (walk.step(cluster.witness.rows())) {}
   }
 
-  private static final class Leftovers implements FileWalk.Visitor {
+  private final class Leftovers implements FileWalk.Visitor {
+    @Override
+    public boolean wantsExtents(FileWalk.File file) {
+      return file.role() == FileWalk.Role.LIVE;
+    }
+
+    @Override
+    public void extent(FileWalk.File file, Extent extent, FileWalk.Target target) {
+      int order =
+          StorageClass.WARMEST_FIRST.compare(
+              target.block().location().storageClass(), file.policy().storageClass());
+      boolean mayBeWarmer =
+          hasTwoClasses && (target.references() > 1 || target.aliasReferences() > 1);
+      if (order > 0 || (order < 0 && !mayBeWarmer)) {
+        throw new Violation(
+            Violation.Invariant.ACCOUNTING, "a migration has left " + target + " in " + file);
+      }
+    }
+
     @Override
     public boolean wantsInline(FileWalk.File file) {
       return file.role() == FileWalk.Role.LIVE && file.policy().packs();

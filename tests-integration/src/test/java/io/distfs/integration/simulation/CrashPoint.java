@@ -12,7 +12,13 @@ import java.util.random.RandomGenerator;
 /** Aims a fault at one moment of a pack or move, which lasts too briefly to be hit by chance. */
 final class CrashPoint {
   private static final Duration WAIT_MAX = Duration.ofSeconds(3);
-  private static final List<MessageKind> ORDERS = List.of(MessageKind.BLOCK_BUILD);
+  private static final List<MessageKind> ORDERS =
+      List.of(
+          MessageKind.BLOCK_BUILD,
+          MessageKind.BLOCK_MOVE,
+          MessageKind.BLOCK_MOVE,
+          MessageKind.SHARD_WRITE,
+          MessageKind.BLOCK_COPY);
   private static final List<Action> FAULTS =
       List.of(
           Action.CUT_POWER,

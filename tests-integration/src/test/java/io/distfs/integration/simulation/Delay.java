@@ -39,7 +39,14 @@ final class Delay {
 
   /** The leader hears late that a block is compacted or copied, and the file changes meanwhile. */
   static Delay inLeader() {
-    return new Delay(new Messages(true, List.of(MessageKind.BLOCK_BUILD, MessageKind.BLOCK_COPY)));
+    return new Delay(
+        new Messages(
+            true,
+            List.of(MessageKind.BLOCK_BUILD, MessageKind.BLOCK_COPY, MessageKind.BLOCK_MOVE)));
+  }
+
+  static Delay ofMoves() {
+    return new Delay(new Messages(true, List.of(MessageKind.BLOCK_COPY, MessageKind.BLOCK_MOVE)));
   }
 
   /** Returns whether it has taken the delivery over. */

@@ -31,8 +31,8 @@ final class Faults {
   }
 
   void run(Step step) {
-    if (step.action() == Action.CRASH_IN_MOVE) {
-      CrashPoint.await(cluster, step).ifPresent(this::run);
+    if (step.action().kind == Action.Kind.MOVE_FAULT) {
+      new MoveFaults(cluster, commands).run(step, this::run);
       return;
     }
     if (step.action().kind == Action.Kind.MOUNT_FAULT) {
@@ -281,7 +281,10 @@ final class Faults {
             && cluster.servers.stream()
                 .allMatch(other -> other.equals(server) || other.isGone || !other.isStruck)
             && facts.rowsAfter(new BlockId(0), Integer.MAX_VALUE).stream()
-                .allMatch(row -> row.info().servers().size() > 1);
+                .allMatch(
+                    row ->
+                        row.survivesOn(
+                            id -> !id.equals(server.id) && facts.clusterMap().server(id) != null));
     if (isSpare) {
       server.isGone = true;
       server.cutPower();

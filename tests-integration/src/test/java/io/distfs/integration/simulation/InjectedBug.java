@@ -40,6 +40,37 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
   static List<InjectedBug> ofStorage() {
     return List.of(
         inSource(
+            "A_MOVE_IGNORES_THE_VERSION",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/MoveRule",
+                    "old.version() != move.version()",
+                    "false"))),
+        inSource(
+            "A_SHARD_IS_NOT_READ_BACK",
+            List.of(
+                new SourceEdit(
+                    "server", "server/tier/MoveWorker", "!store.isWholeOnDisk(shard)", "false"))),
+        inSource(
+            "TWO_SHARDS_SHARE_A_SERVER",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/ReplicaInvariant",
+                    "!Collections.disjoint(servers, row.siblings())",
+                    "false"),
+                new SourceEdit(
+                    "server", "server/repair/RepairPlanner", "!siblings.contains(node)", "true"))),
+        inSource(
+            "THE_MOVE_GRANT_IS_SWEPT",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/StateFacts",
+                    "RepackGrant.ofMoves(records.reader()).contains(block)",
+                    "false"))),
+        inSource(
             "A_PACK_PASSES_THE_GATE",
             List.of(
                 new SourceEdit(

@@ -52,7 +52,7 @@ final class ScenarioMaker {
     faultActions =
         subset(
             faults,
-            action -> action.kind.isFault() && action.kind != Action.Kind.CRASH_POINT,
+            action -> action.kind.isFault() && action.kind != Action.Kind.MOVE_FAULT,
             faults.nextBoolean() ? 0.1 : 0.4);
     targets = calls.ints(1 + calls.nextInt(6), 0, TARGETS).toArray();
   }

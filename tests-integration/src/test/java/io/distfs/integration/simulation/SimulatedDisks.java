@@ -4,6 +4,7 @@ import io.distfs.server.block.FaultyDirectory;
 import io.distfs.server.block.FaultyMedium;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.medium.BlockFileDirectory;
+import io.distfs.server.tier.MoveWorker;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,6 +36,9 @@ final class SimulatedDisks extends FileStore {
   private boolean isMetadataFull;
   private boolean isBroken;
 
+  /** Only shards: other writes are not read back, and rely on their replicas. */
+  boolean garblesShards;
+
   SimulatedDisks(RandomGenerator random, long fsyncNanos) {
     this.random = random;
     this.fsyncNanos = fsyncNanos;
@@ -55,6 +59,7 @@ final class SimulatedDisks extends FileStore {
         medium -> {
           medium.onForce(
               () -> Scheduler.current().parkNanos(random.nextLong(fsyncNanos / 2, 2 * fsyncNanos)));
+          medium.garbleIf(bytes -> garblesShards && bytes >= PAGE_BYTES && isWritingShard());
           medium.failAfter(isBroken ? 0 : Integer.MAX_VALUE);
         });
     return directory;
@@ -102,6 +107,13 @@ final class SimulatedDisks extends FileStore {
   /** Those below a directory are lost. */
   void lose(Path directory) {
     directories.keySet().removeIf(path -> path.startsWith(directory));
+  }
+
+  private static boolean isWritingShard() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(frame -> frame.getClassName().equals(MoveWorker.class.getName())));
   }
 
   private List<FaultyMedium> media() {

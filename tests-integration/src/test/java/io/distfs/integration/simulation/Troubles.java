@@ -84,7 +84,15 @@ final class Troubles {
                     trouble.host.equals(client)
                         || trouble.action == Action.BLACKOUT
                         || trouble.action == Action.MUTE_SERVER
-                        || (trouble.takesAServerAway() && scenario.get(Knob.REPLICAS) < 3));
+                        || (trouble.takesAServerAway()
+                            && (scenario.get(Knob.REPLICAS) < 3 || mayLackAShard())));
+  }
+
+  /** A code may survive one failure only, and damage may go unnoticed. */
+  private boolean mayLackAShard() {
+    return scenario.steps().stream().anyMatch(step -> step.action() == Action.SET_CLASS)
+        && all.stream().filter(Trouble::takesAServerAway).count() > 1
+        && all.stream().anyMatch(trouble -> trouble.action.kind == Action.Kind.DISK_FAULT);
   }
 
   boolean mayLackSpace() {
@@ -98,7 +106,7 @@ final class Troubles {
     return switch (code) {
       case DISK_ERRORS ->
           all.stream().anyMatch(trouble -> trouble.action.kind == Action.Kind.DISK_FAULT);
-      case SPACE_LOW, SPACE_FULL, TRASH_PURGED_EARLY -> mayLackSpace();
+      case SPACE_LOW, SPACE_FULL, TRASH_PURGED_EARLY, CLASS_STALLED -> mayLackSpace();
       case QUOTA_NEAR_LIMIT -> scenario.has(Knob.QUOTA_KIB);
       default -> false;
     };

@@ -5,17 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.HealthClient;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ReleasedBuild;
+import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.MessageKind;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -131,6 +139,28 @@ final class Site implements AutoCloseable {
     }
   }
 
+  ServerProcess server(int id) {
+    return cluster.servers().stream()
+        .filter(server -> server.id().orElseThrow().value() == id)
+        .findAny()
+        .orElseThrow();
+  }
+
+  List<String> healthCodes() {
+    return ask(admin -> HealthClient.ask(admin, admin.clusterState())).checks().stream()
+        .map(HealthCheck::code)
+        .toList();
+  }
+
+  static String metrics(ServerProcess server) {
+    return ControlCodec.decodeText(
+        AdminCall.ask(
+            server.data().resolve("admin"),
+            MessageKind.METRICS,
+            ByteBuffer.allocate(0),
+            Shell.LIMIT));
+  }
+
   long inlineBytes() {
     return ask(admin -> new MaintenanceClient(admin).status().storage().inlineBytes());
   }
@@ -147,7 +177,11 @@ final class Site implements AutoCloseable {
   }
 
   static void await(String what, Callable<Boolean> condition) {
-    Awaitility.await(what).atMost(SOON).pollInterval(Duration.ofMillis(500)).until(condition);
+    Awaitility.await(what)
+        .atMost(SOON)
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreException(FsException.class)
+        .until(condition);
   }
 
   /** Checks the metadata, and that removing all files frees all space. */

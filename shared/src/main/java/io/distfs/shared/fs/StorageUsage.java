@@ -1,4 +1,4 @@
-package io.distfs.shared.maintenance;
+package io.distfs.shared.fs;
 
 import java.util.LinkedHashMap;
 import java.util.List;

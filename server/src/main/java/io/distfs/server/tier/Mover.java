@@ -1,0 +1,259 @@
+package io.distfs.server.tier;
+
+import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.BlockMove;
+import io.distfs.shared.message.BlockCopy;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.message.StorageChange;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.CopyCodec;
+import io.distfs.shared.wire.MoveCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of moving blocks to another class. Confined to the lane of {@link Migrator}.
+ *
+ * <pre>
+ *  row, version, IDs --> servers write the new form and read it back --> MoveBlocks: deletes the old form
+ *                                   +--- failure, or the row has changed --> MoveBlocks: deletes the new one
+ * </pre>
+ *
+ * Safety rests on the state machine. A form whose command is lost is swept once its IDs are closed.
+ */
+public final class Mover {
+  /** An order may queue behind the rest of its batch. */
+  private static final Duration ORDER_LIMIT = Duration.ofMinutes(2);
+
+  private static final int IDS_PER_BATCH_MAX =
+      1
+          + StorageChange.MoveBlocks.MOVES_MAX
+              * (StorageClass.Coded.DATA_MAX + StorageClass.Coded.PARITY_MAX);
+
+  private final CompactionContext cluster;
+  private final Orders orders;
+  private final LongAdder bytesMoved = new LongAdder();
+  private long nextId;
+  private long endId;
+
+  /** The term of the grant; -1 while IDs are in use whose command may never arrive. */
+  private long grantTerm = -1;
+
+  /** A block and where it belongs. */
+  record Request(BlockId block, StorageClass target, long bytes) {}
+
+  /** Moves on one route depend on the same servers and stores. */
+  record Route(StorageClass from, StorageClass to) {}
+
+  /**
+   * Without bytes and failure if the block changed meanwhile.
+   *
+   * @param stalls whether servers have tried it and failed through no fault of this block
+   */
+  record Ended(Route route, long bytesMoved, @Nullable FsException failure, boolean stalls) {}
+
+  private record Flight(
+      Route route,
+      long version,
+      BlockInfo planned,
+      Map<ServerId, CompletableFuture<ByteBuffer>> responses) {}
+
+  /** A mover that works while this server leads. */
+  public Mover(CompactionContext cluster, Orders orders) {
+    this.cluster = cluster;
+    this.orders = orders;
+  }
+
+  /** By this server since it started. Thread-safe. */
+  public long bytesMoved() {
+    return bytesMoved.sum();
+  }
+
+  /** Lets the servers sweep what an interrupted batch has left, which would hold up a drain. */
+  void closeAbandonedIds() {
+    long term = cluster.raft().term();
+    if (grantTerm != term) {
+      if (cluster.facts(StateFacts::hasMoveGrant)) {
+        renewGrant();
+      }
+      grantTerm = term;
+    }
+  }
+
+  /** Moves at most {@link StorageChange.MoveBlocks#MOVES_MAX} blocks at once, with one commit. */
+  List<Ended> move(List<Request> requests, Predicate<Route> isOpen) {
+    long term = cluster.raft().term();
+    if (grantTerm != term || endId - nextId < IDS_PER_BATCH_MAX) {
+      renewGrant();
+    }
+    grantTerm = -1;
+    long firstId = nextId++; // so that a batch without shards is applied once, too
+    List<Ended> ended = new ArrayList<>();
+    List<Flight> flights = cluster.facts(facts -> beginAll(requests, isOpen, facts, ended::add));
+    if (!flights.isEmpty()) {
+      ended.addAll(finish(firstId, flights));
+    }
+    grantTerm = term;
+    return ended;
+  }
+
+  private List<Flight> beginAll(
+      List<Request> requests, Predicate<Route> isOpen, StateFacts facts, Consumer<Ended> refused) {
+    MoveTargets targets = new MoveTargets(cluster.capacity(), Scheduler.current().random());
+    List<Flight> flights = new ArrayList<>();
+    for (Request request : requests) {
+      BlockRow row = facts.row(request.block());
+      if (row == null) {
+        continue;
+      }
+      Route route = new Route(row.info().location().storageClass(), request.target());
+      if (!route.from().equals(route.to()) && isOpen.test(route)) {
+        try {
+          requireSource(row);
+          BlockInfo planned = targets.plan(row.info(), route.to(), this::drawIds);
+          flights.add(
+              new Flight(
+                  route,
+                  row.version(),
+                  planned,
+                  planned.location().isMoved()
+                      ? orderMove(targets.worker(row), row, planned)
+                      : orderCopies(row, planned, facts)));
+        } catch (FsException e) {
+          refused.accept(new Ended(route, 0, e, false));
+        }
+      }
+    }
+    return flights;
+  }
+
+  private void requireSource(BlockRow row) {
+    if (!row.survivesOn(server -> cluster.areUp(List.of(server)))) {
+      throw new FsException(
+          Errno.EHOSTDOWN,
+          "block "
+              + row.block()
+              + " is not intact on the servers that are up; see 'distfs health'");
+    }
+  }
+
+  private Map<ServerId, CompletableFuture<ByteBuffer>> orderMove(
+      ServerId worker, BlockRow row, BlockInfo planned) {
+    return Map.of(
+        worker,
+        send(
+            worker,
+            MessageKind.BLOCK_MOVE,
+            MoveCodec.encodeOrder(new BlockMove(row.info(), planned.location()))));
+  }
+
+  /** The deletions are read with the row: one that is queued later raises its version. */
+  private Map<ServerId, CompletableFuture<ByteBuffer>> orderCopies(
+      BlockRow row, BlockInfo planned, StateFacts facts) {
+    BlockInfo source = row.info().at(row.info().location(), planned.servers());
+    Map<ServerId, CompletableFuture<ByteBuffer>> responses = new LinkedHashMap<>();
+    for (ServerId server : planned.servers()) {
+      responses.put(
+          server,
+          send(
+              server,
+              MessageKind.BLOCK_COPY,
+              CopyCodec.encode(new BlockCopy(source, facts.newestReclaim(server), true))));
+    }
+    return responses;
+  }
+
+  private CompletableFuture<ByteBuffer> send(ServerId server, MessageKind kind, ByteBuffer order) {
+    return orders.call(server, kind, RpcClient.Outgoing.of(order), ORDER_LIMIT);
+  }
+
+  private List<Ended> finish(long firstId, List<Flight> flights) {
+    List<StorageChange.Move> moves = new ArrayList<>();
+    Map<BlockId, FsException> failures = new HashMap<>();
+    for (Flight flight : flights) {
+      try {
+        moves.add(new StorageChange.Move(await(flight), flight.version(), true));
+      } catch (FsException e) {
+        moves.add(new StorageChange.Move(flight.planned(), flight.version(), false));
+        failures.put(flight.planned().block(), e);
+      }
+    }
+    Result _ = commit(new StorageChange.MoveBlocks(firstId, nextId, moves));
+    return cluster.facts(
+        facts ->
+            flights.stream()
+                .map(
+                    flight ->
+                        end(
+                            flight,
+                            facts.row(flight.planned().block()),
+                            failures.get(flight.planned().block())))
+                .toList());
+  }
+
+  private BlockInfo await(Flight flight) {
+    BlockInfo written = flight.planned();
+    for (Map.Entry<ServerId, CompletableFuture<ByteBuffer>> order : flight.responses().entrySet()) {
+      try {
+        ByteBuffer response = cluster.awaitFrom(order.getKey(), order.getValue());
+        written = written.location().isMoved() ? MoveCodec.decodeRow(response) : written;
+      } catch (FsException e) {
+        throw new FsException(e.errno(), "server " + order.getKey() + ": " + e.detail(), e);
+      }
+    }
+    return written;
+  }
+
+  private Ended end(Flight flight, @Nullable BlockRow row, @Nullable FsException failure) {
+    if (row != null && row.info().location().storageClass().equals(flight.route().to())) {
+      bytesMoved.add(row.info().length());
+      return new Ended(flight.route(), row.info().length(), null, false);
+    }
+    FsException cause = row != null && row.version() == flight.version() ? failure : null;
+    return new Ended(flight.route(), 0, cause, cause != null && cause.errno() != Errno.EIO);
+  }
+
+  private long drawIds(int count) {
+    nextId += count;
+    return nextId - count;
+  }
+
+  private void renewGrant() {
+    Result.Granted grant = (Result.Granted) commit(new StorageChange.GrantMoves());
+    nextId = grant.first();
+    endId = grant.first() + grant.count();
+  }
+
+  private Result commit(StorageChange change) {
+    cluster.requireActive();
+    Outcome outcome = cluster.await(cluster.commands().propose(new Mutation.Storage(change)));
+    if (outcome.errno() != Errno.OK) {
+      throw new FsException(
+          outcome.errno() == Errno.ESTALE ? Errno.EAGAIN : outcome.errno(),
+          change.getClass().getSimpleName() + " was refused: " + outcome.errno());
+    }
+    return outcome.result();
+  }
+}
