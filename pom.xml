@@ -58,6 +58,7 @@
     <aircompressor.version>3.17</aircompressor.version>
     <!-- Its erasure coder is no public API: ErasureCoderTest has the shards that must not change. -->
     <hadoop.version>3.5.0</hadoop.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -116,6 +117,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

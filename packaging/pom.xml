@@ -116,6 +116,7 @@
                 <includedLicense>BSD-3-Clause</includedLicense>
                 <includedLicense>EPL-2.0</includedLicense>
                 <includedLicense>MIT</includedLicense>
+                <includedLicense>MIT-0</includedLicense>
               </includedLicenses>
             </configuration>
           </execution>

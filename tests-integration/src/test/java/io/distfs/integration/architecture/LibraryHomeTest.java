@@ -16,6 +16,7 @@ class LibraryHomeTest {
   private static final String NETTY = "io.netty..";
   private static final String TLS = "javax.net.ssl..";
   private static final String[] JRAFT = {"com.alipay..", "com.google.protobuf..", "com.lmax.."};
+  private static final String AWS_SDK = "software.amazon..";
   private static final String CODECS = "io.airlift.compress..";
   private static final String CODER = "org.apache.hadoop.io.erasurecode..";
   private static final String ROCKSDB = "org.rocksdb..";
@@ -27,7 +28,39 @@ class LibraryHomeTest {
 
   @ArchTest
   static final ArchRule nettyLivesInTheTransport =
-      home("io.distfs.shared.[transport|http]..", NETTY, TLS);
+      home("io.distfs.shared.[transport|http]..", NETTY);
+
+  @ArchTest
+  static final ArchRule tlsLivesWithItsConnections =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "io.distfs.shared.[transport|http]..", "io.distfs.server.object..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(TLS);
+
+  @ArchTest static final ArchRule awsSdkLivesInObject = home("io.distfs.server.object..", AWS_SDK);
+
+  /** They read the environment and ~/.aws, and query the instance metadata service. */
+  @ArchTest
+  static final ArchRule awsDefaultProvidersAreNotUsed =
+      noClasses()
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "software\\.amazon\\..*((?<!\\.Static|\\.Aws)CredentialsProvider|ProviderChain"
+                  + "|RegionProvider|TokenProvider|ProfileFileSupplier|E[Cc]2Metadata).*")
+          .orShould()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "it makes the SDK configure itself",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*\\.(S3(Async)?Client.create|ProfileFile.default|DefaultsMode.AUTO).*")));
 
   @ArchTest
   static final ArchRule prometheusLivesInMetrics = home("io.distfs.shared.metrics..", PROMETHEUS);
@@ -95,6 +128,7 @@ class LibraryHomeTest {
                       "org.slf4j..",
                       NETTY,
                       TLS,
+                      AWS_SDK,
                       ROCKSDB,
                       JACKSON,
                       CODECS,

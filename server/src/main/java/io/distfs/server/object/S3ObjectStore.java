@@ -1,0 +1,207 @@
+package io.distfs.server.object;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.store.StoreAccess;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * A bucket of an S3-compatible store. Thread-safe.
+ *
+ * <p>The SDK accepts any 2xx response, even a web page. Each is checked here, so that a wrong
+ * endpoint cannot pass for a stored object or an empty bucket.
+ */
+public final class S3ObjectStore implements ObjectStore {
+  private static final int PAGE_KEYS_MAX = 1000;
+  private static final int DIRECTORIES_MAX = 100_000;
+  private static final Pattern CONTENT_RANGE =
+      Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
+
+  private final String bucket;
+  private final S3Client client;
+  private final S3Errors errors;
+  private final Retries retries;
+
+  /**
+   * Sends no request.
+   *
+   * @throws FsException EINVAL as {@link StoreAccess#validate} does
+   */
+  public S3ObjectStore(StoreAccess access) {
+    access.validate();
+    bucket = access.bucket();
+    client = S3Clients.open(access);
+    errors = new S3Errors(access);
+    retries = new Retries(errors);
+  }
+
+  @Override
+  public void put(String key, ByteBuffer bytes) {
+    // A copy, because an abandoned attempt may outlive the caller's buffer.
+    RequestBody body = RequestBody.fromRemainingByteBuffer(bytes.duplicate());
+    retries.call("write " + key, () -> putOnce(key, body));
+  }
+
+  @Override
+  public ByteBuffer get(String key, int offset, int length) {
+    if (offset < 0 || length < 0) {
+      throw new IllegalArgumentException("offset " + offset + ", length " + length);
+    }
+    return ByteBuffer.wrap(retries.call("read " + key, () -> getOnce(key, offset, length)));
+  }
+
+  @Override
+  public Page list(String prefix, @Nullable String token) {
+    return retries.call(
+        "list " + prefix,
+        () -> {
+          ListObjectsV2Response page = listOnce(prefix, null, token);
+          return new Page(
+              page.contents().stream()
+                  .map(object -> new Entry(object.key(), object.size()))
+                  .toList(),
+              next(page));
+        });
+  }
+
+  @Override
+  public List<String> directories(String prefix) {
+    String action = "list " + prefix;
+    long deadlineNanos = retries.deadlineNanos();
+    List<String> found = new ArrayList<>();
+    String next = null;
+    do {
+      String token = next;
+      var page = retries.call(action, deadlineNanos, () -> listOnce(prefix, "/", token));
+      page.commonPrefixes().forEach(common -> found.add(common.prefix()));
+      if (found.size() > DIRECTORIES_MAX) {
+        throw errors.error(
+            Errno.EINVAL, action, "over " + DIRECTORIES_MAX + " directories; use another prefix");
+      }
+      next = next(page);
+    } while (next != null);
+    return found.stream().distinct().toList();
+  }
+
+  @Override
+  public void delete(String key) {
+    try {
+      retries.call("delete " + key, () -> deleteOnce(key));
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENOENT) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  /**
+   * A store that rejects a large PUT closes the connection, and its response is lost. So every
+   * second attempt asks first, by "Expect". The others save that round trip, and work with stores
+   * that lack the feature.
+   */
+  private String putOnce(String key, RequestBody body) {
+    var request = PutObjectRequest.builder().bucket(bucket).key(key);
+    boolean asksFirst = Attempt.current().earlierErrors() % 2 == 1;
+    if (asksFirst) {
+      request.overrideConfiguration(extra -> extra.putHeader("Expect", "100-continue"));
+    }
+    try {
+      String tag = client.putObject(request.build(), body).eTag();
+      requireS3(tag != null);
+      return Objects.requireNonNull(tag);
+    } catch (S3Exception e) {
+      if (asksFirst && e.statusCode() < 405 && S3Errors.code(e).isEmpty()) {
+        // The JDK discards the body of that refusal. A listing throws with the error code.
+        listOnce(key, null, null);
+      }
+      throw e;
+    }
+  }
+
+  private byte[] getOnce(String key, int offset, int length) throws IOException {
+    long end = (long) offset + Math.max(length, 1); // HTTP has no empty range
+    String range = "bytes=" + offset + "-" + (end - 1);
+    try (var body = client.getObject(get -> get.bucket(bucket).key(key).range(range))) {
+      GetObjectResponse response = body.response();
+      long objectBytes;
+      if (response.contentRange() == null) { // the store ignores Range
+        requireS3(
+            response.sdkHttpResponse().statusCode() == 200
+                && response.eTag() != null
+                && response.contentLength() != null);
+        objectBytes = response.contentLength();
+        body.skipNBytes(Math.min(offset, objectBytes));
+      } else {
+        Matcher sent = CONTENT_RANGE.matcher(response.contentRange());
+        requireS3(sent.matches() && Long.parseLong(sent.group(1)) == offset);
+        objectBytes = Long.parseLong(sent.group(3));
+      }
+      int wanted = Math.clamp(objectBytes - offset, 0, length);
+      byte[] bytes = body.readNBytes(wanted);
+      if (bytes.length < wanted) {
+        throw new EOFException("want " + wanted + " bytes, have " + bytes.length);
+      }
+      return bytes;
+    } catch (S3Exception e) {
+      if (e.statusCode() == 416) { // the object ends before the offset
+        return new byte[0];
+      }
+      throw e;
+    }
+  }
+
+  private ListObjectsV2Response listOnce(
+      String prefix, @Nullable String delimiter, @Nullable String token) {
+    ListObjectsV2Response page =
+        client.listObjectsV2(
+            list ->
+                list.bucket(bucket)
+                    .prefix(prefix)
+                    .delimiter(delimiter)
+                    .continuationToken(token)
+                    .maxKeys(PAGE_KEYS_MAX));
+    requireS3(page.isTruncated() != null);
+    String next = next(page);
+    requireS3(!page.isTruncated() || (next != null && !next.isEmpty() && !next.equals(token)));
+    return page;
+  }
+
+  private SdkHttpResponse deleteOnce(String key) {
+    SdkHttpResponse response =
+        client.deleteObject(delete -> delete.bucket(bucket).key(key)).sdkHttpResponse();
+    requireS3(
+        response.statusCode() == 204
+            || response.firstMatchingHeader("x-amz-request-id").isPresent());
+    return response;
+  }
+
+  private static @Nullable String next(ListObjectsV2Response page) {
+    return page.isTruncated() ? page.nextContinuationToken() : null;
+  }
+
+  private static void requireS3(boolean holds) {
+    if (!holds) {
+      throw new FsException(Errno.EHOSTDOWN, "the response is not valid S3");
+    }
+  }
+}

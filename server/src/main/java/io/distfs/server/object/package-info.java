@@ -1,0 +1,5 @@
+/** Object stores. The only user of the AWS SDK. */
+@NullMarked
+package io.distfs.server.object;
+
+import org.jspecify.annotations.NullMarked;
