@@ -52,11 +52,13 @@ test_results() {
 }
 
 # Prints those tests of standard input that neither scripts/skipped-tests.txt gives a reason for nor who
-# runs them: an ordinary user cannot do what RootCondition.java is about.
+# runs them: an ordinary user cannot do what RootCondition.java is about. Tests of object stores are
+# excused where ./run-tests could not install their servers.
 without_reason() {
   local test reason
   while IFS=$'\t' read -r test reason; do
     if [[ $reason == 'needs root' ]] && ((EUID != 0)); then continue; fi
+    if [[ $reason == *'needs an S3 server'* && -n ${s3_servers_missing-} ]]; then continue; fi
     grep -v '^#' "$root/scripts/skipped-tests.txt" | grep -qF -- "$test " || printf '%s\n' "$test"
   done
 }
