@@ -9,6 +9,8 @@
   <logger name="com.alipay.sofa.jraft" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
+  <!-- Of an embedded server: it logs responses that echo the access key. -->
+  <logger name="software.amazon" level="OFF"/>
   <root level="INFO">
     <appender-ref ref="STDERR"/>
   </root>

@@ -13,7 +13,7 @@ record ClassAdvice(StorageClass wanted, ClusterState state) {
   String refusal() {
     return wanted instanceof StorageClass.Coded code
         ? new ShardPlacement(state.map(), code).refusal(inService())
-        : "the servers have refused " + wanted;
+        : "there is no store for " + wanted + "; see 'distfs stores', and 'distfs stores add'";
   }
 
   List<String> warnings() {

@@ -50,6 +50,7 @@ public final class DistfsMain {
           ScrubCommand.class,
           CompactCommand.class,
           MigrateCommand.class,
+          StoresCommand.class,
           SnapshotCommand.class,
           CloneCommand.class,
           UpgradeCommand.class,

@@ -7,10 +7,14 @@ import io.distfs.cli.place.Mounts;
 import io.distfs.cli.view.FileView;
 import io.distfs.cli.view.LocationView;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.store.StoreStatus;
 import io.distfs.shared.wire.DirectoryAttribute;
 import io.distfs.shared.wire.LayoutAttribute;
 import java.io.IOException;
@@ -18,8 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,14 +79,30 @@ final class InfoCommand implements Callable<Integer> {
     }
   }
 
-  private FileView view(
-      AdminClient.FileLayout layout, @Nullable String setting, boolean isLocated) {
+  private FileView view(AdminClient.FileLayout layout, @Nullable String setting, boolean isLocated)
+      throws IOException {
+    boolean hasObjects =
+        layout.blocks().values().stream()
+            .anyMatch(block -> block.location() instanceof Location.Stored);
+    Map<String, String> prefixes = hasObjects && options.isJson() ? prefixes() : Map.of();
     return new FileView(
         path.toString(),
         layout.attributes(),
         layout.segments(),
         layout.blocks(),
-        new LocationView(setting, isLocated));
+        new LocationView(setting, isLocated, store -> prefixes.getOrDefault(store.name(), "")));
+  }
+
+  /** Only the leader knows them, and it does not talk to every user. */
+  private Map<String, String> prefixes() throws IOException {
+    try (AdminClient client = options.client(options.servers(path))) {
+      return new MaintenanceClient(client)
+          .status().storage().stores().stream()
+              .collect(Collectors.toMap(StoreStatus::name, store -> store.prefix() + "/"));
+    } catch (FsException e) {
+      options.tell("The keys of objects lack the prefix of their store: " + e.detail());
+      return Map.of();
+    }
   }
 
   /** Null if the settings could not be read. */

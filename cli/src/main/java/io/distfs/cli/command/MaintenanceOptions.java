@@ -70,18 +70,23 @@ final class MaintenanceOptions {
       Function<MaintenanceClient, JobProgress> poll)
       throws IOException {
     try (AdminClient admin = options.client(servers)) {
-      MaintenanceClient client = new MaintenanceClient(admin);
-      JobWatch watch =
-          new JobWatch(
-              () -> poll.apply(client),
-              client::hasAdminSocket,
-              System::nanoTime,
-              () -> LockSupport.parkNanos(POLL_PAUSE.toNanos()),
-              options::tell);
+      JobWatch watch = watch(options, new MaintenanceClient(admin), poll);
       JobProgress progress = wait || timeout != null ? watch.await(timeout) : watch.start();
       JobView view = new JobView(operation, progress);
       options.print(view::json, view::text);
       return progress.state() == JobProgress.State.FAILED ? ExitCodes.PROBLEMS : ExitCodes.OK;
     }
+  }
+
+  static JobWatch watch(
+      ClusterOptions options,
+      MaintenanceClient client,
+      Function<MaintenanceClient, JobProgress> poll) {
+    return new JobWatch(
+        () -> poll.apply(client),
+        client::hasAdminSocket,
+        System::nanoTime,
+        () -> LockSupport.parkNanos(POLL_PAUSE.toNanos()),
+        options::tell);
   }
 }

@@ -51,13 +51,18 @@ final class MigrateCommand implements Callable<Integer> {
             ThreadLocalRandom.current().nextLong(),
             real == null ? 0 : inode(real).value());
     try (AdminClient client = options.client(servers)) {
-      if (client.clusterState().local().level() < FeatureLevel.RESILIENCE) {
-        throw new IOException(
-            "storage classes need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-                .formatted(FeatureLevel.RESILIENCE));
-      }
+      requireEnabled(client);
     }
     return maintenance.run(options, servers, Operation.MIGRATE, client -> client.poll(request));
+  }
+
+  /** For all commands of storage classes. */
+  static void requireEnabled(AdminClient client) throws IOException {
+    if (client.clusterState().local().level() < FeatureLevel.RESILIENCE) {
+      throw new IOException(
+          "storage classes need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
+              .formatted(FeatureLevel.RESILIENCE));
+    }
   }
 
   private static InodeId inode(Path file) throws IOException {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  quota-files-soft=COUNT     The same for inodes.",
       "  quota-grace=TIME           That period (default: 7d).",
       "  trash=DAYSd                Keep removed files in /.trash. Inherited.",
-      "  class=replicas|ec:K+M      How cold data is stored. Inherited.",
+      "  class=CLASS                replicas, ec:K+M or s3:STORE. Inherited.",
       "  pack=on                    Pack small, cold files into blocks. Inherited.",
       "  class-after=TIME           When a file is cold (default: 1d). Inherited."
     })

@@ -1,7 +1,6 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
@@ -17,6 +16,7 @@ import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.store.StorageUsage;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -2,11 +2,13 @@ package io.distfs.cli.view;
 
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param setting the file's {@code class}; null if it is not known
  * @param isLocated false through an older mount, which shows moved blocks as replicated ones
+ * @param prefixes what precedes the names of a store's objects
  */
-public record LocationView(@Nullable String setting, boolean isLocated) {
+public record LocationView(
+    @Nullable String setting, boolean isLocated, Function<StorageClass.InStore, String> prefixes) {
   /** The present class of a block, or of inline data. */
   static String classOf(@Nullable BlockInfo block) {
     return block == null ? "inline" : block.location().storageClass().toString();
@@ -32,6 +36,9 @@ public record LocationView(@Nullable String setting, boolean isLocated) {
 
   /** Of a moved block. */
   static String state(BlockInfo block) {
+    if (block.location() instanceof Location.Stored stored && stored.isBad()) {
+      return classOf(block) + ", damaged";
+    }
     long bad =
         block.location() instanceof Location.Coded(Stripe stripe)
             ? stripe.members().stream().filter(Stripe.Member::isBad).count()
@@ -48,6 +55,8 @@ public record LocationView(@Nullable String setting, boolean isLocated) {
           IntStream.range(0, stripe.members().size())
               .mapToObj(index -> shard(stripe, index))
               .toList());
+    } else if (block != null && block.location() instanceof Location.Stored stored) {
+      json.put("object", prefixes.apply(stored.store()) + stored.object().name());
     }
   }
 

@@ -12,9 +12,11 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.ServerRequestCodec;
+import io.distfs.shared.wire.StoreCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,11 @@ public final class MaintenanceClient {
   /** Sends a command for a disk the same way. */
   public JobProgress changeDisk(DiskRequest request) {
     return job(MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request));
+  }
+
+  /** Starts or polls a command for a store the same way. */
+  public JobProgress changeStore(StoreRequest.Numbered request) {
+    return job(MessageKind.STORE_ADMIN, StoreCodec.encodeRequest(request));
   }
 
   /** The disks of all servers. */

@@ -10,6 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
@@ -151,6 +152,11 @@ final class BlockReader {
    */
   private List<ServerId> replicas(BlockInfo block) {
     List<ServerId> servers = new ArrayList<>(block.servers());
+    if (block.location() instanceof Location.Stored) { // the first gateway has its frames cached
+      List<ServerId> live = servers.stream().filter(health::live).toList();
+      servers.sort(Comparator.comparing(server -> !live.contains(server)));
+      return servers;
+    }
     Collections.rotate(servers, turn.getAndIncrement() & 0xFF);
     // Fixed before the sort, which other threads' reads must not disturb.
     List<ServerId> slow =

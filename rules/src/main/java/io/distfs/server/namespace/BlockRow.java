@@ -39,6 +39,11 @@ public record BlockRow(BlockInfo info, long version, List<ServerId> bad) {
    * repair.
    */
   public BlockRow withBad(ServerId server) {
+    if (info.location() instanceof Location.Stored stored) { // any gateway may report it
+      return stored.isBad()
+          ? this
+          : new BlockRow(info.at(stored.marked(true), List.of()), version + 1, bad);
+    }
     return isIntactOn(server)
         ? new BlockRow(info, version + 1, Stream.concat(bad.stream(), Stream.of(server)).toList())
         : this;
@@ -49,6 +54,7 @@ public record BlockRow(BlockInfo info, long version, List<ServerId> bad) {
     boolean hasReplica = info.servers().stream().filter(this::isIntactOn).anyMatch(counts);
     return switch (info.location()) {
       case Location.Replicated _ -> hasReplica;
+      case Location.Stored stored -> !stored.isBad();
       case Location.Coded(Stripe stripe) -> stripe.spare(counts) >= 0;
       case Location.Shard(Stripe stripe) -> hasReplica || stripe.spare(counts) >= 0;
     };
@@ -58,7 +64,7 @@ public record BlockRow(BlockInfo info, long version, List<ServerId> bad) {
   public boolean isMovedWhole(Predicate<ServerId> counts) {
     return info.location() instanceof Location.Coded(Stripe stripe)
         ? stripe.spare(counts) == stripe.code().parity()
-        : info.location().isMoved();
+        : info.location().isMoved() && survivesOn(counts);
   }
 
   /** How many servers should hold the block under its ID, given the replication factor. */

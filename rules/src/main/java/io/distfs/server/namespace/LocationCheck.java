@@ -26,6 +26,22 @@ final class LocationCheck {
     switch (info.location()) {
       case Location.Replicated _ -> {}
       case Location.Coded(Stripe stripe) -> checkStripe(info, stripe);
+      case Location.Stored stored -> {
+        StoreTable stores = new StoreTable(inspection.records().reader());
+        require(
+            stores.find(stored.store()) != null && stores.key() != null,
+            info,
+            "lies in a store that is unknown");
+        require(
+            !stores.isQueued(stored.store(), stored.object()),
+            info,
+            "has an object that is queued for deletion");
+        require(
+            stored.object().block().equals(info.block())
+                && stores.isClosed(stored.object().ticket()),
+            info,
+            "has an object whose name may be used again");
+      }
       case Location.Shard(Stripe stripe) -> {
         BlockRecord parent = inspection.records().block(stripe.parent());
         require(

@@ -1,17 +1,21 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /** The last field of a {@link BlockRecord}, absent for a replicated block. Stateless. */
 final class LocationField {
   private static final int CODED_TAG = 4;
   private static final int SHARD_TAG = 5;
+  private static final int STORED_TAG = 6;
 
   private LocationField() {}
 
@@ -20,6 +24,9 @@ final class LocationField {
       case Location.Replicated _ -> {}
       case Location.Coded(Stripe stripe) -> write(out.u8(CODED_TAG), stripe);
       case Location.Shard(Stripe stripe) -> write(out.u8(SHARD_TAG), stripe);
+      case Location.Stored stored ->
+          writeObject(out.u8(STORED_TAG).i64(stored.store().number()), stored.object())
+              .u8(stored.isBad() ? 1 : 0);
     }
   }
 
@@ -37,6 +44,8 @@ final class LocationField {
     return switch (tag) {
       case CODED_TAG -> new Location.Coded(readStripe(in));
       case SHARD_TAG -> new Location.Shard(readStripe(in));
+      case STORED_TAG ->
+          new Location.Stored(StorageClass.store(in.i64()), readObject(in), in.u8() != 0);
       default -> throw new IllegalArgumentException("unknown field " + tag);
     };
   }
@@ -51,5 +60,19 @@ final class LocationField {
       members.add(new Stripe.Member(new ServerId(in.u16()), in.i32(), in.u8() != 0));
     }
     return new Stripe(parent, first, code, shardBytes, members);
+  }
+
+  static ValueWriter writeObject(ValueWriter out, ObjectId object) {
+    UUID cluster = object.cluster().value();
+    return out.i64(cluster.getMostSignificantBits())
+        .i64(cluster.getLeastSignificantBits())
+        .i64(object.block().value())
+        .i64(object.ticket())
+        .i64(object.salt());
+  }
+
+  static ObjectId readObject(ValueReader in) {
+    return new ObjectId(
+        new ClusterId(new UUID(in.i64(), in.i64())), new BlockId(in.i64()), in.i64(), in.i64());
   }
 }

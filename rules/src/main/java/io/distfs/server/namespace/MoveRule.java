@@ -11,6 +11,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.StorageChange;
+import io.distfs.shared.message.StoreChange;
 import java.util.List;
 
 /**
@@ -27,6 +28,7 @@ final class MoveRule {
     return switch (change) {
       case StorageChange.GrantMoves _ -> RepackGrant.open(transition, Keys.META_MOVE_GRANT);
       case StorageChange.MoveBlocks batch -> moveAll(transition, batch);
+      case StoreChange ofStore -> StoreRule.change(transition, ofStore);
     };
   }
 
@@ -49,6 +51,10 @@ final class MoveRule {
       Refusal.when(target.location().isMoved() && !target.servers().isEmpty(), Errno.EINVAL);
       switch (target.location()) {
         case Location.Replicated _ -> {}
+        case Location.Stored stored -> {
+          Refusal.when(!stored.object().block().equals(target.block()), Errno.EINVAL);
+          next = take(batch, next, stored.object().ticket(), 1);
+        }
         case Location.Shard _ -> throw new Refusal(Errno.EINVAL);
         case Location.Coded(Stripe stripe) -> {
           Refusal.when(
@@ -102,6 +108,9 @@ final class MoveRule {
       case Location.Coded(Stripe stripe) ->
           stripe.spare(inService::contains) == stripe.code().parity()
               && new ShardPlacement(map, stripe.code()).fits(stripe.servers());
+      case Location.Stored stored ->
+          stored.object().cluster().equals(map.cluster())
+              && new StoreTable(transition.transaction()).find(stored.store()) != null;
       case Location.Shard _ -> false;
     };
   }
@@ -112,6 +121,8 @@ final class MoveRule {
       List<ServerId> inService =
           ServerStates.read(transition.transaction()).inService(transition.cluster());
       Refusal.when(!new ShardPlacement(transition.cluster(), code).fits(inService), Errno.ENODEV);
+    } else if (wanted instanceof StorageClass.InStore store) {
+      StoreRecord _ = StoreRule.existing(transition, store);
     }
   }
 }

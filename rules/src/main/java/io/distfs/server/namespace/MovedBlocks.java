@@ -39,6 +39,8 @@ final class MovedBlocks {
   static void discard(Transition transition, BlockInfo block, boolean hasReaders) {
     if (block.location() instanceof Location.Coded(Stripe stripe)) {
       stripe.shards().forEach(shard -> Blocks.queueReplicas(transition, shard, hasReaders));
+    } else if (block.location() instanceof Location.Stored stored) {
+      StoreRule.queueDeletion(transition, stored);
     }
   }
 

@@ -3,9 +3,11 @@ package io.distfs.server.namespace;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.StorageClass;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.store.ObjectLayout;
+import io.distfs.shared.store.StorageUsage;
+import io.distfs.shared.store.StoreStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +31,7 @@ public final class StorageTable {
       long raw =
           block.location() instanceof Location.Coded(Stripe stripe)
               ? (long) stripe.shardBytes() * stripe.members().size()
-              : block.length();
+              : ObjectLayout.sealedBytes(block.length());
       return new Totals(blocks + sign, bytes + sign * block.length(), rawBytes + sign * raw);
     }
   }
@@ -40,14 +42,14 @@ public final class StorageTable {
   }
 
   /** For {@code distfs status}. */
-  public StorageUsage usage() {
+  public StorageUsage usage(List<StoreStatus> stores) {
     List<StorageUsage.OfClass> classes = new ArrayList<>();
     totals()
         .forEach(
             (of, sum) ->
                 classes.add(
                     new StorageUsage.OfClass(of.toString(), sum.blocks, sum.bytes, sum.rawBytes)));
-    return new StorageUsage(new StateFacts(reader).inlineBytes(), classes);
+    return new StorageUsage(new StateFacts(reader).inlineBytes(), classes, stores);
   }
 
   /** Whether any block is in another class than replicas. */

@@ -10,7 +10,9 @@ import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +92,23 @@ public final class StoredExtents implements ExtentTable {
   public String path(InodeId id) {
     return FileName.printable(
         PathReader.describe(new Records(new SnapshotReader(records.reader())), id).toByteArray());
+  }
+
+  /**
+   * The paths of the first files, live or in snapshots, with data in these blocks. Reads all
+   * extents.
+   */
+  public List<String> pathsOf(Set<BlockId> blocks, int countMax) {
+    Set<InodeId> files = new HashSet<>();
+    withHistory()
+        .forEach(
+            Inodes.ALL,
+            (inode, extent) -> {
+              if (files.size() < countMax && blocks.contains(holderOf(extent))) {
+                files.add(inode);
+              }
+            });
+    return files.stream().map(this::path).sorted().toList();
   }
 
   /** What overwrites have left of an extent that was read earlier. */

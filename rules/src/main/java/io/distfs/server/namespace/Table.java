@@ -53,7 +53,7 @@ public enum Table {
   USAGE(39),
   /** inode → where and when it was removed. */
   TRASH(40),
-  /** See {@link StorageTable}. */
+  /** See {@link StorageTable} and {@link StoreTable}. */
   STORE(41);
 
   private final int number;

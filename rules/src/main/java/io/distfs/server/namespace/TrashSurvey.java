@@ -1,6 +1,7 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
 import java.util.HashMap;
 import java.util.Map;
@@ -101,6 +102,9 @@ public final class TrashSurvey {
 
   /** Each link of a file is visited, and gets its share. */
   private long freedBy(BlockRecord block, int links) {
+    if (block.info().location() instanceof Location.Stored) {
+      return 0; // it takes no local space
+    }
     BlockId id = block.info().block();
     if (block.references() > 1) {
       boolean isTracked = references.size() < SHARED_BLOCKS_MAX || references.containsKey(id);

@@ -8,7 +8,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.StorageClass;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
@@ -20,6 +19,7 @@ import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.StorageChange;
+import io.distfs.shared.store.StorageUsage;
 import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -87,7 +87,7 @@ class MoveRuleTest {
         .as("no grace period, in which the block could return")
         .containsExactly(new StateFacts.Reclaim(1, block.block(), false));
     assertThat(scenario.map(file).blocks().getFirst().location()).isEqualTo(Location.REPLICATED);
-    assertThat(new StorageTable(scenario.store()).usage().classes())
+    assertThat(new StorageTable(scenario.store()).usage(List.of()).classes())
         .containsExactly(new StorageUsage.OfClass("ec:2+1", 1, 5000, 3 * 4096));
     assertThat(scenario.store().get(Table.BLOCK, Keys.of(block.block().value())))
         .asHexString()

@@ -4,6 +4,8 @@ import io.distfs.server.block.BlockUsage;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.offload.Buckets;
+import io.distfs.server.offload.StoredBlocks;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.BlockTable;
 import io.distfs.server.replication.ReclaimRecord;
@@ -41,6 +43,8 @@ final class BlockServices {
   private final BlockService transfers;
   private final Reclaimer reclaimer;
   private final ReplicaReader replicas;
+  private final Buckets buckets;
+  private final StoredBlocks objects;
 
   BlockServices(ServerCore core, DiskArray blocks) {
     this.core = core;
@@ -64,7 +68,9 @@ final class BlockServices {
             blocks,
             ReclaimRecord.open(core.folder().layout().reclaimed()),
             Scheduler.current()::nanos);
-    replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks);
+    buckets = new Buckets(core.parts().platform()::connectStore);
+    objects = new StoredBlocks(state, buckets);
+    replicas = new ReplicaReader(core.id(), core.peers(), core.rpc(), blocks, objects);
   }
 
   BlockService transfers() {
@@ -77,6 +83,14 @@ final class BlockServices {
 
   ReplicaReader replicas() {
     return replicas;
+  }
+
+  Buckets buckets() {
+    return buckets;
+  }
+
+  StoredBlocks objects() {
+    return objects;
   }
 
   Reclaimer reclaimer() {
@@ -103,6 +117,7 @@ final class BlockServices {
 
   /** Starts the background tasks; those that need the block store wait until it is open. */
   void schedule(Closing closing, TaskLane chores) {
+    closing.add("object stores", buckets);
     chores.repeat(TaskSpec.onEveryServer("idle-uploads", IDLE_PERIOD), transfers::giveUpIdle);
 
     CompletableFuture<Void> opened = blocks.opened();

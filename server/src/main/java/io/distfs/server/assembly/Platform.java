@@ -2,12 +2,14 @@ package io.distfs.server.assembly;
 
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.object.ObjectStore;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.rebuild.MetadataInstaller;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,4 +82,10 @@ public interface Platform {
 
   /** The filesystem under a directory, for its size and free space. */
   FileStore filesystem(Path directory);
+
+  /** A client of an object store. */
+  ObjectStore connectStore(StoreAccess access);
+
+  /** The source of encryption keys. */
+  RandomGenerator secureRandom();
 }

@@ -99,6 +99,7 @@ final class RepairServices {
     core.exportMaintenance("repair", orders::bytes);
     badReplicas = new ReplicaReports(self, messages::reportBad);
     store.onDamage(badReplicas::report);
+    blocks.objects().onDamage(badReplicas::report);
     strays = new ReplicaReports(self, messages::reportStrays);
     inventory = new Inventory(self, state::snapshot, store, messages, Scheduler.current()::nanos);
     audit =

@@ -297,6 +297,7 @@ public final class ServerWiring {
     NetworkChecks.schedule(core, network, closing);
     blockServices.schedule(closing, chores);
     upkeep.schedule(closing, chores);
+    upkeep.stores().schedule(closing, looks);
     rebuilds.schedule(closing, chores);
     repairs.schedule(closing);
     disks.schedule(closing);
@@ -314,6 +315,9 @@ public final class ServerWiring {
     adminHandlers.putAll(repairs.adminHandlers(members.relay()));
     RequestHandler evict = metadata.inspect()::evict;
     adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
+    RequestHandler stores = upkeep.stores().handler();
+    adminHandlers.put(
+        MessageKind.STORE_ADMIN, members.relay().fromSocket(MessageKind.STORE_ADMIN, stores));
     adminHandlers.putAll(monitoring.adminHandlers());
     adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
     BackupService backups = new BackupService(folder, state);
@@ -336,6 +340,7 @@ public final class ServerWiring {
     handlers.put(MessageKind.CLUSTER, cluster::cluster);
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
+    handlers.put(MessageKind.STORE_ADMIN, members.relay().fromServers(stores));
     handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
     handlers.put(MessageKind.RAFT, raft.requests());
     handlers.replaceAll(rpcMetrics::measured);

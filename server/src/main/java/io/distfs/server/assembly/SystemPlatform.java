@@ -4,6 +4,8 @@ import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.block.medium.MappedDirectory;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.disk.RollbackGuard;
+import io.distfs.server.object.ObjectStore;
+import io.distfs.server.object.S3ObjectStore;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
@@ -20,6 +22,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
@@ -36,10 +39,12 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Platform} of the product. Stateless. */
@@ -126,5 +131,15 @@ final class SystemPlatform implements Platform {
       reseeding.install(
           cluster, self, keepsLog, checkpoint -> Checkpoints.install(checkpoint, store));
     }
+  }
+
+  @Override
+  public ObjectStore connectStore(StoreAccess access) {
+    return new S3ObjectStore(access);
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return new SecureRandom();
   }
 }

@@ -5,7 +5,6 @@ import io.distfs.server.compaction.Packer;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.server.tier.BlockRows;
 import io.distfs.server.tier.Gateway;
@@ -16,6 +15,7 @@ import io.distfs.server.tier.Mover;
 import io.distfs.server.tier.TierContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RequestHandler;
@@ -41,10 +41,17 @@ final class TierServices {
       BlockServices blocks,
       DiskArray store) {
     this.core = core;
-    worker = new MoveWorker(blocks.replicas(), store, core::call, core.tasks());
+    worker = new MoveWorker(blocks.replicas(), blocks.objects(), store, core::call, core.tasks());
     rows = new BlockRows(core.raft(), core.state(), core::call);
     Gateway gateway =
-        new Gateway(rows, blocks.replicas(), core.pools().readers(), _ -> core.pools().decoders());
+        new Gateway(
+            rows,
+            blocks.replicas(),
+            core.pools().readers(),
+            row ->
+                row.location() instanceof Location.Stored stored
+                    ? blocks.buckets().pool(stored.store())
+                    : core.pools().decoders());
     blocks.transfers().readMovedBy(gateway::take);
     core.metrics()
         .totals(
@@ -62,7 +69,6 @@ final class TierServices {
     core.maintenance().register(Operation.MIGRATE, inode -> migrate(inode, false));
     core.maintenance().register(Operation.MIGRATE_NOW, inode -> migrate(inode, true));
     core.maintenance().addActivities(migrator::activities);
-    core.maintenance().setStorage(() -> cluster.read(state -> new StorageTable(state).usage()));
   }
 
   Map<MessageKind, RequestHandler> handlers() {
@@ -87,6 +93,11 @@ final class TierServices {
   }
 
   private Job migrate(long inode, boolean ignoresAge) {
+    requireEnabled(core);
+    return migrator.start(inode, ignoresAge);
+  }
+
+  static void requireEnabled(ServerCore core) {
     if (core.state().level() < Level.RESILIENCE) {
       throw new FsException(
           Errno.EOPNOTSUPP,
@@ -94,6 +105,5 @@ final class TierServices {
               + Level.RESILIENCE
               + ": upgrade all servers, then run 'distfs upgrade --now'");
     }
-    return migrator.start(inode, ignoresAge);
   }
 }

@@ -70,6 +70,7 @@ final class UpkeepServices {
   private final SnapshotScheduler schedules;
   private final Deduplicator deduplicator;
   private final TierServices tiers;
+  private final StoreServices stores;
   private final LongAdder compactedBytes = new LongAdder();
 
   UpkeepServices(
@@ -86,6 +87,7 @@ final class UpkeepServices {
             core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
     tiers = new TierServices(core, context, compactor.packer(), services, blocks);
+    stores = new StoreServices(core, context, services.buckets());
     deduplicator =
         new Deduplicator(
             context,
@@ -121,6 +123,10 @@ final class UpkeepServices {
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
     core.exportMaintenance("scrub", scrubber::bytesRead);
     core.exportMaintenance("compaction", compactedBytes::sum);
+  }
+
+  StoreServices stores() {
+    return stores;
   }
 
   boolean isScrubOverdue() {

@@ -4,13 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.StorageUsage;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.MaintenanceCodec;
@@ -43,7 +43,7 @@ public final class MaintenanceService {
   private final LinkedHashMap<Key, Job> jobs = new LinkedHashMap<>();
 
   /** A job does not outlive the term in which it began. */
-  private record Key(long term, JobRequest request) {}
+  private record Key(long term, Record request) {}
 
   /** A service whose jobs are started and polled on that pool. */
   public MaintenanceService(RaftEngine raft, Executor pool) {
@@ -104,12 +104,20 @@ public final class MaintenanceService {
   }
 
   private JobProgress poll(JobRequest request) {
+    return poll(request, () -> start(request));
+  }
+
+  /**
+   * Polls the job of an equal request, or starts one as in {@link #register}. Throws
+   * NotLeaderException.
+   */
+  public JobProgress poll(Record request, Supplier<Job> starter) {
     Key key = new Key(raft.term(), request);
     requireLeader(key.term());
     JobProgress progress;
     try {
       Job known = find(key);
-      Job job = known == null ? start(request) : known;
+      Job job = known == null ? starter.get() : known;
       remember(key, job);
       progress = job.progress();
     } catch (FsException e) {

@@ -64,4 +64,12 @@ public final class LocalBlockTable implements BlockTable {
       state.flush();
     }
   }
+
+  @Override
+  public void secureStateFor(List<Reclaim> deletions) {
+    if (state.clusterMap().servers().size() == 1
+        && deletions.stream().map(Reclaim::block).anyMatch(this::contains)) {
+      secureState();
+    }
+  }
 }

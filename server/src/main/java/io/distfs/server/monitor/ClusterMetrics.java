@@ -2,7 +2,6 @@ package io.distfs.server.monitor;
 
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.HealthCode;
@@ -16,6 +15,7 @@ import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.store.StorageUsage;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -52,6 +52,10 @@ final class Census {
       countStripe(stripe);
       return null;
     }
+    if (row.info().location() instanceof Location.Stored stored) {
+      lost += stored.isBad() ? 1 : 0;
+      return null;
+    }
     boolean isShard = row.info().location() instanceof Location.Shard;
     int wanted = row.wanted(cluster.wanted());
     long bytes = row.info().length();

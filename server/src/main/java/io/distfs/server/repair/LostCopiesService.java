@@ -102,7 +102,7 @@ public final class LostCopiesService {
       StateFacts facts = new StateFacts(snapshot);
       return lost.blocks().stream()
           .flatMap(block -> Stream.ofNullable(facts.row(block)))
-          .filter(row -> row.isIntactOn(lost.server()))
+          .filter(row -> row.withBad(lost.server()).version() != row.version())
           .toList();
     }
   }

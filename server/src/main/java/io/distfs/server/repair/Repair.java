@@ -22,6 +22,7 @@ import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.transport.NotLeaderException;
 import java.util.List;
 import java.util.Set;
@@ -204,6 +205,7 @@ public final class Repair {
       case Mutation.Together together ->
           together.parts().stream().anyMatch(part -> needsScan(part.mutation()));
       case Mutation.Heal(HealingChange.MarkBad _), Mutation.PlaceBlocks _ -> true;
+      case Mutation.Storage(StoreChange.Mark _) -> true;
       default -> false;
     };
   }

@@ -78,7 +78,9 @@ final class RepairScan {
           || !cluster.resembles(census.cluster())
           || (nextRetry != null && nextRetry.isDue(now))
           || (index != appliedIndex
-              && (!census.obstacles().isEmpty() || now - endedNanos > ROUTINE_NANOS));
+              && (!census.obstacles().isEmpty()
+                  || census.status(0).withoutCopy() > 0
+                  || now - endedNanos > ROUTINE_NANOS));
     }
 
     boolean isRested() {

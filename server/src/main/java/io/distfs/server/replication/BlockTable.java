@@ -35,6 +35,12 @@ public interface BlockTable {
    */
   void secureState();
 
+  /**
+   * As {@link #secureState} if any of these blocks is still in the table, as one is that has moved
+   * to a store.
+   */
+  default void secureStateFor(List<Reclaim> deletions) {}
+
   /** Bytes reserved in files of all servers, for which room is promised. */
   long reservedBytes();
 

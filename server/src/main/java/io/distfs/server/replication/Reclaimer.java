@@ -115,6 +115,7 @@ public final class Reclaimer {
       takenUpTo = Math.max(taken, newest);
       return false;
     }
+    table.secureStateFor(page);
     boolean whole = true;
     for (BlockTable.Reclaim reclaim : page) {
       whole &= reclaim.repacked() || isDeleted(reclaim.block());

@@ -47,10 +47,22 @@ public final class ReplicaReader {
   private final Peers peers;
   private final RpcClient rpc;
   private final DiskArray store;
+  private final Stores objects;
   private final StripeReader stripes = new StripeReader(this::readShard);
 
+  /** The blocks in object stores. */
+  @FunctionalInterface
+  public interface Stores {
+    /**
+     * An authenticated range, with the errors of {@link ReplicaReader#read}. A whole block never
+     * comes from a cache.
+     */
+    ByteBuffer read(Location.Stored at, int blockBytes, int offset, int length);
+  }
+
   /** A reader over these parts, which stay the caller's. */
-  public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, DiskArray store) {
+  public ReplicaReader(ServerId self, Peers peers, RpcClient rpc, DiskArray store, Stores objects) {
+    this.objects = objects;
     this.self = self;
     this.peers = peers;
     this.rpc = rpc;
@@ -74,6 +86,7 @@ public final class ReplicaReader {
     ByteBuffer data =
         switch (row.location()) {
           case Location.Replicated _ -> readReplicas(row, offset, length, CHUNK_LIMIT);
+          case Location.Stored stored -> objects.read(stored, row.length(), offset, length);
           case Location.Coded(Stripe stripe) ->
               stripes.read(stripe, from, span).slice(offset - from, length);
           case Location.Shard(Stripe stripe) ->

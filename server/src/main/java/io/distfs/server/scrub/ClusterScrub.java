@@ -3,7 +3,6 @@ package io.distfs.server.scrub;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.ExtentTable;
 import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.namespace.StateFacts;
@@ -14,7 +13,6 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.JobProgress;
@@ -24,7 +22,6 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,21 +123,10 @@ public record ClusterScrub(
     return CompletableFuture.supplyAsync(
         () -> {
           try (MetaStore.Snapshot snapshot = state.snapshot()) {
-            StoredExtents table = new StoredExtents(snapshot);
+
             Set<BlockId> lost =
                 blocks.stream().map(new StateFacts(snapshot)::parentOf).collect(Collectors.toSet());
-            Set<InodeId> files = new HashSet<>();
-            table
-                .withHistory()
-                .forEach(
-                    ExtentTable.Inodes.ALL,
-                    (inode, extent) -> {
-                      if (files.size() < JobProgress.FILES_MAX
-                          && lost.contains(table.holderOf(extent))) {
-                        files.add(inode);
-                      }
-                    });
-            return files.stream().map(table::path).sorted().toList();
+            return new StoredExtents(snapshot).pathsOf(lost, JobProgress.FILES_MAX);
           }
         },
         scans);

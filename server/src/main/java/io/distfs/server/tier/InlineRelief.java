@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's task that keeps inline data below {@code pack-inline-above}, whatever the settings
- * of the files. At {@link Limits#INLINE_TOTAL_BYTES_MAX} all mounts would stop writing behind.
- * Confined to its lane.
+ * of the files. At {@link Limits#INLINE_TOTAL_BYTES_MAX} each new small file would take a block of
+ * its own. Confined to its lane.
  */
 public final class InlineRelief implements Task, FileWalk.Visitor {
   /** A younger file is probably still being written. */

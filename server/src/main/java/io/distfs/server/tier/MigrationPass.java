@@ -55,7 +55,11 @@ final class MigrationPass {
     if (!packs.isEmpty()) {
       pack(packs.remove());
     } else if (!moves.isEmpty()) {
-      moveBatch();
+      try {
+        moveBatch();
+      } catch (FsException e) {
+        obstacle = e;
+      }
     } else if (!isPlanned) {
       plan();
     } else {

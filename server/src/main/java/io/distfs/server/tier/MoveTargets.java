@@ -7,6 +7,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
@@ -43,6 +44,17 @@ final class MoveTargets {
   BlockInfo plan(BlockInfo block, StorageClass wanted, IntToLongFunction ids) {
     return switch (wanted) {
       case StorageClass.Replicas _ -> block.at(Location.REPLICATED, holders(block));
+      case StorageClass.InStore store ->
+          block.at(
+              new Location.Stored(
+                  store,
+                  new ObjectId(
+                      capacity.map().cluster(),
+                      block.block(),
+                      ids.applyAsLong(1),
+                      random.nextLong()),
+                  false),
+              List.of());
       case StorageClass.Coded code ->
           block.at(new Location.Coded(stripe(block, code, ids)), List.of());
     };

@@ -3,6 +3,7 @@ package io.distfs.server.tier;
 import io.distfs.server.coding.ErasureCoder;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.offload.StoredBlocks;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.task.Cancellation;
 import io.distfs.shared.checksum.Crc32c;
@@ -29,7 +30,11 @@ import java.util.concurrent.Executor;
  * on disk and network.
  */
 public record MoveWorker(
-    ReplicaReader replicas, DiskArray store, Orders orders, Cancellation cancellation) {
+    ReplicaReader replicas,
+    StoredBlocks objects,
+    DiskArray store,
+    Orders orders,
+    Cancellation cancellation) {
   private static final Duration SHARD_LIMIT = Duration.ofSeconds(30);
 
   /** Serves {@code BLOCK_MOVE}. */
@@ -64,6 +69,10 @@ public record MoveWorker(
     Location written =
         switch (order.target()) {
           case Location.Coded(Stripe stripe) -> new Location.Coded(writeShards(source, stripe));
+          case Location.Stored stored -> {
+            objects.write(stored, replicas.assemble(source));
+            yield stored;
+          }
           case Location.Replicated _, Location.Shard _ ->
               throw new FsException(Errno.EINVAL, "replicas are made by BLOCK_COPY");
         };

@@ -3,6 +3,7 @@ package io.distfs.server.tier;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -105,7 +106,9 @@ public final class Mover {
   /** Moves at most {@link StorageChange.MoveBlocks#MOVES_MAX} blocks at once, with one commit. */
   List<Ended> move(List<Request> requests, Predicate<Route> isOpen) {
     long term = cluster.raft().term();
-    if (grantTerm != term || endId - nextId < IDS_PER_BATCH_MAX) {
+    if (grantTerm != term
+        || endId - nextId < IDS_PER_BATCH_MAX
+        || !cluster.read(state -> new StoreTable(state).isOpen(nextId))) {
       renewGrant();
     }
     grantTerm = -1;
@@ -153,9 +156,7 @@ public final class Mover {
     if (!row.survivesOn(server -> cluster.areUp(List.of(server)))) {
       throw new FsException(
           Errno.EHOSTDOWN,
-          "block "
-              + row.block()
-              + " is not intact on the servers that are up; see 'distfs health'");
+          "block " + row.block() + " is damaged, or on servers that are down; see 'distfs health'");
     }
   }
 

@@ -38,6 +38,8 @@ public record FileMap(
       bytes += BLOCK_BYTES + FRAME_BYTES * block.encoding().frameBytes().size();
       if (block.location() instanceof Location.Coded(Stripe stripe)) {
         bytes += SHARD_BYTES * stripe.members().size();
+      } else if (block.location().isMoved()) {
+        bytes += BLOCK_BYTES;
       }
     }
     return bytes;

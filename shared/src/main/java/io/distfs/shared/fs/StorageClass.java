@@ -82,8 +82,58 @@ public sealed interface StorageClass {
     }
   }
 
+  /** In an object store. Its name is part of the number, so that a setting needs no lookup. */
+  record InStore(String name) implements StorageClass {
+    private static final String PREFIX = "s3:";
+    private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,10}");
+    private static final String DIGITS = " abcdefghijklmnopqrstuvwxyz0123456789-";
+    private static final long MARK = 1L << 62;
+
+    public InStore {
+      if (!NAME.matcher(name).matches()) {
+        throw new IllegalArgumentException("the name of a store has 1 to 10 of a-z, 0-9 and -");
+      }
+    }
+
+    private static @Nullable InStore named(String name) {
+      return NAME.matcher(name).matches() ? new InStore(name) : null;
+    }
+
+    private static @Nullable InStore numbered(long number) {
+      StringBuilder name = new StringBuilder();
+      for (long rest = number - MARK; rest > 0; rest /= DIGITS.length()) {
+        name.append(DIGITS.charAt((int) (rest % DIGITS.length())));
+      }
+      return named(name.reverse().toString());
+    }
+
+    @Override
+    public long number() {
+      return MARK
+          + name.chars()
+              .mapToLong(DIGITS::indexOf)
+              .reduce(0, (sum, digit) -> sum * DIGITS.length() + digit);
+    }
+
+    @Override
+    public String toString() {
+      return PREFIX + name;
+    }
+  }
+
+  /** As {@link #of}, where it must be a store. */
+  static InStore store(long number) {
+    if (find(number) instanceof InStore store) {
+      return store;
+    }
+    throw new IllegalArgumentException("class " + number + " is no store");
+  }
+
   /** Reverses {@link #number}; null if no class has it. */
   static @Nullable StorageClass find(long number) {
+    if (number >= InStore.MARK) {
+      return InStore.numbered(number);
+    }
     return number == 0 ? REPLICAS : Coded.of(number >> Byte.SIZE, number & 0xFF);
   }
 
@@ -98,6 +148,9 @@ public sealed interface StorageClass {
 
   /** Null unless the text is a class. */
   static @Nullable StorageClass parse(String text) {
+    if (text.startsWith(InStore.PREFIX)) {
+      return InStore.named(text.substring(InStore.PREFIX.length()));
+    }
     Matcher coded = Coded.TEXT.matcher(text);
     if (coded.matches()) {
       return Coded.of(Long.parseLong(coded.group(1)), Long.parseLong(coded.group(2)));
@@ -109,6 +162,7 @@ public sealed interface StorageClass {
     return switch (of) {
       case Replicas _ -> Integer.MIN_VALUE;
       case Coded coded -> -coded.parity();
+      case InStore _ -> 0;
     };
   }
 }

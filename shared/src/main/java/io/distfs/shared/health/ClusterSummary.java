@@ -1,7 +1,6 @@
 package io.distfs.shared.health;
 
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
@@ -9,6 +8,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.store.StorageUsage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

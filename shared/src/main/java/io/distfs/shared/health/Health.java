@@ -32,6 +32,9 @@ public final class Health {
   /** The name of the activity by which the leader reports {@link HealthCode#CLASS_STALLED}. */
   public static final String CLASS_STALLED = "stalled";
 
+  /** The name of the activity by which the leader reports {@link HealthCode#STORE_UNAVAILABLE}. */
+  public static final String STORE_UNAVAILABLE = "store";
+
   /** The name of the activity by which the leader reports {@link HealthCode#TRASH_PURGED_EARLY}. */
   public static final String TRASH_PURGED_EARLY = "early purge";
 
@@ -386,6 +389,8 @@ public final class Health {
       add(HealthCode.INLINE_DATA_FULL, activity.detail());
     } else if (activity.name().equals(CLASS_STALLED)) {
       add(HealthCode.CLASS_STALLED, activity.detail());
+    } else if (activity.name().equals(STORE_UNAVAILABLE)) {
+      add(HealthCode.STORE_UNAVAILABLE, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
       add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }

@@ -30,6 +30,9 @@ public enum HealthCode {
       "lower pack-inline-above, or remove small files; until then new ones go to blocks"),
   CLASS_STALLED(
       Severity.WARNING, "the data stays as it is; remove the cause, or set another class"),
+  STORE_UNAVAILABLE(
+      Severity.CRITICAL,
+      "check the store and the network, or correct it with 'distfs stores update'"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

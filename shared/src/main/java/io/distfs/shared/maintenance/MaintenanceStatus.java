@@ -1,6 +1,6 @@
 package io.distfs.shared.maintenance;
 
-import io.distfs.shared.fs.StorageUsage;
+import io.distfs.shared.store.StorageUsage;
 import java.util.List;
 
 /**

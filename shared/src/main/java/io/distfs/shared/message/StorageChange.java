@@ -4,7 +4,8 @@ import io.distfs.shared.fs.BlockInfo;
 import java.util.List;
 
 /** A change that the leader commits for storage classes. Internal. Immutable. */
-public sealed interface StorageChange {
+public sealed interface StorageChange
+    permits StorageChange.GrantMoves, StorageChange.MoveBlocks, StoreChange {
   /**
    * Opens a range of IDs for {@link MoveBlocks}, and closes the previous one. The result is {@link
    * Result.Granted}.

@@ -91,7 +91,7 @@ public final class SettingText {
               + SnapshotSchedule.COUNT_MAX;
       case QUOTA_GRACE -> "a time of at least 1s, such as 12h or 7d";
       case CLASS_AFTER -> "a time from 1s to 3650d";
-      case CLASS -> "one of replicas and ec:K+M, with K from 2 to 16 and M from 1 to 4";
+      case CLASS -> "one of replicas, s3:STORE and ec:K+M, with K from 2 to 16 and M from 1 to 4";
       case QUOTA, QUOTA_SOFT -> "a size above 0, such as 100GiB";
       case QUOTA_FILES, QUOTA_FILES_SOFT -> "a count above 0, such as 1000000";
       case TRASH -> "1 to 36500 days, such as 7d";

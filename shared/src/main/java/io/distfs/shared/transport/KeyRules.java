@@ -28,6 +28,7 @@ final class KeyRules {
           MessageKind.BLOCK_MOVE,
           MessageKind.SHARD_WRITE,
           MessageKind.BLOCK_ROW,
+          MessageKind.STORE_ADMIN,
           MessageKind.SCRUB,
           MessageKind.OFFER_SNAPSHOT,
           MessageKind.ENDORSE,

@@ -108,6 +108,8 @@ public enum MessageKind {
   SHARD_WRITE(91),
   /** A server whose state may lag asks the leader for a block's row. */
   BLOCK_ROW(92),
+  /** A {@code StoreRequest}: on the admin socket, and from there to the leader. */
+  STORE_ADMIN(93),
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
   DISK_ADMIN(60),
   /** On the admin socket: has the server make a checkpoint of its metadata. */

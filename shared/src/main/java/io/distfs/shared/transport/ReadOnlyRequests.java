@@ -59,6 +59,7 @@ final class ReadOnlyRequests {
           BLOCK_MOVE,
           SHARD_WRITE,
           BLOCK_ROW,
+          STORE_ADMIN,
           DISK_ADMIN,
           BACKUP,
           SCRUB,

@@ -10,6 +10,7 @@ final class LocationCodec {
   private static final int REPLICATED = 0;
   private static final int CODED = 4;
   private static final int SHARD = 5;
+  private static final int STORED = 6;
 
   private LocationCodec() {}
 
@@ -18,6 +19,7 @@ final class LocationCodec {
       case Location.Replicated _ -> writer.u8(REPLICATED);
       case Location.Coded(Stripe stripe) -> write(writer, CODED, stripe);
       case Location.Shard(Stripe stripe) -> write(writer, SHARD, stripe);
+      case Location.Stored stored -> StoreCodec.write(writer, STORED, stored);
     }
   }
 
@@ -42,6 +44,7 @@ final class LocationCodec {
         case REPLICATED -> Location.REPLICATED;
         case CODED -> new Location.Coded(readStripe(reader));
         case SHARD -> new Location.Shard(readStripe(reader));
+        case STORED -> StoreCodec.readStored(reader);
         default -> throw reader.unknown("location", tag);
       };
     } catch (IllegalArgumentException e) {

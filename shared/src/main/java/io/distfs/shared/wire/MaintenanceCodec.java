@@ -1,6 +1,5 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.fs.StorageUsage;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
@@ -9,6 +8,7 @@ import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.store.StorageUsage;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -206,6 +206,8 @@ public final class MaintenanceCodec {
       writer.i64(each.bytes());
       writer.i64(each.rawBytes());
     }
+    writer.count8("stores", usage.stores().size(), ENTRIES_MAX);
+    Decoding.writeAll(writer, usage.stores(), StoreCodec::write);
   }
 
   private static StorageUsage readUsage(WireReader reader) {
@@ -215,7 +217,9 @@ public final class MaintenanceCodec {
             reader,
             reader.count8("classes", ENTRIES_MAX, Long.BYTES),
             each ->
-                new StorageUsage.OfClass(each.text("class"), each.i64(), each.i64(), each.i64())));
+                new StorageUsage.OfClass(each.text("class"), each.i64(), each.i64(), each.i64())),
+        Decoding.readAll(
+            reader, reader.count8("stores", ENTRIES_MAX, Long.BYTES), StoreCodec::readStatus));
   }
 
   private static Activity readActivity(WireReader reader) {

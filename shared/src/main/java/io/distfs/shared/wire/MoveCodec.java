@@ -4,6 +4,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.BlockMove;
 import io.distfs.shared.message.StorageChange;
+import io.distfs.shared.message.StoreChange;
 import java.nio.ByteBuffer;
 
 /**
@@ -56,6 +57,7 @@ public final class MoveCodec {
 
   static void write(WireWriter writer, StorageChange change) {
     switch (change) {
+      case StoreChange ofStore -> StoreCodec.write(writer, ofStore);
       case StorageChange.GrantMoves _ -> writer.u8(GRANT_MOVES);
       case StorageChange.MoveBlocks batch -> {
         writer.u8(MOVE_BLOCKS);
@@ -85,7 +87,7 @@ public final class MoveCodec {
                   reader,
                   reader.count8("moves", StorageChange.MoveBlocks.MOVES_MAX, Long.BYTES),
                   MoveCodec::readMove));
-      default -> throw reader.unknown("change of storage", tag);
+      default -> StoreCodec.readChange(tag, reader);
     };
   }
 

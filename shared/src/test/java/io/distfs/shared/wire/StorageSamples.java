@@ -1,15 +1,24 @@
 package io.distfs.shared.wire;
 
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.StorageChange;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreAccess;
+import io.distfs.shared.store.StoreCredentials;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /** The commands of storage classes. */
@@ -30,6 +39,22 @@ final class StorageSamples {
     Map<String, StorageChange> all = new LinkedHashMap<>();
     all.put("grant-moves", new StorageChange.GrantMoves());
     all.put("move-to-shards", move(block.at(new Location.Coded(stripe), List.of())));
+    var id = new StorageClass.InStore("ab");
+    var stored =
+        new Location.Stored(
+            id, new ObjectId(new ClusterId(new UUID(0, 0)), block.block(), 21, 7), false);
+    var access = new StoreAccess("http://h", "r", "b", true, "", new StoreCredentials("a", "s"));
+    all.put("move-to-store", move(block.at(stored, List.of())));
+    all.put(
+        "put-store",
+        new StoreChange.Put(
+            new Store(id, access, "p"),
+            new ClusterKey(ByteString.of("k".repeat(ClusterKey.BYTES)))));
+    all.put("remove-store", new StoreChange.Remove(id));
+    all.put("adopt-store", new StoreChange.Adopt(id));
+    all.put("store-scrubbed", new StoreChange.Scrubbed(id));
+    all.put("dequeue-objects", new StoreChange.Dequeue(id, List.of(21L)));
+    all.put("mark-object", new StoreChange.Mark(stored.marked(true)));
     return all;
   }
 

@@ -121,6 +121,7 @@ class LibraryHomeTest {
           .onlyDependOnClassesThat(
               resideInAnyPackage(
                       "java..",
+                      "javax.crypto..",
                       "com.sun.management..", // the JDK's, of module jdk.management
                       "io.distfs..",
                       "org.jspecify..",

@@ -41,6 +41,7 @@ class PureCoreTest {
               "io.distfs.shared.key..",
               "io.distfs.shared.message..",
               "io.distfs.shared.setting..",
+              "io.distfs.shared.store..",
               "io.distfs.shared.rules..",
               "org.jspecify..",
               "com.google.errorprone.annotations..");

@@ -86,6 +86,7 @@ final class Administrator {
   }
 
   void configure(InodeId trees) {
+    classes.addStore();
     Scenario scenario = cluster.scenario;
     Map<Setting, Long> everywhere =
         Map.of(

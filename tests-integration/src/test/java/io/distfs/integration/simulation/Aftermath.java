@@ -80,6 +80,7 @@ final class Aftermath {
     workload.shared.check();
     endClients();
     Cluster.awaitNone(this::backlog);
+    administrator.classes.checkBucket();
     skipIdleTime();
     Cluster.awaitNone(this::difference);
     List<String> problems = Verifier.problems(cluster.witness.rows());

@@ -1,12 +1,18 @@
 package io.distfs.integration.simulation;
 
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.FileWalk;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
@@ -15,25 +21,80 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreAccess;
+import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /** The administrator's steps for storage classes, and what must hold after them. */
 final class ClassChanges {
+  static final Store STORE =
+      new Store(
+          new StorageClass.InStore("cold"),
+          new StoreAccess(
+              "http://127.0.0.1:1",
+              "region",
+              "bucket",
+              false,
+              "",
+              new StoreCredentials("access", "secret")),
+          "distfs");
+
+  /** Of another cluster, with a ticket that is closed in this one. */
+  private static final String FOREIGN =
+      STORE.key(new ObjectId(new ClusterId(new UUID(5, 5)), new BlockId(1), 1, 1).name());
+
   private final Cluster cluster;
   private final Commands commands;
-  private boolean isUsed;
+  private final boolean isUsed;
   private boolean hasTwoClasses;
 
   ClassChanges(Cluster cluster, Commands commands) {
     this.cluster = cluster;
     this.commands = commands;
+    isUsed = cluster.scenario.steps().stream().anyMatch(step -> step.action() == Action.SET_CLASS);
+  }
+
+  void addStore() {
+    if (isUsed) {
+      cluster.network.bucket.objects.put(FOREIGN, ByteString.EMPTY);
+      commands.achieve(new StoreRequest.Add(STORE));
+    }
+  }
+
+  /** After a scrub the bucket has the objects of the rows and the foreign one, and no other. */
+  void checkBucket() {
+    if (!isUsed) {
+      return;
+    }
+    Cluster.awaitNone(
+        () -> {
+          commands.achieve(new StoreRequest.Scrub(STORE.id(), true));
+          Set<String> wanted = new TreeSet<>(Set.of(FOREIGN));
+          for (BlockRow row :
+              cluster.witness.facts().rowsAfter(new BlockId(0), Integer.MAX_VALUE)) {
+            if (row.info().location() instanceof Location.Stored stored) {
+              wanted.add(STORE.key(stored.object().name()));
+            }
+          }
+          Set<String> found = cluster.network.bucket.objects.keySet();
+          if (!found.containsAll(wanted)) {
+            throw new Violation(
+                Violation.Invariant.DURABILITY, "the bucket lacks some of " + wanted);
+          }
+          return found.equals(wanted) ? null : "the deletion of leaked objects";
+        });
   }
 
   /** For all files, or for the callers' own but not their clones. */
   void set(MetadataClient metadata, Step step, InodeId trees) {
-    isUsed = true;
+
     InodeId directory = step.target() % 4 == 3 ? trees : InodeId.ROOT;
     hasTwoClasses |= directory.equals(trees);
     StorageClass wanted = drawClass(step.random());
@@ -59,8 +120,8 @@ final class ClassChanges {
 
   /** A code fits the servers that no step will remove. */
   private StorageClass drawClass(RandomGenerator random) {
-    if (random.nextInt(3) == 0) {
-      return StorageClass.REPLICAS;
+    if (random.nextInt(5) < 3) {
+      return random.nextBoolean() ? StorageClass.REPLICAS : STORE.id();
     }
     long losses =
         cluster.scenario.steps().stream()

@@ -28,6 +28,7 @@ import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Listener;
 import io.distfs.shared.transport.MessageKind;
@@ -39,6 +40,7 @@ import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.ServerRequestCodec;
+import io.distfs.shared.wire.StoreCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -46,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -96,6 +99,27 @@ final class Commands {
   /** Has all servers sum up their states at one entry. */
   void mark() {
     ByteBuffer _ = ask(MessageKind.VERIFY, VerifyCodec.encodeQuestion(new VerifyQuestion.Mark()));
+  }
+
+  JobProgress poll(StoreRequest.Numbered request) {
+    return MaintenanceCodec.decodeProgress(
+        askSocket(leader(), MessageKind.STORE_ADMIN, StoreCodec.encodeRequest(request)));
+  }
+
+  /** Repeats a command until it succeeds. */
+  void achieve(StoreRequest request) {
+    AtomicLong id = new AtomicLong(Scheduler.current().random().nextLong());
+    Cluster.awaitNone(
+        () -> {
+          JobProgress progress = poll(new StoreRequest.Numbered(id.get(), request));
+          if (!progress.lostFiles().isEmpty()) {
+            throw new Violation(Violation.Invariant.DURABILITY, "objects are lost: " + progress);
+          }
+          id.addAndGet(progress.state() == JobProgress.State.FAILED ? 1 : 0);
+          return progress.state() == JobProgress.State.DONE
+              ? null
+              : request + ": " + progress.detail();
+        });
   }
 
   JobProgress poll(JobRequest job) {

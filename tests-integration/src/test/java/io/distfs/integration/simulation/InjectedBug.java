@@ -71,6 +71,28 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "RepackGrant.ofMoves(records.reader()).contains(block)",
                     "false"))),
         inSource(
+            "AN_OBJECT_IS_NOT_READ_BACK",
+            List.of(
+                new SourceEdit(
+                    "server", "server/offload/Bucket", "if (!read(", "if (false && !read("))),
+        inSource(
+            "THE_STORE_SCRUB_IGNORES_OPEN_TICKETS",
+            List.of(
+                new SourceEdit("rules", "server/namespace/StoreTable", "&& !isOpen(ticket)", ""))),
+        inSource(
+            "THE_STORE_SCRUB_IGNORES_THE_UUID",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "server/namespace/StoreTable",
+                    "owns(store, object.cluster())",
+                    "true"),
+                new SourceEdit(
+                    "server",
+                    "server/offload/StoreScrub",
+                    "state.formerClusters()",
+                    "context.bucket(store).list(\"\", null).entries().stream().map(one -> new ClusterId(java.util.UUID.fromString(one.key().substring(0, 36))))"))),
+        inSource(
             "A_PACK_PASSES_THE_GATE",
             List.of(
                 new SourceEdit(

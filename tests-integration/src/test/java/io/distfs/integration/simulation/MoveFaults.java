@@ -1,7 +1,10 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -14,9 +17,20 @@ record MoveFaults(Cluster cluster, Commands commands) {
   void run(Step step, Consumer<Step> others) {
     switch (step.action()) {
       case CRASH_IN_MOVE -> CrashPoint.await(cluster, step).ifPresent(others);
+      case STORE_OUTAGE -> cutStoreOff(step);
       case GARBLE_MOVES -> garble(step);
       case SWEEP_IN_MOVE -> sweep(step);
       default -> throw new IllegalArgumentException(step.toString());
+    }
+  }
+
+  private void cutStoreOff(Step step) {
+    Errno error = step.detail() % 3 == 0 ? Errno.EACCES : Errno.EHOSTDOWN;
+    try (var _ = cluster.troubles.begin(step.action(), new Host("store"))) {
+      cluster.coverage.add(step.action());
+      cluster.network.bucket.outages.add(error);
+      Cluster.sleep(Duration.ofMillis(step.target()));
+      cluster.network.bucket.outages.remove(error);
     }
   }
 
@@ -24,8 +38,10 @@ record MoveFaults(Cluster cluster, Commands commands) {
   private void garble(Step step) {
     cluster.coverage.add(step.action());
     cluster.servers.forEach(server -> server.disks.garblesShards = true);
+    cluster.network.bucket.garbles = true;
     Cluster.sleep(UNTIL_WRITTEN.plusMillis(step.target()));
     cluster.servers.forEach(server -> server.disks.garblesShards = false);
+    cluster.network.bucket.garbles = false;
   }
 
   /** All look for leftovers while a new form is written and not yet committed. */
@@ -42,6 +58,10 @@ record MoveFaults(Cluster cluster, Commands commands) {
     try {
       commands.change(
           new ServerRequest.Quiet(leader.id, 1)); // a new epoch starts the servers' audits
+      JobProgress _ =
+          commands.poll(
+              new StoreRequest.Numbered(
+                  step.atMillis(), new StoreRequest.Scrub(ClassChanges.STORE.id(), false)));
     } catch (FsException | NotLeaderException e) {
       RunLog.note(() -> "another fault has prevented the sweep: " + e);
     }

@@ -23,6 +23,7 @@ final class SimulatedNetwork {
   private static final long NANOS_PER_BYTE = 5;
 
   final Simulator simulator;
+  final SimulatedBucket bucket = new SimulatedBucket();
 
   /** Whether clients take their servers to be on other machines. */
   final boolean isRemote;

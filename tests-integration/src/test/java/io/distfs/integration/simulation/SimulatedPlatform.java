@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import io.distfs.server.assembly.Platform;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.object.ObjectStore;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.RemoteSnapshot;
@@ -13,6 +14,8 @@ import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Listener;
@@ -36,6 +39,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** What one server runs on in a simulation. It holds all that outlasts the server's processes. */
@@ -176,5 +180,15 @@ final class SimulatedPlatform implements Platform {
       }
       logFiles.isDamaged = false;
     }
+  }
+
+  @Override
+  public ObjectStore connectStore(StoreAccess access) {
+    return network.bucket;
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return Scheduler.current().random();
   }
 }

@@ -97,8 +97,9 @@ final class StorageMaker {
     int length = any(FAULT_MILLIS);
     add(Action.MIGRATE, begin, 0);
     addCalls(CALLS, begin, MIGRATE_MILLIS, random.nextInt(25));
-    switch (random.nextInt(7)) {
+    switch (random.nextInt(8)) {
       case 0 -> add(Action.LATE_COPIES, begin, length);
+      case 6 -> add(Action.STORE_OUTAGE, begin + random.nextInt(MIGRATE_MILLIS), 2 * length);
       case 4 -> add(Action.GARBLE_MOVES, begin, length);
       case 5 -> add(Action.SWEEP_IN_MOVE, begin, length);
       case 1, 2, 3 -> add(Action.CRASH_IN_MOVE, begin, length);

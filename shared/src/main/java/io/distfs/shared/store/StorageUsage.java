@@ -1,16 +1,18 @@
-package io.distfs.shared.fs;
+package io.distfs.shared.store;
 
+import io.distfs.shared.fs.StorageClass;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** How much data is stored otherwise than in replicated blocks. Immutable. */
-public record StorageUsage(long inlineBytes, List<OfClass> classes) {
+public record StorageUsage(long inlineBytes, List<OfClass> classes, List<StoreStatus> stores) {
   /** Where there is no leader, or one from before storage classes. */
-  public static final StorageUsage UNKNOWN = new StorageUsage(-1, List.of());
+  public static final StorageUsage UNKNOWN = new StorageUsage(-1, List.of(), List.of());
 
   public StorageUsage {
     classes = List.copyOf(classes);
+    stores = List.copyOf(stores);
   }
 
   /**
@@ -28,6 +30,14 @@ public record StorageUsage(long inlineBytes, List<OfClass> classes) {
       json.put("rawBytes", rawBytes);
       return json;
     }
+  }
+
+  /** The totals of a class; zero if it has no data. */
+  public OfClass of(StorageClass wanted) {
+    return classes.stream()
+        .filter(each -> each.name.equals(wanted.toString()))
+        .findAny()
+        .orElse(new OfClass(wanted.toString(), 0, 0, 0));
   }
 
   /** Whether a leader has reported it. */

@@ -1,0 +1,66 @@
+package io.distfs.cli.command;
+
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.store.SecretFile;
+import io.distfs.shared.store.StoreCredentials;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Reads the arguments of the commands for stores. A bad one is a usage error, and its message
+ * quotes no secret.
+ */
+final class StoreArguments {
+  private static final int FILE_BYTES_MAX = 64 << 10;
+
+  private StoreArguments() {}
+
+  /** The name of a store. */
+  static final class Name implements ITypeConverter<StorageClass.InStore> {
+    @Override
+    public StorageClass.InStore convert(String text) {
+      try {
+        return new StorageClass.InStore(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  /** The content of a credentials file. */
+  static final class CredentialsFile implements ITypeConverter<StoreCredentials> {
+    @Override
+    public StoreCredentials convert(String file) {
+      return read(file, StoreCredentials::parse);
+    }
+  }
+
+  /** The content of a file of certificates. */
+  static final class PemFile implements ITypeConverter<String> {
+    @Override
+    public String convert(String file) {
+      return read(file, bytes -> String.join("\n", SecretFile.lines(bytes)) + "\n");
+    }
+  }
+
+  private static <T> T read(String file, Function<byte[], T> parser) {
+    try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        throw new TypeConversionException(file + " is larger than 64 KiB");
+      }
+      return parser.apply(bytes);
+    } catch (IOException e) {
+      throw new TypeConversionException("cannot read " + file + ": " + Reasons.of(e));
+    } catch (FsException e) {
+      throw new TypeConversionException(file + ": " + e.detail());
+    }
+  }
+}

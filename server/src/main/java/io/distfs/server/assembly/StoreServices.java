@@ -1,0 +1,100 @@
+package io.distfs.server.assembly;
+
+import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.namespace.Level;
+import io.distfs.server.namespace.StorageTable;
+import io.distfs.server.namespace.StoreTable;
+import io.distfs.server.offload.Buckets;
+import io.distfs.server.offload.StoreCommands;
+import io.distfs.server.offload.StoreContext;
+import io.distfs.server.offload.StoreKeeper;
+import io.distfs.server.offload.StoreMonitor;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskSpec;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreRequest;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.StoreCodec;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * Wires the leader's work on object stores. No thread or client exists for them until a store does.
+ */
+final class StoreServices {
+  private static final Duration MONITOR_PERIOD = Duration.ofSeconds(1);
+  private static final Duration KEEP_PERIOD = Duration.ofSeconds(10);
+  private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+  private static final int COMMANDS_MAX = 8;
+
+  private final ServerCore core;
+  private final StoreContext context;
+  private final StoreMonitor monitor;
+  private final StoreCommands commands;
+  private final ExecutorService probes =
+      Scheduler.current().newCachedPool("distfs-store-probe-", 2 * Store.COUNT_MAX, IDLE_MAX);
+  private final ExecutorService jobs =
+      Scheduler.current().newCachedPool("distfs-store-command-", COMMANDS_MAX, IDLE_MAX);
+
+  StoreServices(ServerCore core, CompactionContext cluster, Buckets buckets) {
+    this.core = core;
+    context = new StoreContext(cluster, buckets);
+    monitor = new StoreMonitor(context, probes);
+    commands = new StoreCommands(context, monitor, jobs, this::newKey);
+    core.maintenance().addActivities(monitor::activities);
+    core.maintenance()
+        .setStorage(() -> cluster.read(state -> new StorageTable(state).usage(monitor.statuses())));
+  }
+
+  /** Serves {@code STORE_ADMIN} where this server leads. */
+  RequestHandler handler() {
+    return PooledHandler.ofHeaders(
+        core.pools().maintenance(),
+        header -> {
+          StoreRequest.Numbered numbered = StoreCodec.decodeRequest(header);
+          TierServices.requireEnabled(core);
+          return MaintenanceCodec.encodeProgress(
+              core.maintenance().poll(numbered, () -> commands.start(numbered.request())));
+        });
+  }
+
+  /** The monitor goes on a lane that may read the state, and does not wait long. */
+  void schedule(Closing closing, TaskLane looks) {
+    closing.add(
+        "store commands",
+        () -> {
+          probes.shutdownNow();
+          jobs.shutdownNow();
+          Pools.stop(jobs);
+        });
+    looks.start(
+        TaskSpec.onLeader("store-monitor", MONITOR_PERIOD)
+            .dormantWhenIdle()
+            .fromLevel(Level.RESILIENCE),
+        monitor);
+    TaskLane lane = closing.add("stores", core.tasks().lane("distfs-stores"));
+    lane.start(
+        TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE),
+        new StoreKeeper(context, monitor, () -> core.live().scrubPeriod()));
+    lane.repeat(
+        TaskSpec.onEveryServer("store-clients", IDLE_MAX).fromLevel(Level.RESILIENCE),
+        () ->
+            context
+                .buckets()
+                .retain(
+                    context.table(StoreTable::all).stream()
+                        .map(record -> record.store().id())
+                        .toList()));
+  }
+
+  private ClusterKey newKey() {
+    byte[] bytes = new byte[ClusterKey.BYTES];
+    core.parts().platform().secureRandom().nextBytes(bytes);
+    return new ClusterKey(ByteString.wrap(bytes));
+  }
+}

@@ -1,0 +1,126 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.object.ObjectStore;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.ObjectLayout;
+import io.distfs.shared.store.Store;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects below the prefix of one store, by their names there. Errors are those of {@link
+ * ObjectStore}, with the store's name. Thread-safe; blocks.
+ */
+public final class Bucket implements AutoCloseable {
+  /** At a time, from one server. */
+  public static final int REQUESTS_MAX = 16;
+
+  private final Store store;
+  private final ObjectStore client;
+  private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+
+  Bucket(Store store, ObjectStore client) {
+    this.store = store;
+    this.client = client;
+  }
+
+  Store store() {
+    return store;
+  }
+
+  /** Encrypts and writes an object. EIO unless it is then read back. */
+  public void write(ClusterKey key, String name, ByteBuffer plain) {
+    ByteBuffer sealed = new ObjectCipher(key, name, plain.remaining()).seal(plain);
+    run(() -> client.put(store.key(name), sealed));
+    if (!read(key, name, plain.remaining(), 0, plain.remaining()).equals(plain)) {
+      throw new FsException(
+          Errno.EIO, "object " + name + " was encrypted wrongly; test this server's memory");
+    }
+  }
+
+  /** See {@link ObjectCipher#open}. One request; EIO also if the object is missing. */
+  public ByteBuffer read(ClusterKey key, String name, int plainBytes, int from, int to) {
+    try {
+      return new ObjectCipher(key, name, plainBytes)
+          .open(
+              from,
+              to,
+              call(
+                  () ->
+                      client.get(
+                          store.key(name),
+                          ObjectLayout.sealedBytes(from),
+                          ObjectLayout.sealedBytes(to - from))));
+    } catch (FsException e) {
+      throw e.errno() == Errno.ENOENT
+          ? new FsException(
+              Errno.EIO, "object %s is missing in store %s".formatted(name, store.id().name()), e)
+          : e;
+    }
+  }
+
+  /** One page of the names that begin like this. */
+  public ObjectStore.Page list(String start, @Nullable String token) {
+    ObjectStore.Page page = call(() -> client.list(store.key(start), token));
+    return new ObjectStore.Page(
+        page.entries().stream()
+            .filter(entry -> entry.key().startsWith(store.key(start)))
+            .map(entry -> new ObjectStore.Entry(nameOf(entry.key()), entry.bytes()))
+            .toList(),
+        page.next());
+  }
+
+  /** Succeeds also if there is no such object. */
+  public void delete(String name) {
+    run(() -> client.delete(store.key(name)));
+  }
+
+  /**
+   * Fails unless the store responds and accepts the credentials. It does not queue behind requests
+   * that hang.
+   */
+  void ping() {
+    try {
+      ByteBuffer _ =
+          client.get(
+              store.key("ping"), 0, 1); // providers charge far less for it than for a listing
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENOENT) {
+        throw e;
+      }
+    }
+  }
+
+  private String nameOf(String key) {
+    return key.substring(store.key("").length());
+  }
+
+  private void run(Runnable request) {
+    boolean _ =
+        call(
+            () -> {
+              request.run();
+              return true;
+            });
+  }
+
+  private <T> T call(Supplier<T> request) {
+    requests.acquireUninterruptibly(); // every request ends in bounded time
+    try {
+      return request.get();
+    } catch (FsException e) {
+      throw new FsException(e.errno(), "store " + store.id().name() + ": " + e.detail(), e);
+    } finally {
+      requests.release();
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,179 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.maintenance.Job;
+import io.distfs.server.maintenance.ThreadJob;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.StorageTable;
+import io.distfs.server.namespace.StoreRecord;
+import io.distfs.server.namespace.StoreTable;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ObjectId;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.ObjectLayout;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreRequest;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Carries out {@code distfs stores} on the leader. Thread-safe.
+ *
+ * @param newKeys draws from a secure source
+ */
+public record StoreCommands(
+    StoreContext context, StoreMonitor monitor, Executor threads, Supplier<ClusterKey> newKeys) {
+  /** Two frames, so that the probe can read a range that begins within the object. */
+  private static final int PROBE_BYTES = ObjectLayout.FRAME_BYTES + 1;
+
+  /** Starts the job of a request. */
+  public Job start(StoreRequest request) {
+    return switch (request) {
+      case StoreRequest.Add(Store store) -> job(() -> add(store));
+      case StoreRequest.Update update -> job(() -> update(update));
+      case StoreRequest.Adopt(var store) -> job(() -> adopt(store));
+      case StoreRequest.Remove(var store) -> job(() -> remove(store));
+      case StoreRequest.ShowKey _ -> job(this::key);
+      case StoreRequest.Scrub wanted -> {
+        StoreScrub scrub = new StoreScrub(context, existing(wanted.store()).id(), wanted.reads());
+        yield ThreadJob.start(threads, scrub::runNow, scrub::progress);
+      }
+    };
+  }
+
+  private Job job(Supplier<String> work) {
+    return ThreadJob.start(
+        threads,
+        () -> JobProgress.done(work.get()),
+        () -> JobProgress.running("waiting for the store", 0));
+  }
+
+  private Store existing(StorageClass.InStore store) {
+    return context.table(table -> table.require(store)).store();
+  }
+
+  private String add(Store store) {
+    List<Store> others =
+        context.table(StoreTable::all).stream()
+            .map(StoreRecord::store)
+            .filter(other -> !other.equals(store))
+            .toList();
+    if (others.stream().anyMatch(other -> other.id().equals(store.id()))) {
+      throw new FsException(
+          Errno.EEXIST,
+          "store " + store.id().name() + " exists; use 'distfs stores update', or another name");
+    }
+    if (others.size() >= Store.COUNT_MAX) {
+      throw new FsException(
+          Errno.ENOSPC, "the cluster has " + Store.COUNT_MAX + " stores already; remove one");
+    }
+    put(store);
+    return "Added store %s. Use it with 'distfs set DIR class=%s'."
+        .formatted(store.id().name(), store.id());
+  }
+
+  private String update(StoreRequest.Update update) {
+    put(update.applyTo(existing(update.store())));
+    return "Updated store " + update.store().name() + ".";
+  }
+
+  private void put(Store store) {
+    store.validate();
+    try (Bucket bucket = context.buckets().connect(store)) {
+      probe(bucket);
+      requireObjects(bucket);
+    }
+    context.commit(new StoreChange.Put(store, newKeys.get()));
+    monitor.note(store, null);
+  }
+
+  private void probe(Bucket bucket) {
+    String name =
+        context.cluster().state().clusterMap().cluster()
+            + "/probe-"
+            + Scheduler.current().randomUuid();
+    ClusterKey key = newKeys.get();
+    bucket.ping();
+    bucket.write(key, name, ByteBuffer.allocate(PROBE_BYTES));
+    try {
+      ByteBuffer _ = bucket.read(key, name, PROBE_BYTES, ObjectLayout.FRAME_BYTES, PROBE_BYTES);
+      if (bucket.list(name, null).entries().isEmpty()) {
+        throw new FsException(
+            Errno.EIO,
+            "the store does not list an object that was just written; it must be strongly consistent");
+      }
+    } finally {
+      bucket.delete(name);
+    }
+  }
+
+  /** An endpoint that works may still lead to another bucket of the same name. */
+  private void requireObjects(Bucket bucket) {
+    Store store = bucket.store();
+    MetadataState state = context.cluster().state();
+    if (blocksIn(store.id()) > 0
+        && !existing(store.id()).access().endpoint().equals(store.access().endpoint())
+        && Stream.concat(Stream.of(state.clusterMap().cluster()), state.formerClusters().stream())
+            .allMatch(
+                writer -> bucket.list(ObjectId.directory(writer), null).entries().isEmpty())) {
+      throw new FsException(
+          Errno.ENOENT,
+          "the bucket at that endpoint has none of this cluster's objects; copy them there first");
+    }
+  }
+
+  private long blocksIn(StorageClass.InStore store) {
+    return context
+        .cluster()
+        .read(state -> new StorageTable(state).usage(List.of()))
+        .of(store)
+        .blocks();
+  }
+
+  private String adopt(StorageClass.InStore store) {
+    context.commit(new StoreChange.Adopt(existing(store).id()));
+    return context.cluster().state().formerClusters().isEmpty()
+        ? "This cluster was not recovered from another, so there is nothing to adopt."
+        : "Adopted the objects of the former clusters. The next scrub of %s deletes those that no file uses."
+            .formatted(store.name());
+  }
+
+  private String remove(StorageClass.InStore store) {
+    Store _ = existing(store);
+    if (context.cluster().read(state -> new StorageTable(state).classesInUse()).contains(store)) {
+      throw new FsException(
+          Errno.EBUSY,
+          "store %s is in use, by a directory's class or by its %d blocks; set class=replicas there, run 'distfs migrate --now --wait', and empty the trash"
+              .formatted(store.name(), blocksIn(store)));
+    }
+    String leftover = "";
+    try {
+      long _ = context.deleteQueued(store, Long.MAX_VALUE);
+    } catch (FsException e) { // a store that is gone for good must be removable
+      leftover =
+          " %d unused objects could not be deleted: %s"
+              .formatted(context.dequeue(store, Long.MAX_VALUE, _ -> {}), e.detail());
+    }
+    context.commit(new StoreChange.Remove(store));
+    return "Removed store " + store.name() + "." + leftover;
+  }
+
+  private String key() {
+    return context
+        .table(table -> Optional.ofNullable(table.key()))
+        .orElseThrow(
+            () ->
+                new FsException(
+                    Errno.ENOENT,
+                    "the cluster has no key yet; the first 'distfs stores add' creates it"))
+        .text();
+  }
+}

@@ -1,0 +1,122 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.namespace.StoreRecord;
+import io.distfs.server.namespace.StoreTable;
+import io.distfs.server.task.Step;
+import io.distfs.server.task.Task;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.health.Health;
+import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's task that finds out whether the stores respond. It waits for none of them.
+ * Thread-safe.
+ */
+public final class StoreMonitor implements Task {
+  /** With the timeouts of a request, an outage shows within 30 s. */
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final StoreContext context;
+  private final Executor threads;
+  private final Map<Store, Finding> findings = new ConcurrentHashMap<>();
+  private final Set<Store> asked = ConcurrentHashMap.newKeySet();
+
+  private record Finding(StoreStatus.State state, String detail, long nanos) {}
+
+  /** With a thread for each store. */
+  public StoreMonitor(StoreContext context, Executor threads) {
+    this.context = context;
+    this.threads = threads;
+  }
+
+  @Override
+  public Step step() {
+    List<Store> stores = stores();
+    findings.keySet().retainAll(stores);
+    for (Store store : stores) {
+      Finding last = findings.get(store);
+      if ((last == null || Scheduler.current().nanos() - last.nanos >= PERIOD_NANOS)
+          && asked.add(store)) {
+        var _ =
+            CompletableFuture.completedFuture(store)
+                .thenAcceptAsync(each -> context.buckets().of(each).ping(), threads)
+                .whenComplete(
+                    (_, error) -> {
+                      note(store, error == null ? null : error.getCause());
+                      asked.remove(store);
+                    });
+      }
+    }
+    return Step.IDLE;
+  }
+
+  @Override
+  public void reset() {
+    findings.clear();
+  }
+
+  /** Records the result of a request. */
+  void note(Store store, @Nullable Throwable failure) {
+    long now = Scheduler.current().nanos();
+    findings.put(
+        store,
+        switch (failure) {
+          case null -> new Finding(StoreStatus.State.OK, "", now);
+          case FsException known ->
+              new Finding(
+                  known.errno() == Errno.EACCES
+                      ? StoreStatus.State.DENIED
+                      : StoreStatus.State.UNREACHABLE,
+                  known.detail(),
+                  now);
+          default -> new Finding(StoreStatus.State.UNREACHABLE, failure.toString(), now);
+        });
+  }
+
+  /** For {@code distfs stores}. */
+  public List<StoreStatus> statuses() {
+    return stores().stream().map(this::status).toList();
+  }
+
+  /** One for each store that is not available. */
+  public List<Activity> activities() {
+    return statuses().stream()
+        .filter(status -> !status.detail().isEmpty())
+        .map(
+            status ->
+                new Activity(
+                    Health.STORE_UNAVAILABLE,
+                    "store " + status.name() + " is unavailable: " + status.detail(),
+                    0,
+                    -1,
+                    false))
+        .toList();
+  }
+
+  StoreStatus status(Store store) {
+    Finding last = findings.getOrDefault(store, new Finding(StoreStatus.State.UNKNOWN, "", 0));
+    return new StoreStatus(
+        store.id().name(),
+        store.access().endpoint(),
+        store.access().bucket(),
+        store.prefix(),
+        last.state,
+        last.detail);
+  }
+
+  private List<Store> stores() {
+    return context.table(StoreTable::all).stream().map(StoreRecord::store).toList();
+  }
+}

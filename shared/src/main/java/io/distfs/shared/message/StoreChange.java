@@ -1,0 +1,40 @@
+package io.distfs.shared.message;
+
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.Store;
+import java.util.List;
+
+/** A change to the object stores. Internal. Immutable. */
+public sealed interface StoreChange extends StorageChange {
+  /**
+   * Adds a store, or changes how it is reached. EEXIST for another bucket or prefix; ENOSPC beyond
+   * {@link Store#COUNT_MAX}.
+   *
+   * @param key becomes the cluster key if there is none
+   */
+  record Put(Store store, ClusterKey key) implements StoreChange {}
+
+  /** EBUSY while a setting, block or queued deletion uses it. */
+  record Remove(StorageClass.InStore store) implements StoreChange {}
+
+  /** From now on the objects of the former clusters are deleted like this one's. */
+  record Adopt(StorageClass.InStore store) implements StoreChange {}
+
+  /** A scrub has ended. */
+  record Scrubbed(StorageClass.InStore store) implements StoreChange {}
+
+  /** Takes objects off the queue of deletions. */
+  record Dequeue(StorageClass.InStore store, List<Long> tickets) implements StoreChange {
+    /** Most tickets. */
+    public static final int TICKETS_MAX = 256;
+
+    public Dequeue {
+      tickets = List.copyOf(tickets);
+    }
+  }
+
+  /** Records a finding about an object, if a row still references it. */
+  record Mark(Location.Stored found) implements StoreChange {}
+}

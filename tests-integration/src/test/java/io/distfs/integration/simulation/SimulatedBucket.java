@@ -1,0 +1,88 @@
+package io.distfs.integration.simulation;
+
+import io.distfs.server.object.ObjectStore;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.runtime.Scheduler;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object store with latency, short pages and outages. A request that fails may have taken
+ * effect.
+ */
+final class SimulatedBucket implements ObjectStore {
+  private static final int PAGE = 3;
+  private static final long LATENCY_NANOS_MAX = 30_000_000;
+
+  final NavigableMap<String, ByteString> objects = new TreeMap<>();
+  final List<Errno> outages = new ArrayList<>();
+  boolean garbles;
+
+  private void travel() {
+    Scheduler.current().parkNanos(Scheduler.current().random().nextLong(LATENCY_NANOS_MAX));
+    if (!outages.isEmpty()) {
+      throw new FsException(outages.getFirst(), "the simulated store is unavailable");
+    }
+  }
+
+  @Override
+  public void put(String key, ByteBuffer bytes) {
+    travel();
+    byte[] stored = ByteString.copyOf(bytes.duplicate()).toByteArray();
+    stored[0] ^= (byte) (garbles ? 1 : 0);
+    objects.put(key, ByteString.wrap(stored));
+    travel();
+  }
+
+  @Override
+  public ByteBuffer get(String key, int offset, int length) {
+    travel();
+    ByteString object = objects.get(key);
+    if (object == null) {
+      throw new FsException(Errno.ENOENT, "no object " + key);
+    }
+    return ByteBuffer.wrap(
+        object
+            .slice(Math.min(offset, object.length()), Math.min(offset + length, object.length()))
+            .toByteArray());
+  }
+
+  @Override
+  public ObjectStore.Page list(String prefix, @Nullable String token) {
+    List<ObjectStore.Entry> entries =
+        objects.tailMap(token == null ? "" : token, false).entrySet().stream()
+            .filter(object -> object.getKey().startsWith(prefix))
+            .limit(PAGE)
+            .map(object -> new ObjectStore.Entry(object.getKey(), object.getValue().length()))
+            .toList();
+    travel(); // so it is stale on arrival
+    return new ObjectStore.Page(entries, entries.size() < PAGE ? null : entries.getLast().key());
+  }
+
+  @Override
+  public List<String> directories(String prefix) {
+    travel();
+    return objects.keySet().stream()
+        .filter(key -> key.startsWith(prefix))
+        .map(key -> key.substring(0, key.indexOf('/', prefix.length()) + 1))
+        .filter(key -> !key.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  @Override
+  public void delete(String key) {
+    travel();
+    objects.remove(key);
+    travel();
+  }
+
+  @Override
+  public void close() {}
+}
