@@ -117,7 +117,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Small files have filled their share of the metadata"
-          description: "Run 'distfs health'; remove small files or their snapshots; until then new ones go to blocks."
+          description: "Run 'distfs health'; lower pack-inline-above, or remove small files; until then new ones go to blocks."
+      - alert: DistfsClassStalled
+        expr: max by (job) (distfs_health_check{code="CLASS_STALLED"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cold data cannot move to its storage class"
+          description: "Run 'distfs health'; the data stays as it is; remove the cause, or set another class."
+      - alert: DistfsStoreUnavailable
+        expr: max by (job) (distfs_health_check{code="STORE_UNAVAILABLE"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "An object store is unreachable, or rejects the credentials"
+          description: "Run 'distfs health'; check the store and the network, or correct it with 'distfs stores update'."
       - alert: DistfsMetadataDiskFull
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
         for: 1m
