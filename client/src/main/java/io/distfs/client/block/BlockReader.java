@@ -177,16 +177,21 @@ final class BlockReader {
       round.last = "server " + server + " is not in the cluster map";
       return null;
     }
+    // A gateway waits for others, so its times say little of it.
+    boolean isGateway = block.location().isMoved();
+    boolean isCutShort = isGateway && deadline.leftNanos() < ATTEMPT_LIMIT.toNanos();
     health.begin(server);
     long began = health.readTimes().begin();
     try {
       var reply =
           calls.readBlock(info.address(), wanted.request(), deadline.leftAtMost(ATTEMPT_LIMIT));
       BlockRange range = verified(server, wanted, Waiting.onTransfer(reply));
-      health.readTimes().record(server, began);
+      if (!isGateway) {
+        health.readTimes().record(server, began);
+      }
       return range;
     } catch (FsException e) {
-      if (e.errno() == Errno.ETIMEDOUT) {
+      if (e.errno() == Errno.ETIMEDOUT && !isGateway) {
         health.readTimes().record(server, began);
       }
       round.last = String.valueOf(e.getMessage());
@@ -198,7 +203,9 @@ final class BlockReader {
         }
         case EHOSTDOWN, ETIMEDOUT, EAGAIN -> {
           round.away++;
-          health.suspect(server, SUSPECT_TIME);
+          if (!isCutShort) {
+            health.suspect(server, SUSPECT_TIME);
+          }
         }
         default -> {
           round.damaged++;

@@ -39,11 +39,7 @@ public record BlockRow(BlockInfo info, long version, List<ServerId> bad) {
    * repair.
    */
   public BlockRow withBad(ServerId server) {
-    if (info.location() instanceof Location.Stored stored) { // any gateway may report it
-      return stored.isBad()
-          ? this
-          : new BlockRow(info.at(stored.marked(true), List.of()), version + 1, bad);
-    }
+
     return isIntactOn(server)
         ? new BlockRow(info, version + 1, Stream.concat(bad.stream(), Stream.of(server)).toList())
         : this;

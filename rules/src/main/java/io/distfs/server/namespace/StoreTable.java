@@ -104,7 +104,20 @@ public final class StoreTable {
     return owns(store, object.cluster())
         && isClosed(object.ticket())
         && !isReferenced(object)
-        && !isQueued(store, object);
+        && !isQueued(store, object)
+        && !mayBeLastCopy(object);
+  }
+
+  /**
+   * A recovery from older metadata brings back the row from before the move, whose replicas are
+   * gone.
+   */
+  private boolean mayBeLastCopy(ObjectId object) {
+    BlockInfo row = facts.block(object.block());
+    return row != null
+        && !object.cluster().equals(facts.clusterMap().cluster())
+        && !(row.location() instanceof Location.Stored stored
+            && stored.object().ticket() > object.ticket());
   }
 
   /** In whichever store: two may be different ways to one bucket. */

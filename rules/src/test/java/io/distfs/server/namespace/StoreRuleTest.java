@@ -36,7 +36,7 @@ class StoreRuleTest {
   private static final Store STORE =
       new Store(
           COLD,
-          new StoreAccess("http://h", "r", "b", false, "", new StoreCredentials("a", "hidden")),
+          new StoreAccess("http://h", "r", "b", false, "", new StoreCredentials("a", "s3cret")),
           "p");
 
   private final Scenario scenario = new Scenario();
@@ -97,7 +97,7 @@ class StoreRuleTest {
     send(put("x"));
     assertThat(move()).isEqualTo(Errno.ESTALE);
     assertThat(table.key()).isEqualTo(put("k").key());
-    assertThat(put("k").toString()).doesNotContain("hidden", "kkk", "6b6b");
+    assertThat(put("k").toString()).doesNotContain("s3cret", "kkk", "6b6b");
   }
 
   @Test
@@ -120,7 +120,7 @@ class StoreRuleTest {
     move();
     Renewal.renew(
         scenario.store(), new ClusterId(new UUID(8, 8)), Clusters.ofThree().servers().getFirst());
-    assertThat(table.isLeaked(COLD, object(ticket + 1))).isFalse();
+    assertThat(table.isLeaked(COLD, object(ticket - 1))).isFalse();
 
     long index = new StateFacts(scenario.store()).appliedIndex() + 1;
     new Namespace(scenario.store())
@@ -128,7 +128,10 @@ class StoreRuleTest {
             index,
             scenario.now(),
             List.of(Command.system(new Mutation.Storage(new StoreChange.Adopt(COLD)))));
-    assertThat(table.isLeaked(COLD, object(ticket + 1))).isTrue();
+    assertThat(table.isLeaked(COLD, object(ticket - 1))).isTrue();
+    assertThat(table.isLeaked(COLD, object(ticket + 1)))
+        .as("newer than the recovered row")
+        .isFalse();
     assertThat(table.isLeaked(COLD, object(ticket))).isFalse();
   }
 }

@@ -6,6 +6,7 @@ import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.offload.Buckets;
 import io.distfs.server.offload.StoredBlocks;
+import io.distfs.server.offload.SuspectObjects;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.BlockTable;
 import io.distfs.server.replication.ReclaimRecord;
@@ -44,6 +45,7 @@ final class BlockServices {
   private final Reclaimer reclaimer;
   private final ReplicaReader replicas;
   private final Buckets buckets;
+  private final SuspectObjects suspects = new SuspectObjects();
   private final StoredBlocks objects;
 
   BlockServices(ServerCore core, DiskArray blocks) {
@@ -83,6 +85,10 @@ final class BlockServices {
 
   ReplicaReader replicas() {
     return replicas;
+  }
+
+  SuspectObjects suspects() {
+    return suspects;
   }
 
   Buckets buckets() {

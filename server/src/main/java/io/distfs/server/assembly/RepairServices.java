@@ -73,7 +73,8 @@ final class RepairServices {
                 step -> repairThread.soon("repair", step),
                 Scheduler.current()::nanos,
                 () -> core.live().rebalanceBytesPerSecond()));
-    reports = new LostCopiesService(state, log, repair, core.pools().readers());
+    reports =
+        new LostCopiesService(state, log, repair, core.pools().readers(), blocks.suspects()::add);
     monitor =
         new ServerMonitor(
             new ServerMonitor.Parts(

@@ -5,7 +5,6 @@ import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.namespace.StoreTable;
-import io.distfs.server.offload.Buckets;
 import io.distfs.server.offload.StoreCommands;
 import io.distfs.server.offload.StoreContext;
 import io.distfs.server.offload.StoreKeeper;
@@ -13,6 +12,7 @@ import io.distfs.server.offload.StoreMonitor;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
@@ -35,16 +35,18 @@ final class StoreServices {
   private final ServerCore core;
   private final StoreContext context;
   private final StoreMonitor monitor;
+  private final StoreKeeper keeper;
   private final StoreCommands commands;
   private final ExecutorService probes =
       Scheduler.current().newCachedPool("distfs-store-probe-", 2 * Store.COUNT_MAX, IDLE_MAX);
   private final ExecutorService jobs =
       Scheduler.current().newCachedPool("distfs-store-command-", COMMANDS_MAX, IDLE_MAX);
 
-  StoreServices(ServerCore core, CompactionContext cluster, Buckets buckets) {
+  StoreServices(ServerCore core, CompactionContext cluster, BlockServices blocks) {
     this.core = core;
-    context = new StoreContext(cluster, buckets);
+    context = new StoreContext(cluster, blocks.buckets());
     monitor = new StoreMonitor(context, probes);
+    keeper = new StoreKeeper(context, monitor, blocks.suspects(), () -> core.live().scrubPeriod());
     commands = new StoreCommands(context, monitor, jobs, this::newKey);
     core.maintenance().addActivities(monitor::activities);
     core.maintenance()
@@ -78,9 +80,7 @@ final class StoreServices {
             .fromLevel(Level.RESILIENCE),
         monitor);
     TaskLane lane = closing.add("stores", core.tasks().lane("distfs-stores"));
-    lane.start(
-        TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE),
-        new StoreKeeper(context, monitor, () -> core.live().scrubPeriod()));
+    lane.start(TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE), keeper);
     lane.repeat(
         TaskSpec.onEveryServer("store-clients", IDLE_MAX).fromLevel(Level.RESILIENCE),
         () ->
@@ -90,6 +90,10 @@ final class StoreServices {
                     context.table(StoreTable::all).stream()
                         .map(record -> record.store().id())
                         .toList()));
+  }
+
+  boolean isDown(StorageClass of) {
+    return monitor.isDown(of);
   }
 
   private ClusterKey newKey() {

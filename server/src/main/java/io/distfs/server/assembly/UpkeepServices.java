@@ -87,7 +87,8 @@ final class UpkeepServices {
             core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
     tiers = new TierServices(core, context, compactor.packer(), services, blocks);
-    stores = new StoreServices(core, context, services.buckets());
+    stores = new StoreServices(core, context, services);
+    compactor.skipClasses(stores::isDown);
     deduplicator =
         new Deduplicator(
             context,

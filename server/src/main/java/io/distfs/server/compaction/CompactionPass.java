@@ -128,6 +128,13 @@ final class CompactionPass {
         Math.clamp(context.capacity().headroomBytes() / 8, GROUP_BYTES_MIN, GROUP_BYTES_MAX);
     while (room > 0 && blocks.hasNext()) {
       List<OwnedExtent> owners = blocks.next();
+      if (repacker.isOutOfReach(owners.getFirst().extent().block())) {
+        skipped =
+            new FsException(
+                Errno.EHOSTDOWN,
+                "some blocks are in a store that is unavailable; see 'distfs stores'");
+        continue;
+      }
       if (isLow && wouldGrow(owners)) {
         continue;
       }

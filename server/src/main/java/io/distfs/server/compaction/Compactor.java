@@ -12,6 +12,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +94,11 @@ public final class Compactor implements Task {
       deadBytes.merge(inode, bytes, Long::sum);
     }
     changes.incrementAndGet();
+  }
+
+  /** Sets which classes cannot be read now. Their blocks would hold up all others. */
+  public void skipClasses(Predicate<StorageClass> isDown) {
+    repacker.skipClasses(isDown);
   }
 
   /** Shares the block IDs of compaction. */

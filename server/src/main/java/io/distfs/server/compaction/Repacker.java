@@ -7,6 +7,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +53,7 @@ final class Repacker {
 
   private final CompactionContext context;
   private final AtomicLong freedBytes = new AtomicLong();
+  private volatile Predicate<StorageClass> downClasses = _ -> false;
   private volatile long freeingUntilNanos = Scheduler.current().nanos();
 
   /** Held from drawing an ID to its commit, since IDs must reach the log in ascending order. */
@@ -77,6 +80,18 @@ final class Repacker {
   Repacker(CompactionContext context) {
     this.context = context;
     this.placement = Placement.of(context.state().clusterMap());
+  }
+
+  void skipClasses(Predicate<StorageClass> isDown) {
+    downClasses = isDown;
+  }
+
+  /** Whether a block lies in a store that is unavailable. */
+  boolean isOutOfReach(BlockId block) {
+    return context
+        .facts(facts -> Optional.ofNullable(facts.block(block)))
+        .filter(row -> downClasses.test(row.location().storageClass()))
+        .isPresent();
   }
 
   /** Space freed so far less space taken, of one replica. */

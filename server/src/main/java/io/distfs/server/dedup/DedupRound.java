@@ -4,6 +4,7 @@ import io.distfs.server.namespace.BlockRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockMerge;
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ final class DedupRound {
     try {
       return ports.bytes(block).equals(ports.bytes(original));
     } catch (FsException e) {
-      if (e.errno() != Errno.EIO) {
+      // The outage of a store may last for days, and must not hold up the queue.
+      if (e.errno() != Errno.EIO && !(original.location() instanceof Location.Stored)) {
         throw e;
       }
       return false; // lost or deleted: waiting would not help

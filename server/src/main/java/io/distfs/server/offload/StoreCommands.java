@@ -2,13 +2,11 @@ package io.distfs.server.offload;
 
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.ThreadJob;
-import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.namespace.StoreRecord;
 import io.distfs.server.namespace.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.StoreChange;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Carries out {@code distfs stores} on the leader. Thread-safe.
@@ -81,7 +78,17 @@ public record StoreCommands(
   }
 
   private String update(StoreRequest.Update update) {
-    put(update.applyTo(existing(update.store())));
+    Store old = existing(update.store());
+    Store wanted = update.applyTo(old);
+    boolean hasMoved = !old.access().endpoint().equals(wanted.access().endpoint());
+    if (hasMoved) {
+      requireObjects(wanted, "copy them there first");
+    }
+    put(wanted);
+    if (hasMoved) {
+      requireObjects(
+          wanted, "they were written meanwhile, and the store is updated: copy them there now");
+    }
     return "Updated store " + update.store().name() + ".";
   }
 
@@ -89,7 +96,6 @@ public record StoreCommands(
     store.validate();
     try (Bucket bucket = context.buckets().connect(store)) {
       probe(bucket);
-      requireObjects(bucket);
     }
     context.commit(new StoreChange.Put(store, newKeys.get()));
     monitor.note(store, null);
@@ -115,18 +121,18 @@ public record StoreCommands(
     }
   }
 
-  /** An endpoint that works may still lead to another bucket of the same name. */
-  private void requireObjects(Bucket bucket) {
-    Store store = bucket.store();
-    MetadataState state = context.cluster().state();
-    if (blocksIn(store.id()) > 0
-        && !existing(store.id()).access().endpoint().equals(store.access().endpoint())
-        && Stream.concat(Stream.of(state.clusterMap().cluster()), state.formerClusters().stream())
-            .allMatch(
-                writer -> bucket.list(ObjectId.directory(writer), null).entries().isEmpty())) {
-      throw new FsException(
-          Errno.ENOENT,
-          "the bucket at that endpoint has none of this cluster's objects; copy them there first");
+  /**
+   * An endpoint that works may still lead to another bucket of the same name, or to an incomplete
+   * copy.
+   */
+  private void requireObjects(Store store, String remedy) {
+    try (Bucket bucket = context.buckets().connect(store)) {
+      long missing = new StoreListing(context, bucket).countMissing();
+      if (missing > 0) {
+        throw new FsException(
+            Errno.ENOENT,
+            "the bucket at the new endpoint lacks " + missing + " objects; " + remedy);
+      }
     }
   }
 

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's task that deletes queued objects, and scrubs each store every {@code scrub-period}.
- * Confined to its lane.
+ * The leader's task that deletes queued objects, confirms reported damage, and scrubs each store
+ * every {@code scrub-period}. Confined to its lane.
  */
 public final class StoreKeeper implements Task {
   /** Far longer than a reader's or a gateway's row can be stale. */
@@ -27,12 +27,18 @@ public final class StoreKeeper implements Task {
 
   private final StoreContext context;
   private final StoreMonitor monitor;
+  private final SuspectObjects suspects;
   private final Supplier<Duration> scrubPeriod;
   private final RetrySet<String> failing = new RetrySet<>("store", Scheduler.current()::nanos);
   private long deleteAtNanos = Scheduler.current().nanos();
 
   /** A period of zero means on command only. */
-  public StoreKeeper(StoreContext context, StoreMonitor monitor, Supplier<Duration> scrubPeriod) {
+  public StoreKeeper(
+      StoreContext context,
+      StoreMonitor monitor,
+      SuspectObjects suspects,
+      Supplier<Duration> scrubPeriod) {
+    this.suspects = suspects;
     this.context = context;
     this.monitor = monitor;
     this.scrubPeriod = scrubPeriod;
@@ -59,13 +65,15 @@ public final class StoreKeeper implements Task {
   }
 
   private void keep(StoreRecord record, boolean deletes) {
+    StoreScrub scrub = new StoreScrub(context, record.store().id(), false);
+    suspects.take(record.store().id()).forEach(scrub::check);
     long now = Scheduler.current().now().getEpochSecond();
     if (deletes) {
       long _ = context.deleteQueued(record.store().id(), now - GRACE.toSeconds());
     }
     Duration period = scrubPeriod.get();
     if (!period.isZero() && Math.abs(now - record.scrubbedSeconds()) >= period.toSeconds()) {
-      new StoreScrub(context, record.store().id(), false).run();
+      scrub.run();
     }
   }
 

@@ -6,6 +6,7 @@ import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.runtime.Scheduler;
@@ -83,6 +84,14 @@ public final class StoreMonitor implements Task {
                   now);
           default -> new Finding(StoreStatus.State.UNREACHABLE, failure.toString(), now);
         });
+  }
+
+  /** Whether a class is a store whose last check has failed. */
+  public boolean isDown(StorageClass of) {
+    return findings.entrySet().stream()
+        .anyMatch(
+            found ->
+                found.getKey().id().equals(of) && found.getValue().state != StoreStatus.State.OK);
   }
 
   /** For {@code distfs stores}. */

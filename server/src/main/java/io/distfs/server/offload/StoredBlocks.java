@@ -25,7 +25,7 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   private static final long CATCH_UP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final MetadataState state;
-  private final Buckets buckets;
+  private final CircuitBreaker breaker;
   private final FrameCache cache = new FrameCache();
   private volatile Consumer<BlockId> onDamage = _ -> {};
 
@@ -34,7 +34,7 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   /** Over these parts, which stay the caller's. */
   public StoredBlocks(MetadataState state, Buckets buckets) {
     this.state = state;
-    this.buckets = buckets;
+    this.breaker = new CircuitBreaker(buckets);
   }
 
   /** Sets what is told of a block whose object is missing or damaged. */
@@ -46,7 +46,13 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   public void write(Location.Stored at, ByteBuffer block) {
     Target target = target(at);
     try {
-      buckets.of(target.store).write(target.key, at.object().name(), block);
+      Location _ =
+          breaker.call(
+              target.store,
+              bucket -> {
+                bucket.write(target.key, at.object().name(), block);
+                return at;
+              });
     } catch (FsException e) {
       throw new FsException(Errno.EAGAIN, e.detail(), e);
     }
@@ -70,7 +76,9 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   private ByteBuffer fetch(Location.Stored at, int blockBytes, int from, int to) {
     Target target = target(at);
     try {
-      return buckets.of(target.store).read(target.key, at.object().name(), blockBytes, from, to);
+      return breaker.call(
+          target.store,
+          bucket -> bucket.read(target.key, at.object().name(), blockBytes, from, to));
     } catch (FsException e) {
       if (e.errno() != Errno.EIO) {
         throw new FsException(Errno.EAGAIN, e.detail(), e);

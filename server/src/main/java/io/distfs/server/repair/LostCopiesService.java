@@ -8,6 +8,7 @@ import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The leader's end of the servers' reports of bad and stray replicas. Thread-safe. */
@@ -30,10 +32,19 @@ public final class LostCopiesService {
   private final SystemCommands commands;
   private final Repair repair;
   private final Executor readers;
+  private final Consumer<BlockInfo> suspects;
 
-  /** A service over these, which stay the caller's; the pool is for reads of the state. */
+  /**
+   * A service over these, which stay the caller's; the pool is for reads of the state. The consumer
+   * gets each reported block, since gateways report damaged objects this way too.
+   */
   public LostCopiesService(
-      MetadataState state, SystemCommands commands, Repair repair, Executor readers) {
+      MetadataState state,
+      SystemCommands commands,
+      Repair repair,
+      Executor readers,
+      Consumer<BlockInfo> suspects) {
+    this.suspects = suspects;
     this.state = state;
     this.commands = commands;
     this.repair = repair;
@@ -100,9 +111,12 @@ public final class LostCopiesService {
   private List<BlockRow> rowsToChange(LostCopies lost) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
+      lost.blocks().stream()
+          .flatMap(block -> Stream.ofNullable(facts.block(block)))
+          .forEach(suspects);
       return lost.blocks().stream()
           .flatMap(block -> Stream.ofNullable(facts.row(block)))
-          .filter(row -> row.withBad(lost.server()).version() != row.version())
+          .filter(row -> row.isIntactOn(lost.server()))
           .toList();
     }
   }

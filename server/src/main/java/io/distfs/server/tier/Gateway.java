@@ -46,14 +46,14 @@ public final class Gateway {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
-  /** The pools must queue as many. */
+  /** That wait for a retry; each pool queues as many. */
   public static final int READS_MAX = 1024;
 
   private final BlockRows rows;
   private final ReplicaReader reader;
   private final Executor lookups;
   private final Function<BlockInfo, Executor> pools;
-  private final Semaphore reads = new Semaphore(READS_MAX);
+  private final Semaphore retries = new Semaphore(READS_MAX);
   private final LongAdder bytes = new LongAdder();
 
   /** With a pool for reading the state, and one for reading each block. */
@@ -75,11 +75,7 @@ public final class Gateway {
     if (rows.state().level() < Level.RESILIENCE) {
       return false;
     }
-    if (reads.tryAcquire()) {
-      new Read(range, responder).begin();
-    } else {
-      responder.fail(Errno.EBUSY, "too many reads of moved blocks are waiting");
-    }
+    new Read(range, responder).begin();
     return true;
   }
 
@@ -146,10 +142,16 @@ public final class Gateway {
                       on(pools.apply(row), () -> read(row));
                     } else if (failure.errno() == Errno.EIO) {
                       result.completeExceptionally(failure);
+                    } else if (retries.tryAcquire()) {
+                      Scheduler.current()
+                          .delayedExecutor(RETRY_PAUSE, Runnable::run)
+                          .execute(
+                              () -> {
+                                retries.release();
+                                on(pools.apply(row), () -> read(row));
+                              });
                     } else {
-                      on(
-                          Scheduler.current().delayedExecutor(RETRY_PAUSE, Runnable::run),
-                          () -> on(pools.apply(row), () -> read(row)));
+                      result.completeExceptionally(new FsException(Errno.EBUSY, obstacle));
                     }
                   });
     }
@@ -173,7 +175,7 @@ public final class Gateway {
     }
 
     private void respond(@Nullable Reply reply, @Nullable Throwable error) {
-      reads.release();
+
       if (reply != null) {
         responder.reply(reply.header(), reply.payload());
         return;

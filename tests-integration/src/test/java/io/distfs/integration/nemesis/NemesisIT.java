@@ -59,6 +59,12 @@ final class NemesisIT {
     play(DEFAULT_SEED + 76, ROUNDS_PER_TEST);
   }
 
+  @Test
+  @Tag("full")
+  void everyAnswerIsExplainedWhileClassesChange() {
+    play(Scenario.CLASS_SEED_FIRST, Scenario.CLASS_SEEDS);
+  }
+
   private void play(long first, int rounds) {
     Shell.Output output =
         OwnMachine.run(

@@ -113,6 +113,11 @@ final class Round {
         clients.add(keeper::workUntil);
       }
 
+      if (Scenario.changesClasses(scenario.seed())) {
+        clients.add(
+            new ClassChanger(place, ensemble.servers().stream().map(ServerProcess::data).toList())
+                ::changeUntil);
+      }
       if (bug != null) {
         ensemble.settle(); // if the folder were lost too, there would be no answers to judge
       }

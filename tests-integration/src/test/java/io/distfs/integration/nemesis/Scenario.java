@@ -29,6 +29,11 @@ record Scenario(long seed, int servers, List<Fault> faults) {
           .toList();
 
   /** The clients have begun by then. */
+  /** The rounds with these seeds change storage classes. */
+  static final long CLASS_SEED_FIRST = 1002;
+
+  static final int CLASS_SEEDS = 4;
+
   private static final int FIRST_MILLIS = 2000;
 
   private static final int FAULTS_MIN = 3;
@@ -71,7 +76,10 @@ record Scenario(long seed, int servers, List<Fault> faults) {
       at = spares ? end + RETURN_MILLIS : begin + random.nextInt(QUIET_MILLIS_MAX);
     }
     Fault.Kind first = FIRST.get(Math.floorMod(seed, FIRST.size()));
-    List<Integer> hit = first == Fault.Kind.BIT_ROT ? hit(random, servers, spares) : List.of();
+    List<Integer> hit =
+        first == Fault.Kind.BIT_ROT
+            ? hit(random, servers, spares || changesClasses(seed))
+            : List.of();
     int end = FIRST_MILLIS - RETURN_MILLIS;
     faults.add(new Fault(first, hit, end - 1, end));
     return new Scenario(seed, servers, faults);
@@ -144,5 +152,10 @@ record Scenario(long seed, int servers, List<Fault> faults) {
             seed,
             leavesMajority() ? "a majority is always left" : "at times no majority is left",
             faults.stream().map(Fault::toString).collect(Collectors.joining("\n")));
+  }
+
+  /** Their code survives one failure, so bits rot on one server only. */
+  static boolean changesClasses(long seed) {
+    return seed >= CLASS_SEED_FIRST && seed < CLASS_SEED_FIRST + CLASS_SEEDS;
   }
 }

@@ -48,7 +48,7 @@ final class ClassChanges {
 
   /** Of another cluster, with a ticket that is closed in this one. */
   private static final String FOREIGN =
-      STORE.key(new ObjectId(new ClusterId(new UUID(5, 5)), new BlockId(1), 1, 1).name());
+      STORE.key(new ObjectId(new ClusterId(new UUID(5, 5)), new BlockId(0), 1, 1).name());
 
   private final Cluster cluster;
   private final Commands commands;
@@ -58,7 +58,7 @@ final class ClassChanges {
   ClassChanges(Cluster cluster, Commands commands) {
     this.cluster = cluster;
     this.commands = commands;
-    isUsed = cluster.scenario.steps().stream().anyMatch(step -> step.action() == Action.SET_CLASS);
+    isUsed = cluster.scenario.changesClasses();
   }
 
   void addStore() {

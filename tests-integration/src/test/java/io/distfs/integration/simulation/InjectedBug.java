@@ -89,9 +89,9 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "true"),
                 new SourceEdit(
                     "server",
-                    "server/offload/StoreScrub",
+                    "server/offload/StoreListing",
                     "state.formerClusters()",
-                    "context.bucket(store).list(\"\", null).entries().stream().map(one -> new ClusterId(java.util.UUID.fromString(one.key().substring(0, 36))))"))),
+                    "bucket.list(\"\", null).entries().stream().map(one -> new ClusterId(java.util.UUID.fromString(one.key().substring(0, 36))))"))),
         inSource(
             "A_PACK_PASSES_THE_GATE",
             List.of(

@@ -96,6 +96,10 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     return get(knob) != 0;
   }
 
+  boolean changesClasses() {
+    return steps.stream().anyMatch(step -> step.action() == Action.SET_CLASS);
+  }
+
   boolean healsSoon() {
     return get(Knob.HEAL_SECONDS) < Knob.HEAL_SECONDS.plainest();
   }

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** A server's machine: its directories, and the process that runs there, if any. */
 final class SimulatedServer {
   private static final long BLOCK_FILE_BYTES = 2L << 20;
+
+  /** Holds a whole pack, as any real block file does. */
+  private static final long PACK_FILE_BYTES = 9L << 19;
+
   private static final long MIB = 1 << 20;
 
   final HostPort address;
@@ -124,7 +128,7 @@ final class SimulatedServer {
             data,
             address,
             scenario.get(Knob.CAPACITY_MIB) * MIB,
-            BLOCK_FILE_BYTES,
+            scenario.changesClasses() ? PACK_FILE_BYTES : BLOCK_FILE_BYTES,
             StoreSettings.DEFAULT,
             Duration.ofSeconds(scenario.get(Knob.SESSION_SECONDS)),
             OtherUsers.REFUSED)

@@ -90,7 +90,7 @@ final class Troubles {
 
   /** A code may survive one failure only, and damage may go unnoticed. */
   private boolean mayLackAShard() {
-    return scenario.steps().stream().anyMatch(step -> step.action() == Action.SET_CLASS)
+    return scenario.changesClasses()
         && all.stream().filter(Trouble::takesAServerAway).count() > 1
         && all.stream().anyMatch(trouble -> trouble.action.kind == Action.Kind.DISK_FAULT);
   }

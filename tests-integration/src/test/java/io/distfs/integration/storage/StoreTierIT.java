@@ -164,12 +164,18 @@ final class StoreTierIT {
               });
 
       Map<String, ByteBuffer> saved = damage(site, bucket);
+      assertThat(
+              site.run(
+                  3, "distfs stores update cold --endpoint " + bucket.server.access().endpoint()))
+          .contains("lacks 2 objects");
+      site.run(reader, 1, "cat d/missing");
+      Site.await("the report of the gateway", () -> site.healthCodes().contains("BLOCKS_LOST"));
       assertThat(site.json(1, "stores scrub cold --wait").path("lostFiles"))
           .map(JsonNode::asText)
           .containsExactly("/d/missing", "/d/short");
       assertThat(site.json(1, "stores scrub cold --read --wait").path("damaged").asInt())
           .isEqualTo(4);
-      Site.await("the loss", () -> site.healthCodes().contains("BLOCKS_LOST"));
+
       assertThat(site.run(reader, 1, "cat d/* > /dev/null").lines())
           .hasSize(4)
           .allMatch(line -> line.endsWith("Input/output error"));

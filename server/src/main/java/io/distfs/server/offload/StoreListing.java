@@ -1,0 +1,141 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.namespace.BlockRow;
+import io.distfs.server.object.ObjectStore;
+import io.distfs.shared.checksum.Crc32c;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.ObjectId;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.ObjectLayout;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Merges the listing of a bucket with the rows of its store. Both sort by block, so it holds a page
+ * of each.
+ */
+record StoreListing(StoreContext context, Bucket bucket) {
+  private static final int ROWS_PER_PAGE = 1024;
+
+  /**
+   * A block in the store.
+   *
+   * @param isListed whether its object was listed with the right size. The listing may be older
+   *     than the row
+   */
+  record Row(BlockInfo block, Location.Stored at, boolean isListed) {}
+
+  /** Tells pages of rows, and pages of the objects of this and the former clusters. */
+  void forEach(Consumer<List<Row>> rows, Consumer<Set<ObjectId>> objects) {
+    MetadataState state = context.cluster().state();
+    state.formerClusters().forEach(former -> merge(former, rows, objects));
+    merge(state.clusterMap().cluster(), rows, objects);
+  }
+
+  /** How many blocks the bucket cannot give. Only those that the listing lacks are read. */
+  long countMissing() {
+    AtomicLong missing = new AtomicLong();
+    forEach(
+        rows ->
+            rows.stream()
+                .filter(row -> !row.isListed && !row.at.isBad())
+                .filter(row -> missing.get() > 0 || isDamaged(row))
+                .forEach(_ -> missing.incrementAndGet()),
+        _ -> {});
+    return missing.get();
+  }
+
+  /** Reads the object. An outage is thrown, and a block that was freed meanwhile is not damaged. */
+  boolean isDamaged(Row row) {
+    Errno result = read(row);
+    if (result
+        == Errno
+            .EACCES) { // such as an archived object, if the store accepts other requests around it
+      bucket.ping();
+      result = read(row);
+      bucket.ping();
+    }
+    return result != Errno.OK && context.table(table -> table.isReferenced(row.at.object()));
+  }
+
+  private Errno read(Row row) {
+    ClusterKey key = context.table(table -> Objects.requireNonNull(table.key()));
+    int length = row.block.length();
+    try {
+      return new Crc32c().ofBlock(bucket.read(key, row.at.object().name(), length, 0, length))
+              == row.block.checksum()
+          ? Errno.OK
+          : Errno.EIO;
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO && e.errno() != Errno.EACCES) {
+        throw e;
+      }
+      return e.errno();
+    }
+  }
+
+  private void merge(ClusterId writer, Consumer<List<Row>> rows, Consumer<Set<ObjectId>> objects) {
+    long done = 0;
+    String token = null;
+    do {
+      ObjectStore.Page page = bucket.list(ObjectId.directory(writer), token);
+      token = page.next();
+      Map<ObjectId, Long> sizes = new LinkedHashMap<>();
+      for (ObjectStore.Entry entry : page.entries()) {
+        Optional.ofNullable(ObjectId.parse(writer, entry.key()))
+            .ifPresent(object -> sizes.put(object, entry.bytes()));
+      }
+      long upTo =
+          token == null
+              ? Long.MAX_VALUE
+              : sizes.keySet().stream()
+                  .mapToLong(object -> object.block().value())
+                  .reduce(done, Math::max);
+      while (done < upTo) {
+        done = tellRows(writer, done, upTo, sizes, rows);
+      }
+      objects.accept(sizes.keySet());
+    } while (token != null);
+  }
+
+  /** Tells one page, and returns the block ID up to which all are done. */
+  private long tellRows(
+      ClusterId writer,
+      long after,
+      long upTo,
+      Map<ObjectId, Long> sizes,
+      Consumer<List<Row>> visitor) {
+    context.cluster().requireActive();
+    List<BlockRow> page =
+        context.cluster().facts(facts -> facts.rowsAfter(new BlockId(after), ROWS_PER_PAGE));
+    List<Row> rows = new ArrayList<>();
+    for (BlockRow row : page) {
+      if (row.block().value() <= upTo
+          && row.info().location() instanceof Location.Stored at
+          && at.store().equals(bucket.store().id())
+          && at.object().cluster().equals(writer)) {
+        rows.add(
+            new Row(
+                row.info(),
+                at,
+                sizes.getOrDefault(at.object(), 0L)
+                    == ObjectLayout.sealedBytes(row.info().length())));
+      }
+    }
+    visitor.accept(rows);
+    return page.size() < ROWS_PER_PAGE ? upTo : Math.min(upTo, page.getLast().block().value());
+  }
+}
