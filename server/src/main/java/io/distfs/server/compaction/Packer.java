@@ -77,7 +77,8 @@ public final class Packer {
       skipped.accept(
           source.inode(),
           new FsException(
-              Errno.EBUSY, "an unresponsive mount has a write lease; see 'distfs mounts'"));
+              Errno.EBUSY,
+              "an unresponsive mount has a write lease; resume it, or run 'distfs mounts evict' if it is gone"));
     }
     return !isBlocked;
   }

@@ -158,11 +158,11 @@ public final class Gateway {
 
     private void on(Executor pool, Runnable step) {
       var _ =
-          CompletableFuture.completedFuture(result)
+          CompletableFuture.completedFuture(step)
               .thenAcceptAsync(
-                  awaited -> {
-                    if (!awaited.isDone()) {
-                      step.run();
+                  next -> {
+                    if (!result.isDone()) {
+                      next.run();
                     }
                   },
                   pool)

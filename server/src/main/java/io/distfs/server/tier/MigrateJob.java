@@ -65,9 +65,13 @@ final class MigrateJob implements Job {
     try {
       phase = "scanning files";
       List<AwaitedMount> _ = context.cluster().await(context.cluster().commands().flushMounts());
-      migrate(measure());
-      phase = "waiting for the servers to delete the old blocks";
-      context.cluster().awaitDeletions();
+      Selection selection = measure();
+      boolean _ = migrate(selection);
+      do {
+        phase = "waiting for the servers to delete the old blocks";
+        context.cluster().awaitDeletions();
+      } while (migrate(selection)); // compaction may have rewritten cold data meanwhile
+
       end = JobProgress.done(totals.summary());
     } catch (FsException e) {
       end = JobProgress.failed(e.detail());
@@ -95,7 +99,9 @@ final class MigrateJob implements Job {
     return selection;
   }
 
-  private void migrate(Selection selection) {
+  /** Returns whether it has done anything. */
+  private boolean migrate(Selection selection) {
+    long atStart = totals.achieved();
     phase = "migrating";
     long succeededNanos = Scheduler.current().nanos();
     while (true) {
@@ -103,7 +109,7 @@ final class MigrateJob implements Job {
       MigrationPass pass = new MigrationPass(context, selection, totals);
       while (pass.step()) {}
       if (pass.isClean()) {
-        return;
+        return before > atStart;
       }
       if (totals.achieved() > before) {
         succeededNanos = Scheduler.current().nanos();

@@ -75,7 +75,8 @@ final class MoveTargets {
   private List<ServerId> holders(BlockInfo block) {
     if (capacity.isLow()) { // the rest belongs to writers
       throw new FsException(
-          Errno.ENOSPC, "a server has under 10 % free, too little to bring data back to replicas");
+          Errno.ENOSPC,
+          "a server has under a tenth of its space free, too little to bring data back to replicas");
     }
     ring = ring == null ? Ring.of(capacity.map()) : ring;
     return capacity.holders(ring, block.block(), block.length());

@@ -6,13 +6,43 @@ public sealed interface Location {
   Location REPLICATED = new Replicated();
 
   /** Whole, on each server of its row. */
-  record Replicated() implements Location {}
+  record Replicated() implements Location {
+    @Override
+    public boolean isMoved() {
+      return false;
+    }
+
+    @Override
+    public StorageClass storageClass() {
+      return StorageClass.REPLICAS;
+    }
+  }
 
   /** As shards. */
-  record Coded(Stripe stripe) implements Location {}
+  record Coded(Stripe stripe) implements Location {
+    @Override
+    public boolean isMoved() {
+      return true;
+    }
+
+    @Override
+    public StorageClass storageClass() {
+      return stripe.code();
+    }
+  }
 
   /** Whole, on one server, as a shard of another block. No extent references it. */
-  record Shard(Stripe stripe) implements Location {}
+  record Shard(Stripe stripe) implements Location {
+    @Override
+    public boolean isMoved() {
+      return false;
+    }
+
+    @Override
+    public StorageClass storageClass() {
+      return stripe.code();
+    }
+  }
 
   /**
    * As one encrypted object.
@@ -20,6 +50,16 @@ public sealed interface Location {
    * @param isBad whether it was last found missing or damaged
    */
   record Stored(StorageClass.InStore store, ObjectId object, boolean isBad) implements Location {
+    @Override
+    public boolean isMoved() {
+      return true;
+    }
+
+    @Override
+    public StorageClass storageClass() {
+      return store;
+    }
+
     /** With another finding. */
     public Stored marked(boolean bad) {
       return new Stored(store, object, bad);
@@ -27,17 +67,8 @@ public sealed interface Location {
   }
 
   /** Whether no server holds the block under its own ID. */
-  default boolean isMoved() {
-    return !(this instanceof Replicated || this instanceof Shard);
-  }
+  boolean isMoved();
 
   /** The class that this form belongs to. */
-  default StorageClass storageClass() {
-    return switch (this) {
-      case Stored stored -> stored.store();
-      case Replicated _ -> StorageClass.REPLICAS;
-      case Coded(Stripe stripe) -> stripe.code();
-      case Shard(Stripe stripe) -> stripe.code();
-    };
-  }
+  StorageClass storageClass();
 }

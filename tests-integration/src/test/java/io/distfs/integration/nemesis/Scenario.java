@@ -28,12 +28,12 @@ record Scenario(long seed, int servers, List<Fault> faults) {
           .filter(kind -> !LAST.contains(kind) && !FIRST.contains(kind))
           .toList();
 
-  /** The clients have begun by then. */
   /** The rounds with these seeds change storage classes. */
   static final long CLASS_SEED_FIRST = 1002;
 
   static final int CLASS_SEEDS = 4;
 
+  /** The clients have begun by then. */
   private static final int FIRST_MILLIS = 2000;
 
   private static final int FAULTS_MIN = 3;

@@ -55,6 +55,9 @@ final class ClassChanges {
   private final boolean isUsed;
   private boolean hasTwoClasses;
 
+  /** Compaction may make such a block just after a migration, but the next one must move it. */
+  private final Set<BlockId> misplaced = new TreeSet<>();
+
   ClassChanges(Cluster cluster, Commands commands) {
     this.cluster = cluster;
     this.commands = commands;
@@ -147,13 +150,23 @@ final class ClassChanges {
     Cluster.awaitNone(
         () -> {
           JobProgress end = commands.complete(Operation.MIGRATE_NOW, 0);
-          return end.state() == JobProgress.State.DONE ? null : "a migration: " + end.detail();
+          if (end.state() != JobProgress.State.DONE) {
+            return "a migration: " + end.detail();
+          }
+          int before = misplaced.size();
+          FileWalk walk = new FileWalk(InodeId.ROOT, new Leftovers(Set.copyOf(misplaced)));
+          while (walk.step(cluster.witness.rows())) {}
+          return misplaced.size() == before ? null : "the migration of " + misplaced;
         });
-    FileWalk walk = new FileWalk(InodeId.ROOT, new Leftovers());
-    while (walk.step(cluster.witness.rows())) {}
   }
 
   private final class Leftovers implements FileWalk.Visitor {
+    private final Set<BlockId> known;
+
+    Leftovers(Set<BlockId> known) {
+      this.known = known;
+    }
+
     @Override
     public boolean wantsExtents(FileWalk.File file) {
       return file.role() == FileWalk.Role.LIVE;
@@ -167,8 +180,11 @@ final class ClassChanges {
       boolean mayBeWarmer =
           hasTwoClasses && (target.references() > 1 || target.aliasReferences() > 1);
       if (order > 0 || (order < 0 && !mayBeWarmer)) {
-        throw new Violation(
-            Violation.Invariant.ACCOUNTING, "a migration has left " + target + " in " + file);
+        misplaced.add(target.block().block());
+        if (known.contains(target.block().block())) {
+          throw new Violation(
+              Violation.Invariant.ACCOUNTING, "a migration has left " + target + " in " + file);
+        }
       }
     }
 
