@@ -19,7 +19,10 @@ public record JobView(Operation operation, JobProgress progress) {
                   + " started: "
                   + ActivityView.line(progress.detail(), progress.bytesLeft(), -1)
                   + "\n'distfs status' shows its progress.";
-          case DONE -> name + " done: " + progress.detail();
+          case DONE ->
+              operation == Operation.MIGRATE
+                  ? progress.detail()
+                  : name + " done: " + progress.detail();
           case FAILED -> name + " failed: " + progress.detail();
         };
     return head

@@ -32,7 +32,7 @@ public record StoragePolicy(Map<Setting, Long> settings, boolean isInTrash, bool
   /** The age of a ctime from which a file is cold. */
   public long afterSeconds() {
     long seconds = get(Setting.CLASS_AFTER);
-    return seconds == Setting.OFF ? Setting.CLASS_AFTER_DEFAULT.toSeconds() : seconds;
+    return seconds == Setting.OFF ? Setting.CLASS_AFTER_SECONDS_DEFAULT : seconds;
   }
 
   /** How inline data is compressed when it is packed. */

@@ -72,7 +72,7 @@ final class MigrateJob implements Job {
         context.cluster().awaitDeletions();
       } while (migrate(selection)); // compaction may have rewritten cold data meanwhile
 
-      end = JobProgress.done(totals.summary());
+      end = JobProgress.done(totals.sentence());
     } catch (FsException e) {
       end = JobProgress.failed(e.detail());
     } finally {

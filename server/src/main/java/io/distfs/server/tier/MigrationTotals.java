@@ -37,8 +37,15 @@ final class MigrationTotals {
   }
 
   String summary() {
-    return "packed %d files and moved %s"
-        .formatted(filesPacked.get(), ByteSize.about(bytesMoved.get()));
+    return "packed " + counts();
+  }
+
+  String sentence() {
+    return "Packed " + counts() + ".";
+  }
+
+  private String counts() {
+    return "%d files and moved %s".formatted(filesPacked.get(), ByteSize.about(bytesMoved.get()));
   }
 
   JobProgress addTo(JobProgress progress) {

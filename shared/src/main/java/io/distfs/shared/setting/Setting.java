@@ -27,13 +27,13 @@ public enum Setting {
   QUOTA_GRACE(9, "quota-grace", false, Integer.MAX_VALUE),
   /** The number of a {@link StorageClass}. */
   CLASS(10, "class", true, Long.MAX_VALUE),
-  /** Seconds; absent stands for {@link #CLASS_AFTER_DEFAULT}. */
+  /** Seconds; absent stands for {@link #CLASS_AFTER_SECONDS_DEFAULT}. */
   CLASS_AFTER(11, "class-after", true, 3650L * 24 * 3600),
   /** 1 for on. */
   PACK(12, "pack", true, 1);
 
   /** The age of a file's ctime at which it is packed and moved. */
-  public static final Duration CLASS_AFTER_DEFAULT = Duration.ofDays(1);
+  public static final long CLASS_AFTER_SECONDS_DEFAULT = 86_400;
 
   /** The feature is disabled. */
   public static final long OFF = 0;

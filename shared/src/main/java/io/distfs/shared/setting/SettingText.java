@@ -131,7 +131,9 @@ public final class SettingText {
   /** The text that {@link #parse} reads as this value. Sizes are in bytes. */
   public static String format(Setting setting, long value) {
     if (value == Setting.OFF && setting != Setting.CLASS) {
-      return setting == Setting.CLASS_AFTER ? TimeSpan.text(Setting.CLASS_AFTER_DEFAULT) : "off";
+      return setting == Setting.CLASS_AFTER
+          ? TimeSpan.text(Duration.ofSeconds(Setting.CLASS_AFTER_SECONDS_DEFAULT))
+          : "off";
     }
     return switch (setting) {
       case COMPRESSION -> CODECS.get((int) value);

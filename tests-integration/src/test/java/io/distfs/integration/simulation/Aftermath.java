@@ -65,6 +65,7 @@ final class Aftermath {
       JobProgress _ = commands.complete(Operation.SCRUB, 0);
     }
     administrator.classes.check();
+    onEachMount(administrator.classes::checkCaches);
     if (cluster.scenario.has(Knob.LAST_DRAIN)) {
       drainLastStruck();
     }

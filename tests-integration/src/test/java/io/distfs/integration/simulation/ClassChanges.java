@@ -5,6 +5,7 @@ import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.namespace.FileWalk;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
@@ -28,6 +29,7 @@ import io.distfs.shared.store.StoreRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -54,6 +56,7 @@ final class ClassChanges {
   private final Commands commands;
   private final boolean isUsed;
   private boolean hasTwoClasses;
+  private final Map<InodeId, Long> versions = new TreeMap<>();
 
   /** Compaction may make such a block just after a migration, but the next one must move it. */
   private final Set<BlockId> misplaced = new TreeSet<>();
@@ -160,6 +163,22 @@ final class ClassChanges {
         });
   }
 
+  /**
+   * A mount that still cached a file as it was before packing would mispredict its inline bytes.
+   */
+  void checkCaches(SimulatedMount.Daemon daemon) {
+    versions.forEach(
+        (file, committed) -> {
+          Attributes.Content cached = daemon.kernel.vfs.getAttributes(file).content();
+          if (cached.version() < committed) {
+            throw new Violation(
+                Violation.Invariant.COHERENCE,
+                "%s has %s of file %s, which was packed since"
+                    .formatted(daemon.host, cached, file));
+          }
+        });
+  }
+
   private final class Leftovers implements FileWalk.Visitor {
     private final Set<BlockId> known;
 
@@ -174,6 +193,7 @@ final class ClassChanges {
 
     @Override
     public void extent(FileWalk.File file, Extent extent, FileWalk.Target target) {
+      versions.put(file.inode(), file.contentVersion());
       int order =
           StorageClass.WARMEST_FIRST.compare(
               target.block().location().storageClass(), file.policy().storageClass());
