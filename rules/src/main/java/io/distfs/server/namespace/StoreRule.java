@@ -39,6 +39,8 @@ final class StoreRule {
                           .transaction()
                           .delete(Table.STORE, StoreTable.deletionRow(done.store(), ticket)));
       case StoreChange.Mark(Location.Stored found) -> mark(transition, found);
+      case StoreChange.KeyShown _ -> BackupRule.keyShown(transition);
+      case StoreChange.OfBackups ofBackups -> BackupRule.change(transition, ofBackups);
     }
     return new Result.None();
   }
@@ -100,6 +102,7 @@ final class StoreRule {
         new StorageTable(transaction).classesInUse().contains(store)
             || !new StoreTable(transaction).deletions(store, 0, 1).isEmpty(),
         Errno.EBUSY);
+    BackupRule.removeStore(transition, store);
     transaction.delete(Table.STORE, StoreTable.rowOf(store));
   }
 

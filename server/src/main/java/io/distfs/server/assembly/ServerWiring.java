@@ -318,6 +318,10 @@ public final class ServerWiring {
     RequestHandler stores = upkeep.stores().handler();
     adminHandlers.put(
         MessageKind.STORE_ADMIN, members.relay().fromSocket(MessageKind.STORE_ADMIN, stores));
+    RequestHandler records = upkeep.stores().backupRecords();
+    adminHandlers.put(
+        MessageKind.BACKUP_STATE, members.relay().fromSocket(MessageKind.BACKUP_STATE, records));
+    adminHandlers.put(MessageKind.BACKUP_OBJECT, upkeep.stores().backupObjects());
     adminHandlers.putAll(monitoring.adminHandlers());
     adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
     BackupService backups = new BackupService(folder, state);
@@ -341,6 +345,7 @@ public final class ServerWiring {
     handlers.put(MessageKind.SERVER_REPORT, cluster::report);
     handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
     handlers.put(MessageKind.STORE_ADMIN, members.relay().fromServers(stores));
+    handlers.put(MessageKind.BACKUP_STATE, members.relay().fromServers(records));
     handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
     handlers.put(MessageKind.RAFT, raft.requests());
     handlers.replaceAll(rpcMetrics::measured);

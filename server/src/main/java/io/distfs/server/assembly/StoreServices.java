@@ -5,6 +5,8 @@ import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.namespace.StoreTable;
+import io.distfs.server.offload.BackupObjects;
+import io.distfs.server.offload.BackupRecords;
 import io.distfs.server.offload.StoreCommands;
 import io.distfs.server.offload.StoreContext;
 import io.distfs.server.offload.StoreKeeper;
@@ -32,6 +34,9 @@ final class StoreServices {
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
   private static final int COMMANDS_MAX = 8;
 
+  /** Each holds a few copies of an object on the heap. */
+  private static final int TRANSFERS_MAX = 8;
+
   private final ServerCore core;
   private final StoreContext context;
   private final StoreMonitor monitor;
@@ -41,6 +46,8 @@ final class StoreServices {
       Scheduler.current().newCachedPool("distfs-store-probe-", 2 * Store.COUNT_MAX, IDLE_MAX);
   private final ExecutorService jobs =
       Scheduler.current().newCachedPool("distfs-store-command-", COMMANDS_MAX, IDLE_MAX);
+  private final ExecutorService transfers =
+      Scheduler.current().newCachedPool("distfs-backup-", TRANSFERS_MAX, IDLE_MAX);
 
   StoreServices(ServerCore core, CompactionContext cluster, BlockServices blocks) {
     this.core = core;
@@ -65,6 +72,21 @@ final class StoreServices {
         });
   }
 
+  /** Serves {@code BACKUP_STATE} where this server leads. */
+  RequestHandler backupRecords() {
+    return PooledHandler.ofHeaders(
+        core.pools().maintenance(),
+        header -> {
+          TierServices.requireEnabled(core);
+          return new BackupRecords(context).serve(header);
+        });
+  }
+
+  /** Serves {@code BACKUP_OBJECT}. */
+  RequestHandler backupObjects() {
+    return new BackupObjects(context, transfers);
+  }
+
   /** The monitor goes on a lane that may read the state, and does not wait long. */
   void schedule(Closing closing, TaskLane looks) {
     closing.add(
@@ -72,7 +94,9 @@ final class StoreServices {
         () -> {
           probes.shutdownNow();
           jobs.shutdownNow();
+          transfers.shutdownNow();
           Pools.stop(jobs);
+          Pools.stop(transfers);
         });
     looks.start(
         TaskSpec.onLeader("store-monitor", MONITOR_PERIOD)

@@ -7,6 +7,7 @@ import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.Store;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,23 @@ public final class Bucket implements AutoCloseable {
               Errno.EIO, "object %s is missing in store %s".formatted(name, store.id().name()), e)
           : e;
     }
+  }
+
+  /** A range of an object as it is stored; null if the object is missing. */
+  @Nullable ByteBuffer readSealed(String name, int offset, int length) {
+    try {
+      return call(() -> client.get(store.key(name), offset, length));
+    } catch (FsException e) {
+      if (e.errno() != Errno.ENOENT) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /** The directories directly below the prefix, each with its final slash. */
+  List<String> directories() {
+    return call(() -> client.directories(store.key(""))).stream().map(this::nameOf).toList();
   }
 
   /** One page of the names that begin like this. */

@@ -153,7 +153,7 @@ public record StoreCommands(
   }
 
   private String remove(StorageClass.InStore store) {
-    Store _ = existing(store);
+    new BackupRecords(context).requireUnlocked(store);
     if (context.cluster().read(state -> new StorageTable(state).classesInUse()).contains(store)) {
       throw new FsException(
           Errno.EBUSY,
@@ -173,13 +173,15 @@ public record StoreCommands(
   }
 
   private String key() {
-    return context
-        .table(table -> Optional.ofNullable(table.key()))
-        .orElseThrow(
-            () ->
-                new FsException(
-                    Errno.ENOENT,
-                    "the cluster has no key yet; the first 'distfs stores add' creates it"))
-        .text();
+    ClusterKey key =
+        context
+            .table(table -> Optional.ofNullable(table.key()))
+            .orElseThrow(
+                () ->
+                    new FsException(
+                        Errno.ENOENT,
+                        "the cluster has no key yet; the first 'distfs stores add' creates it"));
+    context.commit(new StoreChange.KeyShown());
+    return key.text();
   }
 }

@@ -2,6 +2,9 @@ package io.distfs.shared.message;
 
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import java.util.List;
@@ -37,4 +40,26 @@ public sealed interface StoreChange extends StorageChange {
 
   /** Records a finding about an object, if a row still references it. */
   record Mark(Location.Stored found) implements StoreChange {}
+
+  /** An administrator has seen the cluster key, so backups may rely on it. */
+  record KeyShown() implements StoreChange {}
+
+  /** What {@code distfs backup} may ask for. */
+  sealed interface OfBackups extends StoreChange {
+    /** The session of the command. */
+    SessionId session();
+  }
+
+  /** Locks a store's backups until the session ends. EBUSY; ENOLCK if it has ended. */
+  record LockBackups(StorageClass.InStore store, SessionId session) implements OfBackups {}
+
+  /**
+   * Adds or advances a record. ENOLCK without the lock; ENOSPC beyond {@link
+   * BackupRecord#COUNT_MAX}.
+   */
+  record RecordBackup(BackupRecord backup, SessionId session) implements OfBackups {}
+
+  /** Removes a record, if there is one. ENOLCK without the lock. */
+  record DropBackup(StorageClass.InStore store, BackupId id, SessionId session)
+      implements OfBackups {}
 }

@@ -1,8 +1,11 @@
 package io.distfs.shared.store;
 
 import io.distfs.shared.checksum.Crc32c;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /**
  * The secret from which the key of each object is derived. Prints as nothing of itself. Immutable.
@@ -27,6 +30,27 @@ public record ClusterKey(ByteString bytes) {
     return PREFIX
         + HexFormat.of().formatHex(bytes.toByteArray())
         + HexFormat.of().toHexDigits(new Crc32c().of(bytes.asBuffer()));
+  }
+
+  /** Reads a {@link SecretFile} with the line of {@link #text}. EINVAL, which quotes none of it. */
+  public static ClusterKey parse(byte[] file) {
+    String line = String.join("\n", SecretFile.lines(file)).toLowerCase(Locale.ROOT);
+    if (!line.matches(PREFIX + "[0-9a-f]{" + 2 * (BYTES + Integer.BYTES) + "}")) {
+      throw new FsException(
+          Errno.EINVAL,
+          "expected the one line that 'distfs stores key' prints: "
+              + PREFIX
+              + " and 72 hex digits");
+    }
+    var key =
+        new ClusterKey(
+            ByteString.wrap(
+                HexFormat.of().parseHex(line, PREFIX.length(), PREFIX.length() + 2 * BYTES)));
+    if (!key.text().equals(line)) {
+      throw new FsException(
+          Errno.EINVAL, "the key does not match its checksum; look for a typing error");
+    }
+    return key;
   }
 
   @Override

@@ -19,4 +19,9 @@ public final class ObjectLayout {
   public static int sealedBytes(int plainBytes) {
     return plainBytes + TAG_BYTES * Math.ceilDiv(plainBytes, FRAME_BYTES);
   }
+
+  /** Reverses {@link #sealedBytes}. */
+  public static int plainBytes(int sealedBytes) {
+    return sealedBytes - TAG_BYTES * Math.ceilDiv(sealedBytes, FRAME_BYTES + TAG_BYTES);
+  }
 }

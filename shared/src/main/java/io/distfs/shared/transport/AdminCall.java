@@ -3,16 +3,15 @@ package io.distfs.shared.transport;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.fs.ByteString;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Asks one thing over an {@link AdminSocket}. Confined to the event loop, but for {@link #ask}. */
 public final class AdminCall extends ChannelInboundHandlerAdapter {
@@ -27,12 +27,17 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
 
   private final MessageKind kind;
   private final ByteBuffer header;
-  private final CompletableFuture<ByteBuffer> reply = new CompletableFuture<>();
+  private final ByteBuffer payload;
+  private final CompletableFuture<Response> reply = new CompletableFuture<>();
   private boolean greeted;
 
-  private AdminCall(MessageKind kind, ByteBuffer header) {
+  /** A response, on the heap. */
+  public record Response(ByteBuffer header, ByteString payload) {}
+
+  AdminCall(MessageKind kind, ByteBuffer header, ByteBuffer payload) {
     this.kind = kind;
     this.header = header;
+    this.payload = payload;
   }
 
   /**
@@ -43,30 +48,36 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
    * @throws NotLeaderException if another server is to be asked
    */
   public static ByteBuffer ask(Path socket, MessageKind kind, ByteBuffer header, Duration limit) {
-    AdminCall call = new AdminCall(kind, header);
-    EventLoopGroup loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("distfs-admin-call", true), NioIoHandler.newFactory());
+    try (AdminCaller caller = new AdminCaller()) {
+      return caller.call(socket, kind, header, ByteBuffer.allocate(0), limit).header();
+    }
+  }
+
+  Response run(EventLoopGroup loop, Path socket, Duration limit) {
+    ChannelFuture connection =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioDomainSocketChannel.class)
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    channel
+                        .pipeline()
+                        .addLast(new FrameDecoder(new RejectedFrames()), AdminCall.this);
+                  }
+                })
+            .connect(UnixDomainSocketAddress.of(socket))
+            .addListener(
+                done -> {
+                  if (!done.isSuccess()) {
+                    fail(
+                        Errno.EHOSTDOWN,
+                        "cannot reach " + socket + ": " + Reasons.of(done.cause()));
+                  }
+                });
     try {
-      new Bootstrap()
-          .group(loop)
-          .channel(NioDomainSocketChannel.class)
-          .handler(
-              new ChannelInitializer<Channel>() {
-                @Override
-                protected void initChannel(Channel channel) {
-                  channel.pipeline().addLast(new FrameDecoder(new RejectedFrames()), call);
-                }
-              })
-          .connect(UnixDomainSocketAddress.of(socket))
-          .addListener(
-              done -> {
-                if (!done.isSuccess()) {
-                  call.fail(
-                      Errno.EHOSTDOWN, "cannot reach " + socket + ": " + Reasons.of(done.cause()));
-                }
-              });
-      return call.reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
+      return reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       throw switch (e.getCause()) {
         case FsException refused -> refused;
@@ -75,39 +86,49 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
             new FsException(Errno.ETIMEDOUT, socket + " did not respond within " + limit, e);
       };
     } finally {
-      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+      var _ = connection.channel().close();
     }
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    send(context, MessageKind.HELLO, 0, Hello.of(Identity.tool()).encode());
+    send(context, MessageKind.HELLO, 0, Hello.of(Identity.tool()).encode(), Payload.empty());
     context.fireChannelActive();
   }
 
   private static void send(
-      ChannelHandlerContext context, MessageKind kind, long id, ByteBuffer header) {
+      ChannelHandlerContext context,
+      MessageKind kind,
+      long id,
+      ByteBuffer header,
+      Payload payload) {
     var _ =
         FrameEncoder.write(
-            context.channel(), FrameType.REQUEST, kind.number(), id, header, Payload.empty());
+            context.channel(), FrameType.REQUEST, kind.number(), id, header, payload);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     Frame frame = (Frame) message;
+    byte[] bytes = new byte[frame.payload().bytes()];
+    Stream.of(frame.payload().views()).forEach(ByteBuffer.wrap(bytes)::put);
     frame.payload().close();
+    if (frame.kind() == MessageKind.PROGRESS.number()) {
+      return; // has the type of a reply, but the payload is still arriving
+    }
     switch (frame.type()) {
       case REPLY_OK -> {
         if (greeted) {
-          reply.complete(frame.header());
+          reply.complete(new Response(frame.header(), ByteString.wrap(bytes)));
         } else {
           greeted = true;
-          send(context, kind, REQUEST_ID, header);
+          send(context, kind, REQUEST_ID, header, Payload.of(payload));
         }
       }
       case REPLY_ERROR -> reply.completeExceptionally(FailureCodec.decodeError(frame.header()));
       case REPLY_REDIRECT ->
           reply.completeExceptionally(FailureCodec.decodeRedirect(frame.header()));
+
       default -> fail(Errno.EPROTO, "a request to a client");
     }
   }

@@ -29,6 +29,7 @@ final class KeyRules {
           MessageKind.SHARD_WRITE,
           MessageKind.BLOCK_ROW,
           MessageKind.STORE_ADMIN,
+          MessageKind.BACKUP_STATE,
           MessageKind.SCRUB,
           MessageKind.OFFER_SNAPSHOT,
           MessageKind.ENDORSE,

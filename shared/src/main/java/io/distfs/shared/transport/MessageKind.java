@@ -110,6 +110,10 @@ public enum MessageKind {
   BLOCK_ROW(92),
   /** A {@code StoreRequest}: on the admin socket, and from there to the leader. */
   STORE_ADMIN(93),
+  /** Reads or changes the records of backups: on the admin socket, and from there to the leader. */
+  BACKUP_STATE(94),
+  /** On the admin socket: an {@code ObjectRequest}. */
+  BACKUP_OBJECT(95),
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */
   DISK_ADMIN(60),
   /** On the admin socket: has the server make a checkpoint of its metadata. */

@@ -60,6 +60,8 @@ final class ReadOnlyRequests {
           SHARD_WRITE,
           BLOCK_ROW,
           STORE_ADMIN,
+          BACKUP_STATE,
+          BACKUP_OBJECT,
           DISK_ADMIN,
           BACKUP,
           SCRUB,

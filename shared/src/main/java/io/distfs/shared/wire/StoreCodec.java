@@ -94,6 +94,8 @@ public final class StoreCodec {
       case StoreChange.Adopt(var store) -> write(writer, ADOPT, store);
       case StoreChange.Scrubbed(var store) -> write(writer, SCRUB, store);
       case StoreChange.Mark(Location.Stored found) -> write(writer, MARK, found);
+      case StoreChange.KeyShown _ -> writer.u8(SHOW_KEY);
+      case StoreChange.OfBackups ofBackups -> BackupCodec.write(writer, ofBackups);
       case StoreChange.Dequeue done -> {
         write(writer, DEQUEUE, done.store());
         writer.count16("tickets", done.tickets().size(), StoreChange.Dequeue.TICKETS_MAX);
@@ -164,7 +166,8 @@ public final class StoreCodec {
                   reader,
                   reader.count16("tickets", StoreChange.Dequeue.TICKETS_MAX, Long.BYTES),
                   WireReader::i64));
-      default -> throw reader.unknown("change of storage", tag);
+      case SHOW_KEY -> new StoreChange.KeyShown();
+      default -> BackupCodec.readChange(tag, reader);
     };
   }
 

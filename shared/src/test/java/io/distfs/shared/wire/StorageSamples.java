@@ -8,9 +8,13 @@ import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.StorageChange;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
@@ -55,6 +59,15 @@ final class StorageSamples {
     all.put("store-scrubbed", new StoreChange.Scrubbed(id));
     all.put("dequeue-objects", new StoreChange.Dequeue(id, List.of(21L)));
     all.put("mark-object", new StoreChange.Mark(stored.marked(true)));
+    var backup = new BackupId(100, 7);
+    var session = new SessionId(6);
+    all.put("key-shown", new StoreChange.KeyShown());
+    all.put("lock-backups", new StoreChange.LockBackups(id, session));
+    all.put(
+        "record-backup",
+        new StoreChange.RecordBackup(
+            new BackupRecord(id, backup, new InodeId(9), 3, true), session));
+    all.put("drop-backup", new StoreChange.DropBackup(id, backup, session));
     return all;
   }
 

@@ -1,0 +1,130 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.maintenance.PooledHandler;
+import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.object.ObjectStore;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.ObjectLayout;
+import io.distfs.shared.store.ObjectRequest;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Reply;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.ObjectCodec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Serves {@code BACKUP_OBJECT} on any server, so that key and credentials stay here. It reads the
+ * backups of any cluster, and changes only this one's. Thread-safe.
+ */
+public record BackupObjects(StoreContext context, Executor pool) implements RequestHandler {
+  private static final Pattern NAME = Pattern.compile("[0-9a-f-]{36}/backup/[a-z]+/[0-9A-Za-z-]*");
+  private static final int FRAME = ObjectLayout.FRAME_BYTES;
+
+  @Override
+  public void handle(Request request, Responder responder) {
+    ByteBuffer payload = ByteBuffer.allocate(request.payload().bytes());
+    Stream.of(request.payload().views()).forEach(payload::put);
+    new PooledHandler(pool, header -> serve(ObjectCodec.decodeRequest(header), payload.flip()))
+        .handle(request, responder);
+  }
+
+  private Reply serve(ObjectRequest.Addressed addressed, ByteBuffer payload) {
+    if (context.cluster().facts(StateFacts::appliedIndex) < addressed.index()) {
+      throw new FsException(Errno.EAGAIN, "the server on this machine lags behind the leader");
+    }
+    Bucket bucket = context.bucket(addressed.store());
+    return switch (addressed.request()) {
+      case ObjectRequest.Read read -> read(bucket, read);
+      case ObjectRequest.ListObjects list -> list(bucket, list);
+      case ObjectRequest.ListClusters _ ->
+          page(
+              bucket.directories().stream().map(name -> new ObjectStore.Entry(name, 0)).toList(),
+              "");
+      case ObjectRequest.Write(String name) -> {
+        bucket.write(ownKey(), own(name), payload);
+        yield reply(ByteBuffer.allocate(0));
+      }
+      case ObjectRequest.Delete(String name) -> {
+        bucket.delete(own(name));
+        yield reply(ByteBuffer.allocate(0));
+      }
+    };
+  }
+
+  private Reply read(Bucket bucket, ObjectRequest.Read read) {
+    boolean isWhole = read.objectBytes() == 0;
+    int from = read.from() / FRAME * FRAME;
+    int to =
+        isWhole
+            ? ObjectRequest.BYTES_MAX
+            : Math.min(read.objectBytes(), Math.ceilDiv(read.to(), FRAME) * FRAME);
+    ByteBuffer sealed =
+        bucket.readSealed(
+            valid(read.name()),
+            ObjectLayout.sealedBytes(from),
+            ObjectLayout.sealedBytes(to - from));
+    if (sealed == null) {
+      return reply(ObjectCodec.encodeFinding(ObjectRequest.Finding.MISSING));
+    }
+    // No object is empty, and an empty one would have no tag to fail.
+    int bytes =
+        isWhole ? Math.max(1, ObjectLayout.plainBytes(sealed.remaining())) : read.objectBytes();
+    var cipher =
+        new ObjectCipher(
+            Objects.requireNonNullElseGet(read.key(), this::ownKey), read.name(), bytes);
+    try {
+      ByteBuffer plain = cipher.open(from, Math.min(to, bytes), sealed);
+      return new Reply(
+          ObjectCodec.encodeFinding(ObjectRequest.Finding.INTACT),
+          Payload.of(isWhole ? plain : plain.slice(read.from() - from, read.to() - read.from())));
+    } catch (FsException _) {
+      return reply(ObjectCodec.encodeFinding(ObjectRequest.Finding.DAMAGED));
+    }
+  }
+
+  private static Reply list(Bucket bucket, ObjectRequest.ListObjects list) {
+    ObjectStore.Page page =
+        bucket.list(valid(list.start()), list.token().isEmpty() ? null : list.token());
+    return page(page.entries(), Objects.requireNonNullElse(page.next(), ""));
+  }
+
+  private static Reply page(List<ObjectStore.Entry> entries, String next) {
+    Map<String, Long> sizes = new TreeMap<>();
+    entries.forEach(entry -> sizes.put(entry.key(), entry.bytes()));
+    return reply(ObjectCodec.encodePage(new ObjectRequest.Page(sizes, next)));
+  }
+
+  private static Reply reply(ByteBuffer header) {
+    return new Reply(header, Payload.empty());
+  }
+
+  private ClusterKey ownKey() {
+    return context.table(table -> Objects.requireNonNull(table.key()));
+  }
+
+  private String own(String name) {
+    if (!name.startsWith(
+        ObjectRequest.directory(context.cluster().state().clusterMap().cluster()))) {
+      throw new FsException(Errno.EPERM, "object " + name + " is not of this cluster's backups");
+    }
+    return valid(name);
+  }
+
+  private static String valid(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new FsException(Errno.EINVAL, name + " is not the name of a backup's object");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,57 @@
+package io.distfs.server.offload;
+
+import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.namespace.BackupTable;
+import io.distfs.server.namespace.SessionIdentity;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupRecord;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.wire.BackupCodec;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** Serves {@code BACKUP_STATE} on the leader. Thread-safe; blocks. */
+public record BackupRecords(StoreContext context) {
+  /** The response's header. */
+  public ByteBuffer serve(ByteBuffer request) {
+    CompactionContext cluster = context.cluster();
+    boolean _ = cluster.await(cluster.raft().readBarrier().thenApply(_ -> true));
+    if (!request.hasRemaining()) {
+      return BackupCodec.encodeState(cluster.read(state -> new BackupTable(state).state()));
+    }
+    StoreChange.OfBackups change = BackupCodec.decodeChange(request);
+    Errno errno = cluster.await(cluster.commands().propose(new Mutation.Storage(change))).errno();
+    if (errno == Errno.OK) {
+      return ByteBuffer.allocate(0);
+    }
+    if (change instanceof StoreChange.LockBackups lock) {
+      requireUnlocked(lock.store());
+    }
+    throw new FsException(
+        errno,
+        switch (errno) {
+          case ENOLCK -> "this command lost its lock while it was paused or partitioned; repeat it";
+          case ENOSPC ->
+              "the cluster has " + BackupRecord.COUNT_MAX + " backups; delete some first";
+          default -> "the stores have changed meanwhile (" + errno + "); see 'distfs stores'";
+        });
+  }
+
+  /** EBUSY names the holder; ENODEV. */
+  void requireUnlocked(StorageClass.InStore id) {
+    Store store = context.table(table -> table.require(id)).store();
+    Optional<SessionIdentity> holder =
+        context.cluster().read(state -> Optional.ofNullable(new BackupTable(state).holder(store)));
+    if (holder.isPresent()) {
+      throw new FsException(
+          Errno.EBUSY,
+          "store %s is locked by session %s (%s), until that command ends or, if it was killed, its session times out"
+              .formatted(id.name(), holder.get().session(), Printable.of(holder.get().client())));
+    }
+  }
+}
