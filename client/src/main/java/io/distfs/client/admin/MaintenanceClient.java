@@ -20,6 +20,7 @@ import io.distfs.shared.wire.StoreCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * Starts and watches background work, for the command line; not part of the supported API.
@@ -68,18 +69,25 @@ public final class MaintenanceClient {
    * Whether a server of the cluster has an admin socket on this machine that the caller may use.
    */
   public boolean hasAdminSocket() {
+    return adminSockets().findAny().isPresent();
+  }
+
+  /** Those of the running servers on this machine that this user may use. */
+  Stream<Path> adminSockets() {
     return client.clusterState().map().servers().stream()
         .map(ServerInfo::address)
         .filter(ServersHere::isHere)
-        .anyMatch(this::hasAdminSocket);
+        .flatMap(this::adminSocket);
   }
 
-  private boolean hasAdminSocket(HostPort server) {
+  private Stream<Path> adminSocket(HostPort server) {
     try {
       String socket = client.clusterState(server).local().adminSocket();
-      return !socket.isEmpty() && Files.isWritable(Path.of(socket));
+      return socket.isEmpty()
+          ? Stream.empty()
+          : Stream.of(Path.of(socket)).filter(Files::isWritable);
     } catch (FsException _) {
-      return false; // it is down
+      return Stream.empty(); // it is down
     }
   }
 

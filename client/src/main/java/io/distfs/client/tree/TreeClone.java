@@ -34,7 +34,8 @@ public record TreeClone(TreeAccess access, InodeId directory, FileName name) {
     }
     if (Node.lookUp(access, directory, partialName()) != null) {
       throw new FsException(
-          Errno.EEXIST, partialName() + " exists; unless another clone is running, remove it");
+          Errno.EEXIST,
+          partialName() + " exists; unless another clone or restore is running, remove it");
     }
   }
 

@@ -134,6 +134,10 @@ final class DistfsVfs implements Vfs {
     return new DistfsProbe(rpc, metadata, files, limit::count);
   }
 
+  MetadataClient metadata() {
+    return metadata;
+  }
+
   @Override
   public Attributes lookup(InodeId parent, FileName name) {
     Attributes found = refusedOpens.lookup(parent, name);

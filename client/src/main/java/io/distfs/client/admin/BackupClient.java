@@ -1,0 +1,209 @@
+package io.distfs.client.admin;
+
+import io.distfs.client.backup.BackupStore;
+import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupState;
+import io.distfs.shared.store.ClusterKey;
+import io.distfs.shared.store.ObjectLayout;
+import io.distfs.shared.store.ObjectRequest;
+import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.AdminCaller;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.wire.BackupCodec;
+import io.distfs.shared.wire.ObjectCodec;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Internal: a {@link BackupStore} behind the admin sockets of this machine. Every request is
+ * idempotent, and is repeated across a restart, a failover or a short outage of the store.
+ * Thread-safe.
+ */
+public final class BackupClient implements BackupStore, AutoCloseable {
+  /** A write is two requests to the store of up to 90 s, and may queue behind others. */
+  private static final Duration CALL_LIMIT = Duration.ofMinutes(5);
+
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
+
+  /** Until the store has responded once, no work is lost by giving up. */
+  private static final Duration FIRST_OUTAGE_MAX = Duration.ofSeconds(15);
+
+  /** Twice the default session timeout, after which a killed holder's lock ends. */
+  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(40);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** A server that stops gives EINTR, and one that starts EOPNOTSUPP. */
+  private static final Set<Errno> PASSING =
+      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT, Errno.EINTR, Errno.EOPNOTSUPP);
+
+  private static final Pattern CLUSTER =
+      Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/");
+
+  private final AdminClient admin;
+  private final StorageClass.InStore id;
+  private final @Nullable ClusterKey key;
+  private final Consumer<String> onWait;
+  private final List<Path> sockets;
+  private final long index;
+  private final AdminCaller caller;
+  private volatile int socket;
+  private volatile Duration outageMax = FIRST_OUTAGE_MAX;
+
+  /**
+   * Finds the servers on this machine.
+   *
+   * @param admin stays the caller's
+   * @param key opens objects; null for the cluster's own
+   * @param onWait receives the reason for a wait, on any thread
+   */
+  public BackupClient(
+      AdminClient admin,
+      StorageClass.InStore id,
+      @Nullable ClusterKey key,
+      Consumer<String> onWait) {
+    this.admin = admin;
+    this.id = id;
+    this.key = key;
+    this.onWait = onWait;
+    sockets = new MaintenanceClient(admin).adminSockets().toList();
+    if (sockets.isEmpty()) {
+      throw new FsException(
+          Errno.EACCES,
+          "backups need an admin socket; run this as root on the host of a running server");
+    }
+    index = state().index();
+    caller = new AdminCaller();
+  }
+
+  @Override
+  public StorageClass.InStore id() {
+    return id;
+  }
+
+  @Override
+  public BackupState state() {
+    return BackupCodec.decodeState(askLeader(ByteBuffer.allocate(0)));
+  }
+
+  @Override
+  public void change(StoreChange.OfBackups change) {
+    ByteBuffer _ =
+        retry(
+            Set.of(Errno.EBUSY), LOCK_WAIT_MAX, () -> askLeader(BackupCodec.encodeChange(change)));
+  }
+
+  private ByteBuffer askLeader(ByteBuffer request) {
+    return retry(PASSING, OUTAGE_MAX, () -> admin.askSocket(MessageKind.BACKUP_STATE, request));
+  }
+
+  @Override
+  public List<ClusterId> clusters() {
+    return ObjectCodec.decodePage(send(new ObjectRequest.ListClusters()).header())
+        .sizes()
+        .keySet()
+        .stream()
+        .map(CLUSTER::matcher)
+        .filter(Matcher::matches)
+        .map(name -> new ClusterId(UUID.fromString(name.group(1))))
+        .toList();
+  }
+
+  @Override
+  public void list(String start, ObjIntConsumer<String> visitor) {
+    String token = "";
+    do {
+      ObjectRequest.Page page =
+          ObjectCodec.decodePage(send(new ObjectRequest.ListObjects(start, token)).header());
+      page.sizes()
+          .forEach(
+              (name, bytes) ->
+                  visitor.accept(
+                      name, ObjectLayout.plainBytes(Math.clamp(bytes, 0, Integer.MAX_VALUE))));
+      token = page.next();
+    } while (!token.isEmpty());
+  }
+
+  @Override
+  public void write(String name, ByteBuffer content) {
+    var _ = send(new ObjectRequest.Write(name), content);
+  }
+
+  @Override
+  public Content read(String name, int objectBytes, int from, int to) {
+    AdminCall.Response response = send(new ObjectRequest.Read(name, key, objectBytes, from, to));
+    return new Content(ObjectCodec.decodeFinding(response.header()), response.payload());
+  }
+
+  @Override
+  public void delete(String name) {
+    var _ = send(new ObjectRequest.Delete(name));
+  }
+
+  private AdminCall.Response send(ObjectRequest request) {
+    return send(request, ByteBuffer.allocate(0));
+  }
+
+  private AdminCall.Response send(ObjectRequest request, ByteBuffer payload) {
+    ByteBuffer header = ObjectCodec.encodeRequest(new ObjectRequest.Addressed(id, index, request));
+    AdminCall.Response response =
+        retry(
+            PASSING,
+            outageMax,
+            () -> {
+              int tried = socket;
+              try {
+                return caller.call(
+                    sockets.get(tried),
+                    MessageKind.BACKUP_OBJECT,
+                    header.duplicate(),
+                    payload.duplicate(),
+                    CALL_LIMIT);
+              } catch (FsException e) {
+                socket = (tried + 1) % sockets.size();
+                throw e;
+              }
+            });
+    outageMax = OUTAGE_MAX;
+    return response;
+  }
+
+  private <T> T retry(Set<Errno> retried, Duration limit, Supplier<T> request) {
+    Deadline end = Deadline.in(ClientClock.system(), limit);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return request.get();
+      } catch (FsException e) {
+        if (!retried.contains(e.errno()) || end.passed()) {
+          throw e;
+        }
+        if (attempt == 2) {
+          onWait.accept("waiting up to " + limit.toSeconds() + " s: " + e.detail());
+        }
+      }
+      Waiting.pause(PAUSE);
+    }
+  }
+
+  @Override
+  public void close() {
+    caller.close();
+  }
+}

@@ -1,0 +1,97 @@
+package io.distfs.client.backup;
+
+import io.distfs.client.backup.ObjectName.Kind;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.ObjectRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Finds the backups of all clusters in a store, from its objects alone. */
+public record BackupCatalog(BackupStore store) {
+  /** The backups that the key opens, oldest first, and the number of others. */
+  public record Listing(List<Head> heads, int unopened) {}
+
+  /** A backup with its complete head, or with a stand-in for a damaged one. */
+  record Found(Repository repository, Head head, boolean isHeadDamaged) {}
+
+  /** A backup counts as complete only with all its tree objects, which a deletion removes first. */
+  public Listing list() {
+    List<Optional<Head>> heads = new ArrayList<>();
+    try (Pipeline requests = new Pipeline()) {
+      for (ClusterId cluster : store.clusters()) {
+        Repository repository = new Repository(store, cluster);
+        Set<BackupId> ids = repository.heads().keySet();
+        Map<BackupId, Integer> trees = new HashMap<>();
+        repository.list(Kind.TREES, (name, _) -> trees.merge(name.backup(), 1, Integer::sum));
+        ids.forEach(
+            id ->
+                requests.submit(
+                    0, () -> describe(repository, id, trees.getOrDefault(id, 0)), heads::add));
+      }
+      requests.drain();
+    }
+    List<Head> opened =
+        heads.stream().flatMap(Optional::stream).sorted(Comparator.comparing(Head::id)).toList();
+    return new Listing(opened, heads.size() - opened.size());
+  }
+
+  private static Optional<Head> describe(Repository repository, BackupId id, int trees) {
+    return repository
+        .head(ObjectName.completeHead(id))
+        .map(head -> head.trees() <= trees ? head : head.with(0, Totals.NONE))
+        .or(() -> repository.head(ObjectName.firstHead(id)));
+  }
+
+  Found find(BackupId id) {
+    for (ClusterId cluster : store.clusters()) {
+      Repository repository = new Repository(store, cluster);
+      BackupStore.Content complete =
+          store.read(repository.path(Kind.HEADS, ObjectName.completeHead(id)));
+      if (complete.isIntact()) {
+        return new Found(
+            repository, BackupFormat.decodeHead(id, complete.bytes().asBuffer()), false);
+      }
+      Optional<Head> first = repository.head(ObjectName.firstHead(id));
+      if (complete.finding() == ObjectRequest.Finding.DAMAGED) {
+        return standIn(
+            repository,
+            first.orElseThrow(
+                () ->
+                    new FsException(
+                        Errno.EACCES,
+                        "the key does not open backup %s, or its heads are damaged; give the key of cluster %s with --key-file"
+                            .formatted(id, cluster))));
+      }
+      if (first.isPresent()) {
+        throw new FsException(
+            Errno.EINVAL,
+            "backup " + id + " is incomplete; repeat 'distfs backup create', or delete it");
+      }
+    }
+    throw new FsException(
+        Errno.ENOENT,
+        "store %s has no backup %s; see 'distfs backup list'".formatted(store.id().name(), id));
+  }
+
+  /** Even a damaged head proves that all tree objects were written. */
+  private static Found standIn(Repository repository, Head first) {
+    AtomicInteger last = new AtomicInteger();
+    repository.list(
+        Kind.TREES,
+        (name, _) -> {
+          if (name.backup().equals(first.id())) {
+            last.accumulateAndGet(name.number(), Math::max);
+          }
+        });
+    return new Found(repository, first.with(last.get() + 1, Totals.NONE), true);
+  }
+}

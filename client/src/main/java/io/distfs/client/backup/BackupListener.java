@@ -1,0 +1,13 @@
+package io.distfs.client.backup;
+
+/** Follows a command, on the command's thread. */
+public interface BackupListener {
+  /** Called often, with the totals so far. */
+  void progress(long files, long bytes);
+
+  /** Something that the user should know, but that loses no file. */
+  void notice(String message);
+
+  /** A file that cannot be restored, or a description in parentheses where names are lost. */
+  void lost(String path);
+}

@@ -1,0 +1,51 @@
+package io.distfs.client.backup;
+
+import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.ObjectRequest;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An object among those of its {@link Kind}: the backup that wrote it, and a number. Immutable. */
+record ObjectName(BackupId backup, int number) {
+  private static final Pattern NAME = Pattern.compile("([^/]+)-(0|[1-9][0-9]{0,8})");
+
+  /** The directories of a cluster's backups. */
+  enum Kind {
+    HEADS,
+    TREES,
+    CHUNKS;
+
+    String directory(ClusterId cluster) {
+      return ObjectRequest.directory(cluster) + name().toLowerCase(Locale.ROOT) + "/";
+    }
+  }
+
+  /** The head that is written first and deleted last. */
+  static ObjectName firstHead(BackupId backup) {
+    return new ObjectName(backup, 0);
+  }
+
+  /** The head that is written last and deleted first. */
+  static ObjectName completeHead(BackupId backup) {
+    return new ObjectName(backup, 1);
+  }
+
+  /** Of a name within its directory; null for one that no backup has written. */
+  static @Nullable ObjectName parse(String text) {
+    Matcher parts = NAME.matcher(text);
+    BackupId backup = parts.matches() ? BackupId.parse(parts.group(1)) : null;
+    return backup == null ? null : new ObjectName(backup, Integer.parseInt(parts.group(2)));
+  }
+
+  DiskMap.Key key() {
+    return new DiskMap.Key(backup.seconds(), (long) backup.salt() << Integer.SIZE | number);
+  }
+
+  @Override
+  public String toString() {
+    return backup + "-" + number;
+  }
+}

@@ -1,0 +1,108 @@
+package io.distfs.client.backup;
+
+import io.distfs.client.backup.ObjectName.Kind;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.store.BackupRecord;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a new backup can take from earlier ones: files by inode, and chunks by hash. It holds only
+ * chunks whose object is listed with its full length. Not thread-safe.
+ */
+final class ParentIndex implements AutoCloseable {
+  private final Spool<Item> items = Spool.of(Item.class);
+  private final DiskMap objects = new DiskMap();
+  private final DiskMap files = new DiskMap();
+  private final DiskMap chunks = new DiskMap();
+
+  /** The file being loaded; absent once one of its chunks is. */
+  private long filePosition = DiskMap.ABSENT;
+
+  private long fileInode;
+  private boolean isDamaged;
+
+  /** Later backups override earlier ones. */
+  void load(Repository repository, List<BackupRecord> parents, BackupListener listener) {
+    if (!parents.isEmpty()) {
+      repository.list(Kind.CHUNKS, (name, bytes) -> objects.put(name.key(), Math.max(0, bytes)));
+    }
+    for (BackupRecord parent : parents) {
+      isDamaged = false;
+      for (int number = 0; number < parent.trees(); number++) {
+        repository
+            .tree(new ObjectName(parent.id(), number))
+            .ifPresentOrElse(tree -> tree.forEach(this::add), this::skipFile);
+      }
+      if (isDamaged) {
+        listener.notice(
+            "objects of backup "
+                + parent.id()
+                + " are missing or damaged; their data is uploaded again");
+      }
+    }
+  }
+
+  private void add(Item item) {
+    switch (item) {
+      case Item.Node node when node.type() == FileType.REGULAR -> {
+        filePosition = items.end();
+        fileInode = node.inode();
+        items.add(new Item.Node(node.link(), node.stat(), node.target(), Map.of(), Map.of()));
+      }
+      case Item.Chunk chunk
+          when objects.get(chunk.range().object().key()) == chunk.range().objectBytes() -> {
+        chunks.put(key(chunk.sha256()), items.end());
+        items.add(chunk);
+      }
+      case Item.Chunk _ -> skipFile();
+      case Item.End end when filePosition != DiskMap.ABSENT -> {
+        items.add(end);
+        files.put(DiskMap.Key.of(fileInode), filePosition);
+      }
+      case Item.Node _, Item.Link _, Item.End _ -> {}
+    }
+  }
+
+  private void skipFile() {
+    filePosition = DiskMap.ABSENT;
+    isDamaged = true;
+  }
+
+  /** The chunks of an unchanged file, up to an {@link Item.End}; null if it has to be read. */
+  @Nullable Iterator<Item> unchanged(long inode, Item.Stat stat) {
+    long position = files.get(DiskMap.Key.of(inode));
+    if (position == DiskMap.ABSENT) {
+      return null;
+    }
+    Iterator<Item> file = items.from(position);
+    return ((Item.Node) file.next()).stat().hasContentOf(stat) ? file : null;
+  }
+
+  /** Where this data is stored already, or null. */
+  Item.@Nullable Range find(ByteString sha256) {
+    long position = chunks.get(key(sha256));
+    return position != DiskMap.ABSENT
+            && items.from(position).next() instanceof Item.Chunk chunk
+            && chunk.sha256().equals(sha256)
+        ? chunk.range()
+        : null;
+  }
+
+  private static DiskMap.Key key(ByteString sha256) {
+    ByteBuffer bytes = sha256.asBuffer();
+    return new DiskMap.Key(bytes.getLong(), bytes.getLong());
+  }
+
+  @Override
+  public void close() {
+    items.close();
+    objects.close();
+    files.close();
+    chunks.close();
+  }
+}

@@ -1,0 +1,67 @@
+package io.distfs.client.vfs;
+
+import io.distfs.client.access.AccessTimePolicy;
+import io.distfs.client.machine.Machine;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Internal: file I/O and plain requests in one session, for a command with a small heap. It takes
+ * no leases, so every change is synchronous and the session ends soon after the process.
+ * Thread-safe.
+ */
+public record ToolClient(Vfs vfs, MetadataClient metadata) implements AutoCloseable {
+  private static final long CACHE_BYTES = 16 << 20;
+  private static final long WRITE_BUFFER_BYTES = 32 << 20;
+  private static final int READAHEAD_BYTES = 1 << 20;
+
+  /** Connects, with the machine key in this file. */
+  public static ToolClient connect(List<HostPort> servers, String name, Path key) {
+    String user = ClientSettings.SERVER_USER_DEFAULT;
+    return of(
+        DistfsClient.connect(
+            new ClientSettings(
+                    servers,
+                    name,
+                    ClientSettings.OPERATION_DEADLINE_DEFAULT,
+                    ClientSettings.CACHE_TIMEOUT_DEFAULT,
+                    CACHE_BYTES,
+                    WRITE_BUFFER_BYTES,
+                    READAHEAD_BYTES,
+                    ClientSettings.WRITEBACK_AGE_DEFAULT,
+                    AccessTimePolicy.NONE,
+                    false,
+                    user)
+                .withMachine(new Machine(key, servers, user))));
+  }
+
+  static ToolClient of(Vfs vfs) {
+    return new ToolClient(vfs, ((DistfsVfs) vfs).metadata());
+  }
+
+  /** Opens a regular file as root. */
+  public Vfs.OpenFile open(InodeId file, boolean writes) {
+    return vfs.open(file, writes ? OpenFlags.WRITE_ONLY : OpenFlags.READ_ONLY, Credentials.ROOT);
+  }
+
+  /** Creates a regular file as root, and opens it for writing. EEXIST. */
+  public Vfs.OpenFile create(InodeId directory, FileName name, int permissions) {
+    return vfs.create(
+        directory,
+        name,
+        NewMode.of(permissions),
+        OpenFlags.WRITE_ONLY | OpenFlags.EXCLUSIVE,
+        Credentials.ROOT);
+  }
+
+  @Override
+  public void close() {
+    vfs.close();
+  }
+}

@@ -1,0 +1,145 @@
+package io.distfs.client.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.vfs.FakeTools;
+import io.distfs.client.vfs.ToolClient;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.checksum.Crc32c;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.DirectoryEntry;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.store.BackupId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** A directory in a fake cluster, and a store for its backups. */
+final class BackupFixture implements BackupListener, AutoCloseable {
+  static final int MIB = 1 << 20;
+
+  final FakeCluster cluster = new FakeCluster(1);
+  final ToolClient client = FakeTools.connect(cluster);
+  final TargetFiles files = new TargetFiles(client);
+  final MemoryStore store = new MemoryStore();
+  final InodeId top = files.makeDirectory(InodeId.ROOT, FileName.of("top"));
+  final List<String> lost = new ArrayList<>();
+  final List<String> notices = new ArrayList<>();
+  private final Random random = new Random(1);
+  private int names;
+
+  FileName newName() {
+    return FileName.of("n" + ++names);
+  }
+
+  InodeId file(InodeId directory, String name, int bytes) {
+    InodeId file = files.close(client.create(directory, FileName.of(name), 0644));
+    write(file, 0, bytes);
+    return file;
+  }
+
+  void write(InodeId file, long offset, int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    Vfs.OpenFile open = client.open(file, true);
+    files.write(open, offset, ByteString.wrap(bytes));
+    files.close(open);
+  }
+
+  /** Of a new snapshot, in a new session. */
+  BackupCreation.Created create() {
+    FileName name = newName();
+    var taken = (Result.Granted) client.metadata().mutate(new Mutation.TakeSnapshot(top, name));
+    try (ToolClient own = FakeTools.connect(cluster)) {
+      return new BackupCreation(store, own, this)
+          .run(SnapshotIds.of(taken.first(), top), name, false);
+    }
+  }
+
+  void delete(BackupId id) {
+    names++;
+    new BackupDeletion(store, new SessionId(-names)).run(id);
+  }
+
+  List<Head> list() {
+    return new BackupCatalog(store).list().heads();
+  }
+
+  InodeId restore(BackupId id) {
+    FileName name = newName();
+    try (ToolClient own = FakeTools.connect(cluster)) {
+      new BackupRestore(store, id, this).into(own, InodeId.ROOT, name);
+    }
+    return ((Answer.Chain)
+            client.metadata().query(new Query.Lookup(InodeId.ROOT, List.of(name), 0)))
+        .steps()
+        .getFirst()
+        .inode();
+  }
+
+  void assertRestores(BackupId id) {
+    assertThat(describe(restore(id))).isEqualTo(describe(top));
+    assertThat(lost).isEmpty();
+  }
+
+  /** Attributes and content by path. */
+  Map<String, List<Object>> describe(InodeId directory) {
+    Map<String, List<Object>> all = new TreeMap<>();
+    for (DirectoryEntry entry : new SourceFiles(client).list(directory, 0).entries()) {
+      Attributes stat = Objects.requireNonNull(entry.attributes());
+      List<Object> facts =
+          new ArrayList<>(
+              List.of(
+                  stat.mode(),
+                  stat.uid(),
+                  stat.nlink(),
+                  stat.size(),
+                  stat.times().mtime(),
+                  stat.content().allocatedBytes()));
+      all.put(entry.name().toString(), facts);
+      if (entry.type() == FileType.DIRECTORY) {
+        describe(entry.inode()).forEach((path, below) -> all.put(entry.name() + "/" + path, below));
+      } else {
+        ByteBuffer content = ByteBuffer.allocate((int) stat.size());
+        Vfs.OpenFile open = client.open(entry.inode(), false);
+        assertThat(client.vfs().read(open, 0, content)).isEqualTo(stat.size());
+        client.vfs().release(open);
+        facts.add(new Crc32c().of(content.flip()));
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public void progress(long count, long bytes) {}
+
+  @Override
+  public void notice(String message) {
+    notices.add(message);
+  }
+
+  @Override
+  public void lost(String path) {
+    lost.add(path);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    cluster.end();
+  }
+}

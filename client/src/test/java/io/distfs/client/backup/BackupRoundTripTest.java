@@ -1,0 +1,168 @@
+package io.distfs.client.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.store.BackupId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BackupRoundTripTest {
+  private static final int MIB = BackupFixture.MIB;
+
+  private final BackupFixture site = new BackupFixture();
+  private final MemoryStore store = site.store;
+
+  @AfterEach
+  void close() {
+    site.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void eachBackupRestoresWhicheverOthersAreDeleted(int seed) {
+    Random random = new Random(seed);
+    List<InodeId> directories = new ArrayList<>(List.of(site.top));
+    List<InodeId> files = new ArrayList<>(List.of(site.file(site.top, "empty", 0)));
+    Map<BackupId, Object> expected = new LinkedHashMap<>();
+    for (int step = 1; step <= 80; step++) {
+      InodeId directory = directories.get(random.nextInt(directories.size()));
+      InodeId file = files.get(random.nextInt(files.size()));
+      switch (random.nextInt(6)) {
+        case 0 -> directories.add(site.files.makeDirectory(directory, site.newName()));
+        case 1 -> files.add(site.file(directory, "f" + step, random.nextInt(100_000)));
+        case 2 ->
+            site.files.mutate(new Mutation.Link(file, directory, site.newName(), Credentials.ROOT));
+        case 3 ->
+            site.client
+                .vfs()
+                .setAttributes(
+                    file,
+                    new AttributeChange(06755, step, step, random.nextLong(2L * MIB), null, null),
+                    Credentials.ROOT);
+        default ->
+            site.write(file, random.nextInt(2 * MIB), random.nextInt(1 << random.nextInt(21)));
+      }
+      if (step % 20 == 0) {
+        expected.put(site.create().head().id(), site.describe(site.top));
+      }
+    }
+    List<BackupId> ids = new ArrayList<>(expected.keySet());
+    Collections.shuffle(ids, random);
+    for (BackupId id : ids) {
+      assertThat(site.describe(site.restore(id))).isEqualTo(expected.get(id));
+      site.delete(id);
+    }
+    assertThat(store.objects).isEmpty();
+  }
+
+  @Test
+  void aFileWithSeveralPagesOfExtentsKeepsItsHoles() {
+    Vfs.OpenFile file = site.client.create(site.top, FileName.of("f"), 0644);
+    for (long index = 0; index < SourceWalk.CHUNKS_PER_OPEN + 100; index++) {
+      site.files.write(file, 500 * index, ByteString.of(("data" + index).repeat(9)));
+    }
+    site.files.close(file);
+    site.assertRestores(site.create().head().id());
+  }
+
+  @Test
+  void unchangedFilesAreNotReadAndUnchangedChunksNotUploaded() {
+    for (int index = 0; index < 50; index++) {
+      site.file(site.top, "f" + index, 1000);
+    }
+    InodeId large = site.file(site.top, "large", 3 * MIB);
+    BackupId first = site.create().head().id();
+    site.write(large, MIB, 1);
+    int queries = site.cluster.queries.get();
+    BackupCreation.Created second = site.create();
+    assertThat(site.cluster.queries.get() - queries).isLessThan(20);
+    assertThat(second.parent()).isEqualTo(first);
+    assertThat(second.bytesUploaded()).isLessThan(MIB + 10_000);
+    site.assertRestores(second.head().id());
+  }
+
+  @Test
+  void missingAndTruncatedObjectsOfTheParentAreUploadedAgain() {
+    site.file(site.top, "f", 5 * MIB);
+    site.create();
+    store.objects.remove(store.find("chunks"));
+    store.objects.put(store.find("chunks"), ByteString.of("short"));
+    site.assertRestores(site.create().head().id());
+    assertThat(site.notices).hasSize(1);
+  }
+
+  @Test
+  void aFailedCreationResumesWithinAFile() {
+    site.file(site.top, "f", 22 * MIB);
+    failAt("write .*chunks.*-5");
+    assertThatThrownBy(site::create).hasMessageContaining("did not finish");
+    assertThat(site.list()).map(Head::isComplete).containsExactly(false);
+    failAt("");
+    BackupCreation.Created resumed = site.create();
+    assertThat(resumed.bytesUploaded()).isLessThan(6L * MIB);
+    assertThat(site.list()).containsExactly(resumed.head());
+    site.assertRestores(resumed.head().id());
+  }
+
+  @Test
+  void damageCostsOnlyTheFilesThatItHits() {
+    site.file(site.top, "a", 200_000);
+    InodeId hit = site.file(site.top, "b", 2 * MIB);
+    site.files.mutate(new Mutation.Link(hit, site.top, FileName.of("link"), Credentials.ROOT));
+    site.file(site.top, "c", 200_000);
+    BackupId id = site.create().head().id();
+    store.damage.put(store.find("chunks"), 2 * MIB);
+    assertThat(site.describe(site.restore(id))).containsOnlyKeys("a", "c");
+    assertThat(site.lost).containsExactly("b", "link");
+  }
+
+  @Test
+  void aDamagedHeadAndTreeLeaveTheOtherEntries() {
+    site.file(site.top, "a", 18 * MIB);
+    site.file(site.top, "b", 10);
+    BackupId id = site.create().head().id();
+    store.damage.put(store.find("trees"), 0);
+    store.damage.put(store.find("heads/" + ObjectName.completeHead(id)), 0);
+    String substitute = DirectoryPaths.substitute(site.top.value());
+    assertThat(site.describe(site.restore(id))).containsOnlyKeys(substitute, substitute + "/b");
+    assertThat(site.lost).hasSize(2);
+  }
+
+  @Test
+  void anOutageIsNoDamage() {
+    site.file(site.top, "f", 10);
+    BackupId id = site.create().head().id();
+    for (String kind : List.of("heads", "trees", "chunks")) {
+      failAt("read .*" + kind + ".*");
+      assertThatThrownBy(() -> site.restore(id)).hasMessageContaining("outage");
+    }
+    assertThat(site.lost).isEmpty();
+  }
+
+  private void failAt(String pattern) {
+    store.before =
+        request -> {
+          if (request.matches(pattern)) {
+            throw new FsException(Errno.EIO, "outage");
+          }
+        };
+  }
+}

@@ -1,0 +1,13 @@
+package io.distfs.client.vfs;
+
+import io.distfs.client.fake.FakeCluster;
+
+/** Connects the tests of other packages to a fake cluster. */
+public final class FakeTools {
+  private FakeTools() {}
+
+  /** The caller closes it. */
+  public static ToolClient connect(FakeCluster cluster) {
+    return ToolClient.of(new TestClient(cluster).vfs);
+  }
+}
