@@ -6,6 +6,7 @@ import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
+import io.distfs.client.vfs.ToolClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.json.JsonText;
@@ -97,15 +98,20 @@ final class ClusterOptions {
 
   /** With the usual key if that has been used; otherwise with that of a mount of these servers. */
   AdminClient client(List<HostPort> cluster) throws IOException {
+    return new AdminClient(cluster, keyFor(cluster));
+  }
+
+  /** The key file that {@link #client} uses. */
+  static Path keyFor(List<HostPort> cluster) throws IOException {
     if (!hasOwnKey()) {
       for (Mounts.Mount mount : Mounts.read().all()) {
         Path key = isOf(mount, cluster) ? Mounts.keyOf(mount.point()).orElse(null) : null;
         if (key != null) {
-          return new AdminClient(cluster, key);
+          return key;
         }
       }
     }
-    return new AdminClient(cluster);
+    return Machine.usualKey();
   }
 
   private static boolean isOf(Mounts.Mount mount, List<HostPort> cluster) {
@@ -125,6 +131,11 @@ final class ClusterOptions {
   /** As {@link #session}; EROFS with a read-only key. */
   AdminSession sessionForChanges(MountedDirectory directory, String name) throws IOException {
     return AdminSession.forChanges(servers(directory.path()), name, key(directory));
+  }
+
+  /** A client for the files of a directory's cluster. */
+  ToolClient toolClient(MountedDirectory directory, String name) throws IOException {
+    return ToolClient.connect(servers(directory.path()), name, key(directory));
   }
 
   private static Path key(MountedDirectory directory) throws IOException {

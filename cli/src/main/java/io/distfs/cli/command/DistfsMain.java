@@ -53,6 +53,7 @@ public final class DistfsMain {
           StoresCommand.class,
           SnapshotCommand.class,
           CloneCommand.class,
+          BackupCommand.class,
           UpgradeCommand.class,
           TokenCommand.class,
           KeysCommand.class,

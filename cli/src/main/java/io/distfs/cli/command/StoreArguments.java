@@ -3,6 +3,8 @@ package io.distfs.cli.command;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.SecretFile;
 import io.distfs.shared.store.StoreCredentials;
 import java.io.IOException;
@@ -39,6 +41,27 @@ final class StoreArguments {
     @Override
     public StoreCredentials convert(String file) {
       return read(file, StoreCredentials::parse);
+    }
+  }
+
+  /** The content of a key file. */
+  static final class KeyFile implements ITypeConverter<ClusterKey> {
+    @Override
+    public ClusterKey convert(String file) {
+      return read(file, ClusterKey::parse);
+    }
+  }
+
+  /** The ID of a backup. */
+  static final class Backup implements ITypeConverter<BackupId> {
+    @Override
+    public BackupId convert(String text) {
+      BackupId id = BackupId.parse(text);
+      if (id == null) {
+        throw new TypeConversionException(
+            "expected an ID from 'distfs backup list', such as 20261229T010203Z-5f3a9c1e");
+      }
+      return id;
     }
   }
 

@@ -6,12 +6,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A command in a page's {@code console} block, and the lines that the page shows below it. */
-record ConsoleStep(String command, List<String> output) {
+public record ConsoleStep(String command, List<String> output) {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```console\n(.*?)^```$");
   private static final Pattern PROMPT = Pattern.compile("(?m)^\\$ ");
   private static final String ELLIPSIS = "…";
 
-  static List<ConsoleStep> parse(String page) {
+  /** The steps of all such blocks, in order. */
+  public static List<ConsoleStep> parse(String page) {
     return BLOCK
         .matcher(page)
         .results()
@@ -23,7 +24,7 @@ record ConsoleStep(String command, List<String> output) {
   }
 
   /** An ellipsis matches any text within its line; alone, it matches any number of lines. */
-  Pattern expectedOutput() {
+  public Pattern expectedOutput() {
     return Pattern.compile(output.stream().map(ConsoleStep::regex).collect(Collectors.joining()));
   }
 
