@@ -16,7 +16,7 @@ _distfs_words() {
 _distfs() {
   if ((COMP_CWORD == 1)); then
     _distfs_words "status health events servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
-      snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
+      migrate stores backup snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
@@ -36,11 +36,23 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance || ${COMP_WORDS[1]} == compact ]]; then
     _distfs_words "--wait --timeout --servers --json --help"
   elif ((COMP_CWORD > 2)) && [[ ${COMP_WORDS[1]} == [gs]et ]]; then
-    _distfs_words "compression dedup snapshots quota quota-files quota-soft quota-files-soft quota-grace trash --servers --json --help"
+    _distfs_words "compression dedup snapshots quota quota-files quota-soft quota-files-soft quota-grace trash class class-after pack --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == quota ]]; then
     _distfs_words "set list --help"
   elif [[ ${COMP_WORDS[1]} == quota && ${COMP_WORDS[2]} == set ]]; then
     _distfs_words "--user --group --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == migrate ]]; then
+    _distfs_words "--now --wait --timeout --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == stores ]]; then
+    _distfs_words "add update scrub key adopt remove --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == stores && ${COMP_WORDS[2]} == scrub ]]; then
+    _distfs_words "--read --wait --timeout --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == stores ]]; then
+    _distfs_words "--endpoint --region --bucket --credentials-file --prefix --virtual-host --ca-file --servers --json --help"
+  elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == backup ]]; then
+    _distfs_words "create list restore verify delete --help"
+  elif [[ ${COMP_WORDS[1]} == backup ]]; then
+    _distfs_words "--store --key-file --full --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == scrub ]]; then
     _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == events ]]; then
