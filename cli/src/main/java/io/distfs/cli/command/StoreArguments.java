@@ -48,6 +48,9 @@ final class StoreArguments {
   static final class KeyFile implements ITypeConverter<ClusterKey> {
     @Override
     public ClusterKey convert(String file) {
+      if (file.matches("(?s).*[0-9a-f]{72}.*")) {
+        throw new TypeConversionException("expected the name of a file, not the key itself");
+      }
       return read(file, ClusterKey::parse);
     }
   }

@@ -186,11 +186,13 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   }
 
   private <T> T retry(Set<Errno> retried, Duration limit, Supplier<T> request) {
-    Deadline end = Deadline.in(ClientClock.system(), limit);
+    Deadline end = null;
     for (int attempt = 1; ; attempt++) {
       try {
         return request.get();
       } catch (FsException e) {
+        // From the first failure on, which may itself have taken longer.
+        end = end == null ? Deadline.in(ClientClock.system(), limit) : end;
         if (!retried.contains(e.errno()) || end.passed()) {
           throw e;
         }

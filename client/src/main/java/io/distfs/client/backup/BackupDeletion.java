@@ -30,8 +30,10 @@ public record BackupDeletion(BackupStore store, SessionId session) {
     Map<BackupId, Boolean> heads = repository.heads();
     Map<BackupId, Integer> kept = new TreeMap<>();
     for (BackupRecord each : state.records()) {
-      // Another store may be a second way to this bucket.
-      if (each.store().equals(store.id()) || heads.containsKey(each.id())) {
+      // Another store may be a second way to this bucket, and the listing may omit its backups.
+      if (each.store().equals(store.id())
+          || heads.containsKey(each.id())
+          || repository.head(ObjectName.firstHead(each.id())).isPresent()) {
         kept.put(each.id(), each.trees());
       }
     }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupRecord;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -31,6 +33,20 @@ class BackupDeletionTest {
   void aBackupThatTheListingOmitsKeepsItsData() {
     BackupId older = growAndCreate();
     BackupId newer = growAndCreate();
+    store.isListed = name -> !name.contains(newer.toString());
+    site.delete(older);
+    site.assertRestores(newer);
+  }
+
+  @Test
+  void anOmittedBackupThroughAnotherStoreOfTheBucketKeepsItsData() {
+    BackupId older = growAndCreate();
+    BackupId newer = growAndCreate();
+    store.records.computeIfPresent(
+        newer,
+        (_, old) ->
+            new BackupRecord(
+                new StorageClass.InStore("alias"), newer, old.directory(), old.trees(), true));
     store.isListed = name -> !name.contains(newer.toString());
     site.delete(older);
     site.assertRestores(newer);

@@ -37,7 +37,7 @@ final class MemoryStore implements BackupStore {
   /** Runs before each request, with its verb and name. */
   volatile Consumer<String> before = _ -> {};
 
-  private final Map<BackupId, BackupRecord> records = new ConcurrentSkipListMap<>();
+  final Map<BackupId, BackupRecord> records = new ConcurrentSkipListMap<>();
   private volatile SessionId holder = SessionId.SYSTEM;
 
   String find(String part) {

@@ -39,7 +39,12 @@ final class BackupRule {
       }
       case StoreChange.DropBackup drop -> {
         Refusal.when(!session.equals(holder(transition, drop.store())), Errno.ENOLCK);
-        transaction.delete(Table.STORE, BackupTable.recordRow(drop.id()));
+        byte[] row = transaction.get(Table.STORE, BackupTable.recordRow(drop.id()));
+        // The locked bucket may hold only a copy of that backup.
+        if (row != null
+            && session.equals(holder(transition, BackupTable.Row.decode(row).backup().store()))) {
+          transaction.delete(Table.STORE, BackupTable.recordRow(drop.id()));
+        }
       }
     }
   }

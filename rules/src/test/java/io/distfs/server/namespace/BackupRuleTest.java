@@ -75,6 +75,15 @@ class BackupRuleTest {
   }
 
   @Test
+  void deletingACopyInAnotherBucketKeepsTheRecord() {
+    record(1);
+    StorageClass.InStore copy = add("copy", "c");
+    send(new StoreChange.LockBackups(copy, second));
+    assertThat(send(new StoreChange.DropBackup(copy, ID, second))).isEqualTo(Errno.OK);
+    assertThat(table.rows()).hasSize(1);
+  }
+
+  @Test
   void twoWaysToOneBucketShareTheLock() {
     assertThat(send(new StoreChange.LockBackups(add("alias", "b"), second))).isEqualTo(Errno.EBUSY);
     assertThat(send(new StoreChange.LockBackups(add("other", "c"), second))).isEqualTo(Errno.OK);
