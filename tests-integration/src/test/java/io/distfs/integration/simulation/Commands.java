@@ -10,6 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.health.HealthCheck;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.InspectCodec;
@@ -21,6 +22,7 @@ import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.Introduction;
@@ -36,6 +38,7 @@ import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.wire.BlockCodec;
 import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
@@ -94,6 +97,21 @@ final class Commands {
   List<Activity> activities() {
     return MaintenanceCodec.decodeStatus(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
         .activities();
+  }
+
+  /** Whether a server responds that it does not hold a block. */
+  boolean denies(SimulatedServer server, BlockId block) {
+    try {
+      ByteBuffer _ =
+          rpc.ask(
+              server.address,
+              MessageKind.BLOCK_SALVAGE,
+              BlockCodec.encodeRead(new BlockRead(block, 0, 1)),
+              LIMIT);
+      return false;
+    } catch (FsException e) {
+      return e.errno() == Errno.ENOENT;
+    }
   }
 
   /** Has all servers sum up their states at one entry. */

@@ -1,7 +1,9 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.server.namespace.BlockRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.store.StoreRequest;
@@ -13,6 +15,7 @@ import java.util.function.Consumer;
 record MoveFaults(Cluster cluster, Commands commands) {
   private static final Duration UNTIL_WRITTEN = Duration.ofSeconds(1);
   private static final Duration UNTIL_SWEPT = Duration.ofSeconds(5);
+  private static final Duration UNTIL_COMMITTED = Duration.ofMillis(200);
 
   void run(Step step, Consumer<Step> others) {
     switch (step.action()) {
@@ -67,5 +70,27 @@ record MoveFaults(Cluster cluster, Commands commands) {
     }
     Cluster.sleep(UNTIL_SWEPT);
     delay.release();
+    Cluster.sleep(UNTIL_COMMITTED);
+    if (cluster.scenario.steps().stream()
+        .noneMatch(any -> any.action().kind == Action.Kind.DISK_FAULT)) {
+      cluster
+          .witness
+          .facts()
+          .rowsAfter(new BlockId(0), Integer.MAX_VALUE)
+          .forEach(this::requireReplicas);
+    }
+  }
+
+  /** Repair would soon hide the loss of one. */
+  private void requireReplicas(BlockRow row) {
+    for (SimulatedServer server : cluster.members()) {
+      if (!server.isStruck
+          && row.isIntactOn(server.id)
+          && commands.denies(server, row.block())
+          && row.equals(cluster.witness.facts().row(row.block()))) {
+        throw new Violation(
+            Violation.Invariant.DURABILITY, server + " has deleted its replica of " + row);
+      }
+    }
   }
 }
