@@ -92,11 +92,11 @@ final class ErasureCodingIT {
     assertThat(site.json("scrub --wait").path("repaired").asInt()).isOne();
   }
 
-  /** Of four servers three vote, so the second loss must leave two of the new voters. */
+  /** Healing takes the vote of the first, so that the other two remain a quorum. */
   @Test
   @Tag("full")
   void twoServersOfFourAreLostOneAfterTheOther() {
-    try (Site site = new Site(folder, 4)) {
+    try (Site site = new Site(folder, 4, "heal-after: 10s")) {
       String before = site.run("large f 256M; sums .");
       site.run("distfs set . class=ec:2+1; distfs migrate --now --wait");
       assertThat(site.rawUsedBytes()).isLessThanOrEqualTo(256 * Site.MIB * 155 / 100);
