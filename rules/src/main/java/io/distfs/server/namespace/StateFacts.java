@@ -281,9 +281,9 @@ public final class StateFacts {
     return false;
   }
 
-  /** Whether a leader has ever drawn IDs for moves. */
-  public boolean hasMoveGrant() {
-    return RepackGrant.ofMoves(records.reader()).end() > 0;
+  /** The end of the IDs for moves, which grows with each grant; 0 before the first. */
+  public long moveGrantEnd() {
+    return RepackGrant.ofMoves(records.reader()).end();
   }
 
   /** The live session whose open grant contains the block, or null. */

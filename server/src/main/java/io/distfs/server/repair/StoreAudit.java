@@ -58,7 +58,8 @@ public final class StoreAudit {
       LongSupplier nanoClock) {}
 
   /** What a pass depends on. */
-  private record Inputs(long appliedIndex, long blocks, long epoch, long disks, boolean caughtUp) {}
+  private record Inputs(
+      long appliedIndex, long blocks, long epoch, long disks, boolean caughtUp, long moveGrant) {}
 
   private record Pass(
       Inputs inputs, long newestReclaim, boolean isUnsettled, long endedNanos, long tookNanos) {}
@@ -84,13 +85,21 @@ public final class StoreAudit {
             parts.store().usage().blocks(),
             parts.state().clusterMap().epoch(),
             parts.store().generation(),
-            parts.caughtUp().getAsBoolean());
+            parts.caughtUp().getAsBoolean(),
+            moveGrant());
     if (last == null || (unlisted.isEmpty() && isDue(last, now))) {
       last = pass(now);
     }
     if (parts.reclaimer().doneUpTo() >= last.newestReclaim()) {
       unlisted.stream().filter(parts.store()::contains).forEach(parts.strays());
       unlisted.clear();
+    }
+  }
+
+  /** A new one turns the shards of an interrupted move into garbage. */
+  private long moveGrant() {
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      return new StateFacts(snapshot).moveGrantEnd();
     }
   }
 
@@ -102,6 +111,7 @@ public final class StoreAudit {
     boolean draining = parts.state().serverStates().of(parts.self()).isDeparting();
     return now.epoch() != before.inputs().epoch()
         || now.disks() != before.inputs().disks()
+        || now.moveGrant() != before.inputs().moveGrant()
         || now.caughtUp() != before.inputs().caughtUp()
         || (before.isUnsettled() && rested >= periodNanos)
         || (!now.equals(before.inputs()) && (draining || rested >= PERIOD_NANOS_MAX));

@@ -96,7 +96,7 @@ public final class Mover {
   void closeAbandonedIds() {
     long term = cluster.raft().term();
     if (grantTerm != term) {
-      if (cluster.facts(StateFacts::hasMoveGrant)) {
+      if (cluster.facts(StateFacts::moveGrantEnd) > 0) {
         renewGrant();
       }
       grantTerm = term;

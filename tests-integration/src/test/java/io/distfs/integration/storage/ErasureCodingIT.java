@@ -39,7 +39,7 @@ final class ErasureCodingIT {
           .isEqualTo(16 * Site.MIB);
       site.run("distfs set . class=ec:2+1; distfs migrate --now --wait");
       JsonNode usage = site.json("status").at("/classes/0");
-      assertThat(site.rawUsedBytes()).isLessThan(usage.path("bytes").asLong() * 155 / 100);
+      awaitSpace(site, usage.path("bytes").asLong() * 155 / 100);
       assertOneRequestReads4KiB(site);
 
       scrubRestoresAFlippedByte(site);
@@ -60,6 +60,11 @@ final class ErasureCodingIT {
       site.run("distfs snapshot delete d s");
       site.empty();
     }
+  }
+
+  /** An election during a move leaves shards, which the servers then sweep. */
+  private static void awaitSpace(Site site, long bytesMax) {
+    Site.await("at most " + bytesMax + " raw bytes", () -> site.rawUsedBytes() <= bytesMax);
   }
 
   private static void assertOneRequestReads4KiB(Site site) {
@@ -99,7 +104,7 @@ final class ErasureCodingIT {
     try (Site site = new Site(folder, 4, "heal-after: 10s")) {
       String before = site.run("large f 256M; sums .");
       site.run("distfs set . class=ec:2+1; distfs migrate --now --wait");
-      assertThat(site.rawUsedBytes()).isLessThanOrEqualTo(256 * Site.MIB * 155 / 100);
+      awaitSpace(site, 256 * Site.MIB * 155 / 100);
       site.server(1).kill();
       Site.await("the loss", () -> site.healthCodes().contains("SERVER_DOWN"));
       site.run("distfs heal --wait");
@@ -117,7 +122,7 @@ final class ErasureCodingIT {
     try (Site site = new Site(folder, 5)) {
       String before = site.run("large f 256M; sums .");
       site.run("distfs set . class=ec:3+2; distfs migrate --now --wait");
-      assertThat(site.rawUsedBytes()).isLessThanOrEqualTo(256 * Site.MIB * 170 / 100);
+      awaitSpace(site, 256 * Site.MIB * 170 / 100);
       assertThat(site.run(1, "distfs servers drain 5")).contains("cannot hold the 5 shards");
       Stream.of(1, 2).map(site::server).forEach(ServerProcess::kill);
       assertThat(site.runUncached("sums .")).isEqualTo(before);
