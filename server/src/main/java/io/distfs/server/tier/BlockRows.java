@@ -71,6 +71,6 @@ public record BlockRows(RaftEngine raft, MetadataState state, Orders orders) {
   }
 
   static FsException absent(BlockId block) {
-    return new FsException(Errno.ENOENT, "block " + block + " is not on this server");
+    return new FsException(Errno.ENOENT, "block " + block + " is not here");
   }
 }
