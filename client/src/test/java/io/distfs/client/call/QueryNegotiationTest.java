@@ -44,12 +44,21 @@ class QueryNegotiationTest {
   @Test
   void onlyTheFirstCompressedFileCostsASecondQuery() {
     Query.GetFileMap map = new Query.GetFileMap(InodeId.ROOT, 0, 1);
-    QueryNegotiation leader = new QueryNegotiation(query -> { sent.add(query);
-if (!query.equals(map.includingCompressed())) { throw new FsException(query.equals(map) ? Errno.EOPNOTSUPP : Errno.EBADMSG, "as version 0.2.0"); }
-return ROOM; });
+    QueryNegotiation leader =
+        new QueryNegotiation(
+            query -> {
+              sent.add(query);
+              if (!query.equals(map.includingCompressed())) {
+                throw new FsException(
+                    query.equals(map) ? Errno.EOPNOTSUPP : Errno.EBADMSG, "as version 0.2.0");
+              }
+              return ROOM;
+            });
     Answer _ = leader.ask(map);
     Answer _ = leader.ask(map);
 
-    assertThat(sent).containsExactly(map.includingLocations(), map, map.includingCompressed(), map.includingCompressed());
+    assertThat(sent)
+        .containsExactly(
+            map.includingLocations(), map, map.includingCompressed(), map.includingCompressed());
   }
 }
