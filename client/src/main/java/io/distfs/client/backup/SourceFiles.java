@@ -16,7 +16,6 @@ import io.distfs.shared.setting.Setting;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Reads the inodes of a snapshot. Thread-safe. */
@@ -67,17 +66,9 @@ record SourceFiles(ToolClient client) {
   }
 
   private Map<Setting, Long> settings(InodeId directory) {
-    Map<Setting, Long> own = new TreeMap<>();
-    ((Answer.Settings) client.metadata().query(new Query.GetSettings(directory)))
+    return ((Answer.Settings) client.metadata().query(new Query.GetSettings(directory)))
         .settings()
-        .values()
-        .forEach(
-            (setting, value) -> {
-              if (value.from().equals(directory)) {
-                own.put(setting, value.value());
-              }
-            });
-    return own;
+        .setBy(directory);
   }
 
   /** Visits a file's runs in order. They do not depend on how its data is cut into extents. */

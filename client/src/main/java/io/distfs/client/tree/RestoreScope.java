@@ -11,7 +11,6 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Setting;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -115,16 +114,8 @@ final class RestoreScope {
   }
 
   private Map<Setting, Long> own(InodeId directory) {
-    Map<Setting, Long> own = new EnumMap<>(Setting.class);
-    ((Answer.Settings) access.query(new Query.GetSettings(directory)))
+    return ((Answer.Settings) access.query(new Query.GetSettings(directory)))
         .settings()
-        .values()
-        .forEach(
-            (setting, value) -> {
-              if (value.from().equals(directory)) {
-                own.put(setting, value.value());
-              }
-            });
-    return own;
+        .setBy(directory);
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.shared.setting;
 
 import io.distfs.shared.id.InodeId;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,5 +22,17 @@ public record EffectiveSettings(Map<Setting, Value> values) {
   public long get(Setting setting) {
     Value found = values.get(setting);
     return found == null ? Setting.OFF : found.value();
+  }
+
+  /** The values that this directory sets itself. The map is the caller's. */
+  public Map<Setting, Long> setBy(InodeId directory) {
+    Map<Setting, Long> own = new EnumMap<>(Setting.class);
+    values.forEach(
+        (setting, value) -> {
+          if (value.from().equals(directory)) {
+            own.put(setting, value.value());
+          }
+        });
+    return own;
   }
 }
