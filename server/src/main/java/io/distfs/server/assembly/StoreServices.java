@@ -66,7 +66,7 @@ final class StoreServices {
         core.pools().maintenance(),
         header -> {
           StoreRequest.Numbered numbered = StoreCodec.decodeRequest(header);
-          TierServices.requireEnabled(core);
+          core.requireLevel(Level.RESILIENCE);
           return MaintenanceCodec.encodeProgress(
               core.maintenance().poll(numbered, () -> commands.start(numbered.request())));
         });
@@ -77,7 +77,7 @@ final class StoreServices {
     return PooledHandler.ofHeaders(
         core.pools().maintenance(),
         header -> {
-          TierServices.requireEnabled(core);
+          core.requireLevel(Level.RESILIENCE);
           return new BackupRecords(context).serve(header);
         });
   }

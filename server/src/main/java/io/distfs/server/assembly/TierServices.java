@@ -13,8 +13,6 @@ import io.distfs.server.tier.Migrator;
 import io.distfs.server.tier.MoveWorker;
 import io.distfs.server.tier.Mover;
 import io.distfs.server.tier.TierContext;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.transport.MessageKind;
@@ -93,17 +91,7 @@ final class TierServices {
   }
 
   private Job migrate(long inode, boolean ignoresAge) {
-    requireEnabled(core);
+    core.requireLevel(Level.RESILIENCE);
     return migrator.start(inode, ignoresAge);
-  }
-
-  static void requireEnabled(ServerCore core) {
-    if (core.state().level() < Level.RESILIENCE) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "this needs feature level "
-              + Level.RESILIENCE
-              + ": upgrade all servers, then run 'distfs upgrade --now'");
-    }
   }
 }

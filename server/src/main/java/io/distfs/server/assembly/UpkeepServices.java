@@ -21,8 +21,6 @@ import io.distfs.server.scrub.Scrubber;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.BlockBuild;
@@ -197,13 +195,7 @@ final class UpkeepServices {
 
   private LongFunction<Job> onceEnabled(LongFunction<Job> starter) {
     return target -> {
-      if (!isEnabled()) {
-        throw new FsException(
-            Errno.EOPNOTSUPP,
-            "this needs feature level "
-                + Level.SELF_HEALING
-                + ": upgrade all servers, then run 'distfs upgrade --now'");
-      }
+      core.requireLevel(Level.SELF_HEALING);
       return starter.apply(target);
     };
   }

@@ -128,19 +128,24 @@ final class CompactionPass {
         Math.clamp(context.capacity().headroomBytes() / 8, GROUP_BYTES_MIN, GROUP_BYTES_MAX);
     while (room > 0 && blocks.hasNext()) {
       List<OwnedExtent> owners = blocks.next();
-      if (repacker.isOutOfReach(owners.getFirst().extent().block())) {
+      BlockId block = owners.getFirst().extent().block();
+      BlockInfo row = context.facts(facts -> Optional.ofNullable(facts.block(block))).orElse(null);
+      if (row != null && repacker.isOutOfReach(row)) {
         skipped =
             new FsException(
                 Errno.EHOSTDOWN,
                 "some blocks are in a store that is unavailable; see 'distfs stores'");
         continue;
       }
-      if (isLow && wouldGrow(owners)) {
+      long live = owners.stream().mapToLong(owned -> owned.extent().length()).sum();
+      if (isLow
+          && row != null
+          && wouldGrow(row, live, context.facts(StateFacts::clusterMap).replicas())) {
         continue;
       }
-      room -= owners.stream().mapToLong(owned -> owned.extent().length()).sum();
+      room -= live;
       if (context.state().level() >= Level.RESILIENCE && SparsePlanner.isShared(owners)) {
-        packs.add(kindOf(owners.getFirst()), PackSource.of(owners));
+        packs.add(kindOf(owners.getFirst().inode(), row), PackSource.of(owners));
       } else {
         owners.forEach(
             owned ->
@@ -155,28 +160,16 @@ final class CompactionPass {
    * What is left of a moved block lands replicated, which can take more local space than all of it
    * does now.
    */
-  private boolean wouldGrow(List<OwnedExtent> owners) {
-    return context.facts(
-        facts -> {
-          BlockInfo row = facts.block(owners.getFirst().extent().block());
-          if (row == null || !row.location().isMoved()) {
-            return false;
-          }
-          long live = owners.stream().mapToLong(owned -> owned.extent().length()).sum();
-          return !(row.location().storageClass() instanceof StorageClass.Coded code)
-              || live * facts.clusterMap().replicas() * code.data()
-                  >= (long) row.logicalLength() * code.shards();
-        });
+  static boolean wouldGrow(BlockInfo row, long liveBytes, int replicas) {
+    return row.location().storageClass() instanceof StorageClass.Coded code
+        ? liveBytes * replicas * code.data() >= (long) row.logicalLength() * code.shards()
+        : row.location().isMoved();
   }
 
-  private PackPlan.Kind kindOf(OwnedExtent owner) {
-    return context.read(
-        reader -> {
-          BlockInfo row = new StateFacts(reader).block(owner.extent().block());
-          return new PackPlan.Kind(
-              new StoragePolicies(reader, InodeId.ROOT).of(owner.inode()).storageClass(),
-              row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
-        });
+  private PackPlan.Kind kindOf(InodeId owner, @Nullable BlockInfo row) {
+    return new PackPlan.Kind(
+        context.read(reader -> new StoragePolicies(reader, InodeId.ROOT).of(owner).storageClass()),
+        row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
   }
 
   private void writePack(PackPlan plan) {

@@ -87,11 +87,8 @@ final class Repacker {
   }
 
   /** Whether a block lies in a store that is unavailable. */
-  boolean isOutOfReach(BlockId block) {
-    return context
-        .facts(facts -> Optional.ofNullable(facts.block(block)))
-        .filter(row -> downClasses.test(row.location().storageClass()))
-        .isPresent();
+  boolean isOutOfReach(BlockInfo block) {
+    return downClasses.test(block.location().storageClass());
   }
 
   /** Space freed so far less space taken, of one replica. */
