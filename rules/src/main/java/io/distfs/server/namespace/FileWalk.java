@@ -86,13 +86,16 @@ public final class FileWalk {
   }
 
   private boolean stepLive(Records records, StoragePolicies policies) {
-    try (MetaReader.Cursor rows =
-        records.reader().scan(Table.INODE, Keys.of(nextInode), Keys.END)) {
+    try (MetaReader.Cursor rows = records.reader().scan(Table.INODE, Keys.of(nextInode), Keys.END);
+        InodeRows extents = new InodeRows(records.reader(), Table.EXTENT);
+        InodeRows inline = new InodeRows(records.reader(), Table.INLINE)) {
       while (rows.next()) {
         Inode inode = InodeCodec.decode(new InodeId(Keys.numberAt(rows.key(), 0)), rows.value());
         nextOffset = inode.id.value() == nextInode ? nextOffset : 0;
         nextInode = inode.id.value();
-        if (rowsLeft-- <= 0 || (inode.allocatedBytes > 0 && !visitLive(records, inode, policies))) {
+        if (rowsLeft-- <= 0
+            || (inode.allocatedBytes > 0
+                && !visitLive(records, inode, policies, extents, inline))) {
           return true;
         }
       }
@@ -101,36 +104,39 @@ public final class FileWalk {
   }
 
   /** Returns false if the page ends within the file. */
-  private boolean visitLive(Records records, Inode inode, StoragePolicies policies) {
+  private boolean visitLive(
+      Records records, Inode inode, StoragePolicies policies, InodeRows extents, InodeRows inline) {
     StoragePolicy policy = inode.nlink == 0 ? StoragePolicy.NONE : policies.of(inode);
     Role role = inode.nlink == 0 ? Role.REMOVED : policy.isInTrash() ? Role.TRASH : Role.LIVE;
     File file = new File(inode.id, role, policy, inode.ctime, inode.contentVersion);
-    if (inode.allocatedBytes > inode.inlineBytes && visitor.wantsExtents(file)) {
-      try (MetaReader.Cursor rows =
-          records
-              .reader()
-              .scan(Table.EXTENT, Keys.of(nextInode, nextOffset), Keys.after(inode.id))) {
-        while (rows.next()) {
-          if (rowsLeft-- <= 0) {
-            return false;
-          }
-          Extent extent = StoredExtents.decode(rows.key(), rows.value());
-          nextOffset = extent.end();
-          visitor.extent(file, extent, targetOf(records, extent));
-        }
-      }
+    if (inode.allocatedBytes > inode.inlineBytes
+        && visitor.wantsExtents(file)
+        && !extents.visit(
+            nextInode,
+            nextOffset,
+            (key, value) -> visitExtent(records, file, StoredExtents.decode(key, value)))) {
+      return false;
     }
     if (inode.inlineBytes > 0 && visitor.wantsInline(file)) {
       List<InlineSegment> segments = new ArrayList<>();
-      try (MetaReader.Cursor rows =
-          records.reader().scan(Table.INLINE, Keys.of(nextInode, 0), Keys.after(inode.id))) {
-        while (rows.next()) {
-          segments.add(SegmentCodec.decodeInline(SegmentScan.lastByte(rows.key()), rows.value()));
-        }
-      }
+      boolean _ =
+          inline.visit(
+              nextInode,
+              0,
+              (key, value) ->
+                  segments.add(SegmentCodec.decodeInline(SegmentScan.lastByte(key), value)));
       rowsLeft -= segments.size() + inode.inlineBytes / BYTES_PER_ROW;
       visitor.inline(file, segments);
     }
+    return true;
+  }
+
+  private boolean visitExtent(Records records, File file, Extent extent) {
+    if (rowsLeft-- <= 0) {
+      return false;
+    }
+    nextOffset = extent.end();
+    visitor.extent(file, extent, targetOf(records, extent));
     return true;
   }
 
