@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,34 +19,50 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whether the simulation's seeds would show it if the product had a bug. */
 final class InjectedBugsIT {
   private static final Duration SEARCH_MAX = Duration.ofMinutes(14);
+  private static final Pattern FAILURE =
+      Pattern.compile(
+          "(\\d+) at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
 
   @TempDir private Path directory;
 
-  private String search(InjectedBug bug, String... options) throws IOException {
+  private String search(InjectedBug bug, String seeds, String... options) throws IOException {
     if (!bug.edits().isEmpty()) {
       SourceEdit.compile(bug.edits(), directory);
     }
     List<String> arguments =
-        Stream.concat(Stream.of("--bug", bug.name(), bug.seeds()), Stream.of(options)).toList();
+        Stream.concat(Stream.of("--bug", bug.name(), seeds), Stream.of(options)).toList();
     String text =
         SimulationJvm.withoutPasses(
             new SimulationJvm(directory).run(SEARCH_MAX, SimulationMain.class, arguments).text());
     System.out.println(bug + ": " + text);
-    assertThat(text)
-        .containsPattern("at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
+    assertThat(text).containsPattern(FAILURE);
     return text;
   }
 
   @Test
   void aSimpleBugIsFoundAndShrunk() throws IOException {
-    assertThat(shrunk(InjectedBug.named("NOREAD"))).hasSizeBetween(2, 10);
+    InjectedBug bug = InjectedBug.named("NOREAD");
+
+    assertThat(shrunk(bug, firstStaleRead(bug))).hasSizeBetween(2, 10);
+  }
+
+  /** A stale cache can also end in a wrong file, but only through a long chain of steps. */
+  private String firstStaleRead(InjectedBug bug) throws IOException {
+    for (long from = 1; ; ) {
+      MatchResult failure =
+          FAILURE.matcher(search(bug, from + "..500")).results().findFirst().orElseThrow();
+      if (failure.group(2).equals("coherence")) {
+        return failure.group(1);
+      }
+      from = Long.parseLong(failure.group(1)) + 1;
+    }
   }
 
   @Tag("full")
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#all")
   void eachBugIsFound(InjectedBug bug) throws IOException {
-    assertThat(search(bug)).contains("To repeat it");
+    assertThat(search(bug, bug.seeds())).contains("To repeat it");
   }
 
   @ParameterizedTest
@@ -59,11 +77,11 @@ final class InjectedBugsIT {
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#released")
   void aFaultOfAReleaseShrinksToThirtySteps(InjectedBug bug) throws IOException {
-    assertThat(shrunk(bug)).hasSizeLessThanOrEqualTo(30);
+    assertThat(shrunk(bug, bug.seeds())).hasSizeLessThanOrEqualTo(30);
   }
 
-  private List<Step> shrunk(InjectedBug bug) throws IOException {
-    String text = search(bug, "--shrink");
+  private List<Step> shrunk(InjectedBug bug, String seeds) throws IOException {
+    String text = search(bug, seeds, "--shrink");
     return Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps();
   }
 }
