@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Pipeline {
+  /** Leaves more numbers than a session can use, so that none overflows. */
+  private static final long RESUMED_SEQUENCE_MAX = Long.MAX_VALUE / 2;
+
   private Pipeline() {}
 
   static Outcome run(Transition transition, Command command) {
@@ -32,10 +35,31 @@ final class Pipeline {
     }
     SessionState state = transition.records().session(command.session());
     if (state == null) {
-      return new Outcome(Errno.ESTALE, new Result.SessionGone(command.session()));
+      return gone(command);
+    }
+    if (command.mutation() instanceof Mutation.ResumeSession resume
+        && transition.level() >= Level.RESILIENCE
+        && command.sequence() > state.lastApplied()) {
+      return Sessions.isResumable(transition, state, resume.nonce())
+          ? skipTo(transition, command, state)
+          : gone(command);
     }
     Outcome refused = outOfTurn(transition, command, state);
     return refused != null ? refused : next(transition, command, state);
+  }
+
+  private static Outcome gone(Command command) {
+    return new Outcome(Errno.ESTALE, new Result.SessionGone(command.session()));
+  }
+
+  /** Makes the command the next one. All earlier numbers count as forgotten from then on. */
+  private static Outcome skipTo(Transition transition, Command command, SessionState state) {
+    long first = command.sequence();
+    if (command.lowestOpen() != first || first > RESUMED_SEQUENCE_MAX) {
+      return Outcome.refused(Errno.EINVAL);
+    }
+    Sessions.forgetOutcomes(transition, state, state.lastApplied() + 1);
+    return next(transition, command, state.applied(first - 1, first));
   }
 
   private static @Nullable Outcome outOfTurn(

@@ -82,6 +82,7 @@ final class Rules {
       case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
       case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);
+      case Mutation.ResumeSession _ -> Sessions.resume(transition);
       case Mutation.SetSessionMode wish -> Sessions.setMode(transition, wish.mode());
       case Mutation.CountUsage _ -> UsageCount.advance(transition);
       case Mutation.Members wish -> MemberRule.change(transition, wish.change());

@@ -9,6 +9,7 @@ import io.distfs.shared.message.Result;
 import io.distfs.shared.message.SessionMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The birth and death of sessions, and their remembered outcomes. Stateless. */
@@ -95,6 +96,20 @@ final class Sessions {
       }
     }
     store(transition, state.reported(newest).withStaleSince(transition.now()));
+    return new Result.None();
+  }
+
+  /** A fenced session may have lost locks, and only the process that held them could tell. */
+  static boolean isResumable(Transition transition, SessionState state, UUID nonce) {
+    byte[] opened = transition.transaction().get(Table.META, Keys.nonce(nonce));
+    return opened != null
+        && NumberCodec.decode(opened) == state.session().value()
+        && !DelegationRule.isFenced(transition, state);
+  }
+
+  /** The new process holds no write lease, and could not name the old ones to release them. */
+  static Result resume(Transition transition) {
+    Written.forgetAll(transition, transition.session().session());
     return new Result.None();
   }
 

@@ -67,6 +67,7 @@ class ModelComparisonTest {
       kinds.removeAll(List.of(Mutation.OpenBoundSession.class, Mutation.ReadOnly.class));
       kinds.remove(Mutation.CountUsage.class);
       kinds.remove(Mutation.SetSessionMode.class); // see QuotaLoopholeTest
+      kinds.remove(Mutation.ResumeSession.class); // see ResumeSessionTest
       kinds.remove(Mutation.Together.class);
       kinds.removeAll( // see SnapshotModelTest
           List.of(

@@ -218,6 +218,7 @@ public final class ReferenceModel {
           Mutation.ReadOnly _,
           Mutation.CountUsage _,
           Mutation.SetSessionMode _,
+          Mutation.ResumeSession _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,
           Mutation.Claim _,

@@ -39,7 +39,11 @@ final class ReadOnlyGuardTest {
 
   private static Mutation expected(Mutation sent, boolean isSpaceShort) {
     return switch (sent) {
-      case Mutation.OpenSession _, Mutation.CloseSession _, Mutation.UnlockOwner _ -> sent;
+      case Mutation.OpenSession _,
+          Mutation.ResumeSession _,
+          Mutation.CloseSession _,
+          Mutation.UnlockOwner _ ->
+          sent;
       case Mutation.ReportHeld report ->
           isSpaceShort ? new Mutation.ReportHeld(report.orphanSequence(), List.of()) : sent;
       case Mutation.SetLock set when set.lock().mode() != FileLock.Mode.EXCLUSIVE -> sent;

@@ -94,6 +94,11 @@ public final class WebServer implements AutoCloseable {
     }
   }
 
+  /** Throws what {@link #start} would, except that it does not try the port. */
+  public static void check(HttpSettings settings) {
+    var _ = new AccessPolicy(settings, resolve(settings.address()).isLoopbackAddress());
+  }
+
   private static InetAddress resolve(HostPort address) {
     try {
       return InetAddress.getAllByName(address.host())[0];

@@ -626,6 +626,14 @@ public sealed interface Mutation {
   /** Changes how quotas treat the session that sends it, until that ends. None. */
   record SetSessionMode(SessionMode mode) implements Mutation {}
 
+  /**
+   * The first command of a process that continues another one's session. Its sequence may leave a
+   * gap: commands in the gap are never applied.
+   *
+   * @param nonce with which the session was opened
+   */
+  record ResumeSession(UUID nonce) implements Mutation {}
+
   /** Starts to count usage, or does the next bounded part of it: {@link Result.Collected}. */
   record CountUsage() implements Mutation {}
 

@@ -35,6 +35,16 @@ public final class ServiceManager {
     tell("READY=1\nSTATUS=" + status);
   }
 
+  /** Where it listens; null if there is no service manager. */
+  public @Nullable String socket() {
+    return socket == null || socket.isEmpty() ? null : socket;
+  }
+
+  /** Another process of the service takes this one's place. */
+  public void mainProcess(long pid) {
+    tell("MAINPID=" + pid);
+  }
+
   /** The program has begun to end. */
   public void stopping() {
     tell("STOPPING=1");

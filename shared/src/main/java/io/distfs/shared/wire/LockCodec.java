@@ -24,7 +24,8 @@ public final class LockCodec {
 
   private LockCodec() {}
 
-  static void write(WireWriter writer, FileLock lock) {
+  /** One lock. */
+  public static void write(WireWriter writer, FileLock lock) {
     writer.u8(
         switch (lock.kind()) {
           case FLOCK -> FLOCK;
@@ -42,7 +43,8 @@ public final class LockCodec {
     writer.i32(lock.pid());
   }
 
-  static FileLock read(WireReader reader) {
+  /** One lock. */
+  public static FileLock read(WireReader reader) {
     FileLock.Kind kind = readKind(reader);
     FileLock.Mode mode = readMode(reader);
     long start = reader.u63("lock start");

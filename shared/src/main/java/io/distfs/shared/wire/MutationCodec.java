@@ -72,6 +72,7 @@ public final class MutationCodec {
   private static final int UNLINK_IN_RUN = 74;
   private static final int REMOVE_DIRECTORY_IN_RUN = 75;
   private static final int SET_SESSION_MODE = 76;
+  private static final int RESUME_SESSION = 77;
 
   private MutationCodec() {}
 
@@ -132,6 +133,7 @@ public final class MutationCodec {
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
       case Mutation.CountUsage _ -> {}
+      case Mutation.ResumeSession resume -> writer.uuid(resume.nonce());
       case Mutation.SetSessionMode set -> writer.u8(set.mode().tag());
       case Mutation.Together together -> TogetherCodec.write(writer, together);
       case Mutation.Claim claim -> TogetherCodec.write(writer, claim);
@@ -160,6 +162,7 @@ public final class MutationCodec {
       case UNLINK_IN_RUN -> NodeMutationCodec.readUnlink(reader, true);
       case REMOVE_DIRECTORY -> NodeMutationCodec.readRemoveDirectory(reader, false);
       case REMOVE_DIRECTORY_IN_RUN -> NodeMutationCodec.readRemoveDirectory(reader, true);
+      case RESUME_SESSION -> new Mutation.ResumeSession(reader.uuid());
       case SET_SESSION_MODE -> SessionMutationCodec.readSetSessionMode(reader);
       case RENAME -> NodeMutationCodec.readRename(reader);
       case LINK -> NodeMutationCodec.readLink(reader);
@@ -230,6 +233,7 @@ public final class MutationCodec {
       case Mutation.Unlink unlink -> unlink.run() == 0 ? UNLINK : UNLINK_IN_RUN;
       case Mutation.RemoveDirectory remove ->
           remove.run() == 0 ? REMOVE_DIRECTORY : REMOVE_DIRECTORY_IN_RUN;
+      case Mutation.ResumeSession _ -> RESUME_SESSION;
       case Mutation.SetSessionMode _ -> SET_SESSION_MODE;
       case Mutation.Rename _ -> RENAME;
       case Mutation.Link _ -> LINK;

@@ -205,6 +205,7 @@ public final class MutationSamples {
     all.put(
         "remove-directory-in-run",
         new Mutation.RemoveDirectory(new InodeId(9), FileName.of("a"), Credentials.ROOT, 5, 6));
+    all.put("resume-session", new Mutation.ResumeSession(new UUID(0, 0)));
     all.put("set-session-mode", new Mutation.SetSessionMode(SessionMode.RESTORING));
     all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
     all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));
