@@ -3,6 +3,7 @@ package io.distfs.client.behind;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.MountLosses;
@@ -13,6 +14,7 @@ import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
@@ -64,7 +66,9 @@ public final class WriteBehind {
     /** Where losses are counted. */
     MountLosses losses();
 
-    /** A change has its outcome; with an error it is lost. Must not block. */
+    /**
+     * A change has its outcome; with an error it is lost. Releases its dirty marks. Must not block.
+     */
     void ended(Foreseen change, Outcome outcome);
   }
 
@@ -220,6 +224,12 @@ public final class WriteBehind {
   private void queued(DirtyQueue queue, Dirty dirty) {
     lastUsed = queue;
     leases.dirtied(dirty.inodes, dirty.names);
+    for (Attributes changed : dirty.change.after()) {
+      metadata
+          .marks()
+          .acquire(
+              new StateRecord.Dirty(changed.inode(), changed.type() == FileType.REGULAR, null));
+    }
     queuedBytes.addAndGet(Foreseen.wireBytes(dirty.bytes()));
     pace.changed();
   }

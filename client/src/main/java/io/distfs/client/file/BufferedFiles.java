@@ -1,7 +1,9 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.Pace;
+import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.WaitReason;
@@ -33,7 +35,18 @@ final class BufferedFiles {
 
   /** A file has been written to. */
   void add(OpenInode file) {
-    var _ = files.getMap().put(file, true); // add() would not wait for who is taking it out
+    // Neither add() nor computeIfAbsent() would wait for a removal in progress.
+    var _ =
+        files
+            .getMap()
+            .compute(
+                file,
+                (_, known) -> {
+                  if (known == null) {
+                    mark(file);
+                  }
+                  return true;
+                });
   }
 
   /** Begins to flush what lies in buffers for long. Does not block. */
@@ -59,9 +72,29 @@ final class BufferedFiles {
     overdue = late;
   }
 
-  private void forgetIfClean(OpenInode file) {
+  private void mark(OpenInode file) {
+    FileContent.Origin origin = file.content().origin();
+    parts
+        .metadata()
+        .marks()
+        .acquire(
+            new StateRecord.Dirty(file.inode(), true, origin == null ? null : origin.directory()));
+  }
+
+  void forgetIfClean(OpenInode file) {
     // In one step with a look at it: who writes meanwhile adds it again afterwards.
-    var _ = files.getMap().computeIfPresent(file, (_, yes) -> file.isBuffered() ? yes : null);
+    var _ =
+        files
+            .getMap()
+            .computeIfPresent(
+                file,
+                (_, yes) -> {
+                  if (file.isBuffered()) {
+                    return yes;
+                  }
+                  parts.metadata().marks().release(file.inode());
+                  return null;
+                });
   }
 
   /** Returns when nothing is overdue. ETIMEDOUT. */

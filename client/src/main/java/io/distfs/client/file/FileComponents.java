@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.content.ChunkPool;
+import io.distfs.client.loss.KeptErrors;
 import io.distfs.client.loss.Unsaved;
 import io.distfs.client.rescue.Rescue;
 
@@ -27,7 +28,7 @@ record FileComponents(
     Redelivery redelivery) {
 
   static FileComponents assemble(FileParts parts, Rescue rescue, MapSource prefetched) {
-    var unsaved = new Unsaved();
+    var unsaved = new Unsaved(parts.metadata().journal());
     var pool = new ChunkPool(parts.settings().writeBufferBytes());
     var space = new SpaceWait(parts.clock());
     var buffered = new BufferedFiles(parts);
@@ -43,7 +44,10 @@ record FileComponents(
             buffered,
             rescue,
             prefetched);
-    var open = new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors));
+    var open =
+        new OpenInodes(
+            (inode, errors) -> new OpenInode(inode, shared, errors),
+            new KeptErrors(parts.metadata().journal()));
     var reader = new FileReader(parts, prefetched);
     var changes = new FileChanges(parts, space, room);
     var opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());

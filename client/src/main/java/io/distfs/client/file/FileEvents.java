@@ -62,15 +62,22 @@ final class FileEvents {
   }
 
   void lost(List<Attributes> touched, FsException why) {
+    lostFiles(
+        touched.stream()
+            .filter(one -> one.type() == FileType.REGULAR)
+            .map(Attributes::inode)
+            .toList(),
+        why);
+  }
+
+  void lostFiles(List<InodeId> inodes, FsException why) {
     behind.losses().add(why);
-    for (Attributes one : touched) {
-      if (one.type() == FileType.REGULAR) {
-        OpenInode file = open.acquire(one.inode());
-        file.content().told(CommittedContent::forget);
-        file.errors().add(why, 0);
-        parts.metadata().ownContents().forget(one.inode());
-        opens.letGo(one.inode());
-      }
+    for (InodeId inode : inodes) {
+      OpenInode file = open.acquire(inode);
+      file.content().told(CommittedContent::forget);
+      file.errors().add(why, 0);
+      parts.metadata().ownContents().forget(inode);
+      opens.letGo(inode);
     }
   }
 

@@ -48,6 +48,11 @@ public final class Files {
     return components.opens();
   }
 
+  /** Internal: how open files and their errors pass between processes. */
+  public FileTransfer transfer() {
+    return new FileTransfer(components, events);
+  }
+
   /** Internal: handles what cannot be delivered. */
   public Rescue rescue() {
     return components.rescue();

@@ -2,6 +2,8 @@ package io.distfs.client.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.shared.error.Errno;
@@ -36,14 +38,88 @@ public final class OpenDescriptor {
   @GuardedBy("lock")
   private long errorsWriteTold;
 
-  OpenDescriptor(OpenInode file, int readaheadBytesMax, MountLosses.Watch others) {
-    this.others = others;
+  private final StateJournal journal;
+
+  /** 0 until it has one. */
+  @GuardedBy("lock")
+  private long number;
+
+  private volatile boolean lacksMap;
+
+  OpenDescriptor(OpenInode file, FileParts parts) {
+    this.journal = parts.metadata().journal();
+    this.others = parts.behind().losses().watch();
     this.file = file;
-    this.window = new ReadWindow(file, readaheadBytesMax);
+    this.window = new ReadWindow(file, parts.settings().readaheadBytesMax());
     this.errorsSeen = file.errors().begin();
     this.errorsWriteTold = file.errors().now();
     this.errorsTold = errorsWriteTold;
     this.errorsBefore = errorsWriteTold;
+  }
+
+  /** Internal: from now on the journal knows which errors are due to the open of this number. */
+  public void recordAs(long open) {
+    others.recordAs(inode(), open);
+    lock.lock();
+    try {
+      number = open;
+      record();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #recordAs}, from where a predecessor was. */
+  void inherit(StateRecord.ErrorCursor errors, StateRecord.LossCursor losses) {
+    lacksMap = true;
+    others.inherit(losses);
+    file.errors().advanceTo(Math.max(errors.write(), errors.release()));
+    lock.lock();
+    try {
+      number = errors.open();
+      errorsSeen = errors.fsync();
+      errorsBefore = errors.close();
+      errorsWriteTold = errors.write();
+      errorsTold = errors.release();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Internal: makes the query of an open(2), which an inherited descriptor has put off. */
+  public void completeOpen() {
+    if (lacksMap) {
+      file.refresh(0);
+      lacksMap = false;
+    }
+  }
+
+  /** The last close. */
+  void endRecord() {
+    others.end();
+    lock.lock();
+    try {
+      if (isRecorded()) {
+        journal.remove(StateRecord.ErrorCursor.key(number));
+      }
+      number = 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private boolean isRecorded() {
+    return number != 0 && (errorsTold != 0 || errorsWriteTold != 0);
+  }
+
+  @GuardedBy("lock")
+  private void record() {
+    if (isRecorded()) {
+      journal.put(
+          new StateRecord.ErrorCursor(
+              number, errorsSeen, errorsBefore, errorsWriteTold, errorsTold));
+    }
   }
 
   /** The inode. */
@@ -98,6 +174,7 @@ public final class OpenDescriptor {
     lock.lock();
     try {
       errorsWriteTold = now;
+      record();
     } finally {
       lock.unlock();
     }
@@ -120,6 +197,7 @@ public final class OpenDescriptor {
         errorsTold = errorsSeen;
         errorsBefore = errorsSeen;
         errorsWriteTold = errorsSeen;
+        record();
       }
     } finally {
       lock.unlock();
@@ -175,6 +253,7 @@ public final class OpenDescriptor {
         errorsBefore = news.now();
         errorsWriteTold = news.now();
       }
+      record();
     } finally {
       lock.unlock();
     }

@@ -230,6 +230,7 @@ public final class OpenFiles {
   private void end(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
     FsException untold = descriptor.untoldError();
+    descriptor.endRecord();
     if (untold != null && !file.wasRescued()) {
       unsaved.add(file.inode(), file.errors().lostBytes(), String.valueOf(untold.getMessage()));
     }
@@ -275,7 +276,6 @@ public final class OpenFiles {
     if (!inodes.validate(file.inode(), attributes.nlink(), attributes.liveLinks())) {
       throw new FsException(Errno.ESTALE, "inode " + file.inode() + " is unlinked");
     }
-    return new OpenDescriptor(
-        file, parts.settings().readaheadBytesMax(), parts.behind().losses().watch());
+    return new OpenDescriptor(file, parts);
   }
 }

@@ -489,6 +489,8 @@ final class OpenInode implements WriteBehind.Gathering {
       }
       content.over(batch, failure);
       batch.release();
+      buffered.forgetIfClean(this); // before an fsync returns: a crash after it reports no loss
+
     } finally {
       batch.over().complete(null); // in any case: who waits for it may do so without a limit
     }

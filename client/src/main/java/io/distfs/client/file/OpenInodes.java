@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.loss.KeptErrors;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.HeldInodes;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenInodes implements HeldInodes {
   private final ConcurrentHashMap<InodeId, Held> held = new ConcurrentHashMap<>();
   private final BiFunction<InodeId, WriteErrors, OpenInode> make;
-  private final KeptErrors kept = new KeptErrors();
+  private final KeptErrors kept;
   private final ClosedFiles closed = new ClosedFiles();
   private final AtomicLong looks = new AtomicLong();
 
@@ -30,8 +31,14 @@ final class OpenInodes implements HeldInodes {
    */
   private record Held(OpenInode file, int opens, boolean validated, boolean wasLive) {}
 
-  OpenInodes(BiFunction<InodeId, WriteErrors, OpenInode> make) {
+  OpenInodes(BiFunction<InodeId, WriteErrors, OpenInode> make, KeptErrors kept) {
     this.make = make;
+    this.kept = kept;
+  }
+
+  /** Before the file is reopened. */
+  void inherit(StateRecord.Errors left) {
+    kept.inherit(left);
   }
 
   @Override

@@ -163,7 +163,17 @@ public final class LeaseKeeper {
   public void begin() {
     held.suspend();
     wanted = true;
-    Waiting.until(Scheduler.current().completeOnTimeout(firstAnswer, null, ALIVE_LIMIT));
+    if (!recalls.isPaused()) {
+      Waiting.until(Scheduler.current().completeOnTimeout(firstAnswer, null, ALIVE_LIMIT));
+    }
+  }
+
+  /**
+   * Internal: while paused it sends no keep-alive and responds to no new recall, so that another
+   * process can.
+   */
+  public void setPaused(boolean isPaused) {
+    recalls.setPaused(isPaused);
   }
 
   /**
@@ -181,7 +191,7 @@ public final class LeaseKeeper {
 
   /** Sends what is due. */
   public void tick() {
-    if (!wanted) {
+    if (!wanted || recalls.isPaused()) {
       return;
     }
     MetaSession session = metadata.sessionIfAlive();
@@ -196,13 +206,15 @@ public final class LeaseKeeper {
       background.execute(frontEnd::forgetContent);
     }
     HostPort leader = metadata.leader();
-    if (session == null || leader == null) {
+    // A late command of a dead predecessor would change what is cached, without a recall.
+    if (session == null || leader == null || session.isResuming()) {
       return;
     }
     if (isDue()) {
       keepAlive(leader, session);
     }
-    if (held.session() != null) {
+    // An inherited session may owe a response before the leader accepts its first keep-alive.
+    if (held.session() != null || session.outlastsSilence()) {
       recalls.listen(leader, session.id());
     }
   }

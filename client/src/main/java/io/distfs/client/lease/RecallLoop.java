@@ -41,6 +41,7 @@ final class RecallLoop {
   private final Set<Long> begun = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Line line;
+  private volatile boolean paused;
   private volatile BiConsumer<SessionId, AwaitRecall.Recall> delegations = (_, _) -> {};
 
   /** Questions for recalls to one leader: those that hang at an earlier one do not count. */
@@ -67,6 +68,15 @@ final class RecallLoop {
     }
   }
 
+  /** While paused it ignores recalls, which the leader repeats. */
+  void setPaused(boolean isPaused) {
+    paused = isPaused;
+  }
+
+  boolean isPaused() {
+    return paused;
+  }
+
   private void await(Line on) {
     var _ =
         parts
@@ -77,6 +87,10 @@ final class RecallLoop {
                   if (thrown != null) {
                     on.waits.decrementAndGet(); // the next tick asks again, whoever leads then
                     parts.metadata().failed(on.leader, Waiting.failure(thrown));
+                    return;
+                  }
+                  if (paused) {
+                    on.waits.decrementAndGet();
                     return;
                   }
                   if (on.equals(line)) {

@@ -1,6 +1,9 @@
 package io.distfs.client.lock;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -63,9 +66,9 @@ public final class Delegations {
     /** The latest acquisition or return. Guarded by {@link #sending}. */
     CompletableFuture<Outcome> change = CompletableFuture.completedFuture(Outcome.DONE);
 
-    Entry(Key key, long nowNanos) {
+    Entry(Key key, long nowNanos, StateJournal journal) {
       this.session = key.session;
-      this.file = new FileDelegation(session.id(), key.inode, nowNanos);
+      this.file = new FileDelegation(session.id(), key.inode, nowNanos, journal);
     }
   }
 
@@ -82,6 +85,25 @@ public final class Delegations {
     this.leased = leased;
     this.sweptNanos = clock.nanos();
     this.supportedFromNanos = sweptNanos;
+  }
+
+  /** Starts to return a predecessor's delegations, with their locks. */
+  void inherit(InheritedState left) {
+    lastId.set(left.firstNumber());
+    MetaSession session = metadata.sessionIfAlive();
+    for (StateRecord.Delegation held : left.all(StateRecord.Delegation.class)) {
+      if (session != null && session.id().equals(held.session())) {
+        var _ =
+            using(
+                new Key(session, held.end().inode()),
+                entry -> {
+                  entry.file.inherit(held.end());
+                  return change(entry, entry.file::beginReturn);
+                });
+      } else {
+        metadata.journal().remove(held.key());
+      }
+    }
   }
 
   /** Decides a lock or an unlock in memory if possible, and otherwise by {@code send}. */
@@ -145,7 +167,8 @@ public final class Delegations {
         entries.compute(
             key,
             (_, known) -> {
-              Entry used = known == null ? new Entry(key, clock.nanos()) : known;
+              Entry used =
+                  known == null ? new Entry(key, clock.nanos(), metadata.journal()) : known;
               used.users.incrementAndGet();
               return used;
             });
@@ -250,6 +273,7 @@ public final class Delegations {
         (key, entry) -> {
           if (!key.session.alive()) {
             entries.remove(key);
+            metadata.journal().remove(StateRecord.Delegation.key(key.session.id(), key.inode));
           } else if (entry.file.isDisposable(now) && !isLocked.test(key.inode)) {
             entries.computeIfPresent(
                 key,

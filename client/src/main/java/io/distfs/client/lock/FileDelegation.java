@@ -1,5 +1,7 @@
 package io.distfs.client.lock;
 
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
@@ -45,6 +47,7 @@ final class FileDelegation {
 
   private final ReentrantLock mutex = Scheduler.current().newLock();
   private final InodeId inode;
+  private final StateJournal journal;
   private State state = State.NONE;
   private long id;
   private SessionLocks locks;
@@ -53,11 +56,37 @@ final class FileDelegation {
   private long usedNanos;
   private long backoffEndNanos;
 
-  FileDelegation(SessionId session, InodeId inode, long nowNanos) {
+  FileDelegation(SessionId session, InodeId inode, long nowNanos, StateJournal journal) {
+    this.journal = journal;
     this.inode = inode;
     this.locks = new SessionLocks(session, List.of());
     this.usedNanos = nowNanos;
     this.backoffEndNanos = nowNanos;
+  }
+
+  /**
+   * Takes a predecessor's delegation for held. It must be returned next: the leader may not have
+   * granted it.
+   */
+  void inherit(DelegationChange.Return left) {
+    mutex.lock();
+    try {
+      state = State.HELD;
+      id = left.id();
+      locks = new SessionLocks(locks.session(), left.locks());
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  private void record() {
+    if (state == State.NONE) {
+      journal.remove(StateRecord.Delegation.key(locks.session(), inode));
+    } else {
+      journal.put(
+          new StateRecord.Delegation(
+              locks.session(), new DelegationChange.Return(inode, id, locks.locks())));
+    }
   }
 
   /** Counts a lock request. Returns the command to send first, if a delegation would pay off. */
@@ -76,6 +105,7 @@ final class FileDelegation {
       }
       state = State.ACQUIRING;
       id = ids.getAsLong();
+      record();
       return new DelegationChange.Acquire(inode, id, locks.locks());
     } finally {
       mutex.unlock();
@@ -101,6 +131,7 @@ final class FileDelegation {
         return null;
       }
       locks = after;
+      record();
       return conflict == null
           ? Outcome.DONE
           : new Outcome(Errno.EAGAIN, new Result.LockDenied(conflict));
@@ -190,6 +221,7 @@ final class FileDelegation {
       } else if (change instanceof DelegationChange.Return back && back.id() == id) {
         state = applied ? State.NONE : State.HELD;
       }
+      record();
     } finally {
       mutex.unlock();
     }
@@ -207,6 +239,7 @@ final class FileDelegation {
       }
       state = State.NONE;
       id = 0; // the outcome of a command in flight must not revive it
+      record();
       return false;
     } finally {
       mutex.unlock();

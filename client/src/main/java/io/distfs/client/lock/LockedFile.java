@@ -1,8 +1,11 @@
 package io.distfs.client.lock;
 
 import io.distfs.client.content.Ranges;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,6 +31,9 @@ final class LockedFile {
   private static final class Use {
     final Set<Long> handles = new HashSet<>();
 
+    /** Those in the journal. A closed one stays there until the locks are released. */
+    final Set<Long> recorded = new HashSet<>();
+
     /** What the owner was granted and has not released since. */
     final Ranges held = new Ranges();
 
@@ -36,15 +42,63 @@ final class LockedFile {
 
     /** Lock calls begun, ever. */
     long begun;
+
+    boolean isInUse() {
+      return busy > 0 || !held.isEmpty();
+    }
   }
 
   private final ReentrantLock mutex = Scheduler.current().newLock();
   private final MetaSession session;
+  private final InodeId inode;
+  private final StateJournal journal;
   private final Map<Owner, Use> uses = new HashMap<>();
   private boolean inUse;
 
-  LockedFile(MetaSession session) {
+  LockedFile(MetaSession session, InodeId inode, StateJournal journal) {
     this.session = session;
+    this.inode = inode;
+    this.journal = journal;
+  }
+
+  /** The ranges are not recorded, so the owner counts as holding the whole file. */
+  void inherit(StateRecord.LockOwner left) {
+    mutex.lock();
+    try {
+      Use use = uses.computeIfAbsent(new Owner(left.kind(), left.owner()), _ -> new Use());
+      use.handles.add(left.open());
+      use.recorded.add(left.open());
+      if (left.isInUse()) {
+        use.held.add(-1, Long.MAX_VALUE);
+      }
+      update();
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  /** The locks are lost with their session. */
+  void discard() {
+    mutex.lock();
+    try {
+      uses.forEach(this::erase);
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  private void record(Owner owner, Use use) {
+    for (long open : use.recorded) {
+      journal.put(
+          new StateRecord.LockOwner(
+              session.id(), inode, open, owner.kind, owner.owner, use.isInUse()));
+    }
+  }
+
+  private void erase(Owner owner, Use use) {
+    use.recorded.forEach(
+        open -> journal.remove(StateRecord.LockOwner.key(open, owner.kind, owner.owner)));
+    use.recorded.clear();
   }
 
   MetaSession session() {
@@ -59,6 +113,8 @@ final class LockedFile {
       use.handles.add(handle);
       use.busy++;
       use.begun++;
+      use.recorded.add(handle);
+      record(owner, use);
       update();
     } finally {
       mutex.unlock();
@@ -86,6 +142,7 @@ final class LockedFile {
       Use use = uses.get(owner);
       if (use != null) {
         use.held.remove(start - 1, end);
+        record(owner, use);
         update();
       }
     } finally {
@@ -105,7 +162,7 @@ final class LockedFile {
 
   private void update() {
     boolean before = inUse;
-    inUse = uses.values().stream().anyMatch(use -> use.busy > 0 || !use.held.isEmpty());
+    inUse = uses.values().stream().anyMatch(Use::isInUse);
     if (inUse && !before) {
       session.noteLocks();
     } else if (before && !inUse) {
@@ -120,6 +177,7 @@ final class LockedFile {
       Use use = uses.get(owner);
       if (use != null) {
         use.busy--;
+        record(owner, use);
         update();
       }
     } finally {
@@ -154,6 +212,7 @@ final class LockedFile {
       Use use = uses.get(owner);
       if (use != null && use.busy == 0 && use.begun == mark) {
         uses.remove(owner);
+        erase(owner, use);
         update();
       }
     } finally {
@@ -168,6 +227,7 @@ final class LockedFile {
       Use use = uses.get(owner);
       if (use != null && use.busy == 0 && use.handles.isEmpty()) {
         uses.remove(owner);
+        erase(owner, use);
         update();
       }
     } finally {

@@ -4,6 +4,8 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lock.ClosingOpens.Closing;
 import io.distfs.client.lock.LockedFile.Owner;
 import io.distfs.client.meta.MetaSession;
@@ -22,11 +24,13 @@ import io.distfs.shared.message.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +102,64 @@ public final class Locks {
     onGranted = listener;
   }
 
+  /**
+   * Internal: continues with a predecessor's locks, once its handles are reopened and its session
+   * is resumed. Does not block.
+   */
+  public void inherit(InheritedState left) {
+    lastHandle.set(left.firstNumber());
+    lastWait.set(left.firstNumber());
+    left.all(StateRecord.LostLocks.class).forEach(file -> lost.put(file.inode(), file.lastOpen()));
+    delegations.inherit(left);
+    List<StateRecord.LockOwner> owners = left.all(StateRecord.LockOwner.class);
+    owners.forEach(this::inherit);
+    Set<Long> opens =
+        left.all(StateRecord.FileHandle.class).stream()
+            .map(handle -> handle.open().number())
+            .collect(Collectors.toSet());
+    for (StateRecord.LockOwner one : owners) {
+      if (!opens.contains(one.open())) {
+        releaseLater(one.inode(), one.open());
+      }
+    }
+  }
+
+  private void inherit(StateRecord.LockOwner left) {
+    MetaSession session = metadata.sessionIfAlive();
+    if (session != null && session.id().equals(left.session())) {
+      locked
+          .computeIfAbsent(
+              left.inode(), inode -> new LockedFile(session, inode, metadata.journal()))
+          .inherit(left);
+      return;
+    }
+    if (left.isInUse()) {
+      LOG.error(
+          "locks on inode {} are lost with session {}; its open descriptors return EIO",
+          left.inode(),
+          left.session());
+      failOpens(left.inode());
+    }
+    metadata.journal().remove(left.key());
+  }
+
+  /** Finishes a last close that the predecessor had begun. */
+  private void releaseLater(InodeId inode, long open) {
+    LockedFile file = locked.get(inode);
+    if (file != null) {
+      for (Owner owner : file.released(open)) {
+        long mark = file.begun(owner);
+        background.execute(() -> unlockLater(inode, file, owner, mark));
+      }
+    }
+  }
+
+  private void failOpens(InodeId inode) {
+    metadata
+        .journal()
+        .put(new StateRecord.LostLocks(inode, lost.merge(inode, lastHandle.get(), Math::max)));
+  }
+
   /** A number for a new open of an inode, ascending. */
   public long nextHandle(InodeId inode) {
     loseIfOver(inode); // first, so that this open is none of those that answer EIO
@@ -142,7 +204,10 @@ public final class Locks {
         locked.compute(
             handle.inode(),
             (_, known) -> {
-              LockedFile now = known == null ? new LockedFile(session) : known;
+              LockedFile now =
+                  known == null
+                      ? new LockedFile(session, handle.inode(), metadata.journal())
+                      : known;
               now.begin(owner, handle.number());
               return now;
             });
@@ -336,6 +401,7 @@ public final class Locks {
     }
     if (!lost.isEmpty() && !files.held().holds(inode)) {
       lost.remove(inode);
+      metadata.journal().remove(StateRecord.LostLocks.key(inode));
     }
   }
 
@@ -406,10 +472,11 @@ public final class Locks {
                 return known; // somebody was faster, and files opened since are sound
               }
               if (file.isInUse()) {
-                long _ = lost.merge(inode, lastHandle.get(), Math::max);
+                failOpens(inode);
                 LOG.error(
                     "locks on inode {} are lost: {}; its open descriptors return EIO", inode, file);
               }
+              file.discard();
               return null;
             });
   }

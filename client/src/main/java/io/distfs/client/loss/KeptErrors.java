@@ -1,11 +1,13 @@
 package io.distfs.client.loss;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +23,42 @@ public final class KeptErrors {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final Map<InodeId, WriteErrors> errors = new LinkedHashMap<>();
+  private final SequencedMap<InodeId, WriteErrors> errors = new LinkedHashMap<>();
+
+  private final StateJournal journal;
+
+  public KeptErrors() {
+    this(StateJournal.NONE);
+  }
+
+  /** Internal: errors that outlive the process. */
+  public KeptErrors(StateJournal journal) {
+    this.journal = journal;
+  }
+
+  /** Internal: keeps a predecessor's errors, beyond the limit too, since most are of open files. */
+  public void inherit(StateRecord.Errors left) {
+    WriteErrors ofFile = take(left.inode());
+    ofFile.inherit(left);
+    lock.lock();
+    try {
+      errors.put(left.inode(), ofFile);
+    } finally {
+      lock.unlock();
+    }
+  }
 
   /** The last use of a file ends. */
   public void keep(InodeId inode, WriteErrors ofFile) {
     if (!ofFile.areToBeKept()) {
+      ofFile.discard();
       return;
     }
     lock.lock();
     try {
       errors.put(inode, ofFile);
       if (errors.size() > FILES_MAX) {
-        errors.remove(errors.keySet().iterator().next());
+        errors.pollFirstEntry().getValue().discard();
       }
     } finally {
       lock.unlock();
@@ -73,7 +99,7 @@ public final class KeptErrors {
     lock.lock();
     try {
       WriteErrors found = errors.remove(inode);
-      return found == null ? new WriteErrors(() -> any.set(true)) : found;
+      return found == null ? new WriteErrors(() -> any.set(true), inode, journal) : found;
     } finally {
       lock.unlock();
     }

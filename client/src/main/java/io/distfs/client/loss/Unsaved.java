@@ -1,9 +1,12 @@
 package io.distfs.client.loss;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,6 +28,31 @@ public final class Unsaved {
   @GuardedBy("lock")
   private final List<String> lines = new ArrayList<>();
 
+  private final StateJournal journal;
+
+  public Unsaved() {
+    this(StateJournal.NONE);
+  }
+
+  /** Internal: lines that outlive the process. */
+  public Unsaved(StateJournal journal) {
+    this.journal = journal;
+  }
+
+  /** Internal: continues with a predecessor's lines. */
+  public void inherit(List<StateRecord.UnsavedLine> left) {
+    count.add(left.size());
+    lock.lock();
+    try {
+      left.stream()
+          .sorted(Comparator.comparingInt(StateRecord.UnsavedLine::index))
+          .map(StateRecord.UnsavedLine::text)
+          .forEachOrdered(lines::add);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Names lost data; 0 bytes if the amount is not known here. */
   public void add(InodeId inode, long bytes, String reason) {
     add(
@@ -43,6 +71,7 @@ public final class Unsaved {
     lock.lock();
     try {
       if (lines.size() < LINES_MAX) {
+        journal.put(new StateRecord.UnsavedLine(lines.size(), line));
         lines.add(line);
       }
     } finally {

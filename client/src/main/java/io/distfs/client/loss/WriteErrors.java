@@ -1,6 +1,8 @@
 package io.distfs.client.loss;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteErrors {
   private final Runnable onLoss;
+  private final InodeId inode;
+  private final StateJournal journal;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -41,7 +45,55 @@ public final class WriteErrors {
    * @param onLoss called for each
    */
   public WriteErrors(Runnable onLoss) {
+    this(onLoss, StateRecord.Errors.MOUNT, StateJournal.NONE);
+  }
+
+  WriteErrors(Runnable onLoss, InodeId inode, StateJournal journal) {
     this.onLoss = onLoss;
+    this.inode = inode;
+    this.journal = journal;
+  }
+
+  /** Continues with a predecessor's errors. */
+  void inherit(StateRecord.Errors left) {
+    onLoss.run();
+    lock.lock();
+    try {
+      count = left.count();
+      reported = left.isReported();
+      inPages = true;
+      last = new FsException(left.last(), "changes were lost before this daemon took over");
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Internal: an inherited descriptor has seen so many. Their record goes once all are reported.
+   */
+  public void advanceTo(long seen) {
+    lock.lock();
+    try {
+      count = Math.max(count, seen);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** No descriptor is left, and no later one needs these. */
+  void discard() {
+    if (now() > 0) {
+      journal.remove(StateRecord.Errors.key(inode));
+    }
+  }
+
+  @GuardedBy("lock")
+  private void setReported(boolean isReported) {
+    boolean changes = !reported || !isReported;
+    reported = isReported;
+    if (changes && last != null) {
+      journal.put(new StateRecord.Errors(inode, count, last.errno(), reported));
+    }
   }
 
   /**
@@ -59,7 +111,7 @@ public final class WriteErrors {
       last = error;
       count++;
       lostBytes += bytes;
-      reported = false;
+      setReported(false);
       told = false;
       inPages = true;
     } finally {
@@ -83,7 +135,9 @@ public final class WriteErrors {
     try {
       News news = newsSince(seen);
       told |= news.error() != null;
-      reported |= byFsync && news.error() != null;
+      if (byFsync && news.error() != null) {
+        setReported(true);
+      }
       return news;
     } finally {
       lock.unlock();
@@ -94,7 +148,7 @@ public final class WriteErrors {
   public void forgive() {
     lock.lock();
     try {
-      reported = true;
+      setReported(true);
       inPages = false;
     } finally {
       lock.unlock();

@@ -19,6 +19,7 @@ import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -63,6 +64,8 @@ public final class MetaSession {
   private final AtomicReference<@Nullable FsException> ended = new AtomicReference<>();
   private final AtomicInteger lockedFiles = new AtomicInteger();
   private volatile boolean leased;
+  private volatile boolean inherited;
+  private volatile boolean resuming;
 
   /** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
   final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
@@ -192,6 +195,50 @@ public final class MetaSession {
     onGone.accept(this);
   }
 
+  /** It was another process's, and goes on at this number. Sends nothing. */
+  void inherit(long firstSequence) {
+    inherited = true;
+    resuming = true;
+    pipeline.startAt(firstSequence);
+  }
+
+  /**
+   * Sends the first command of an inherited session.
+   *
+   * @param isOptional whether the numbers have no gap, so that servers without this command will do
+   */
+  void resume(UUID nonce, boolean isOptional) {
+    var _ =
+        submitPatiently(new Mutation.ResumeSession(nonce))
+            .whenComplete(
+                (outcome, thrown) -> {
+                  if (isOptional || (thrown == null && outcome.errno() == Errno.OK)) {
+                    resuming = false;
+                  } else {
+                    LOG.warn(
+                        "session {} cannot be resumed: {}",
+                        id,
+                        thrown == null ? "it has ended" : thrown.getMessage());
+                    abandon();
+                  }
+                });
+  }
+
+  /** Internal: whether commands of a dead process may still be applied, unknown to this one. */
+  public boolean isResuming() {
+    return resuming;
+  }
+
+  /** See {@link MutationPipeline#freeze}. */
+  long freeze() {
+    return pipeline.freeze();
+  }
+
+  void thaw() {
+    pipeline.thaw();
+    sendAll();
+  }
+
   /** Its changes that nobody waits for. */
   public DirtyQueue dirty() {
     return dirty;
@@ -208,7 +255,7 @@ public final class MetaSession {
   }
 
   /** Whether it may live until the servers say that it is over, however long they are away. */
-  boolean outlastsSilence() {
+  public boolean outlastsSilence() {
     return leased;
   }
 
@@ -370,6 +417,9 @@ public final class MetaSession {
   /** A grant overtakes held changes, so it must leave their ids open. */
   private long closeBlocksBelow() {
     long unused = blocks.closeBelow(); // first: an id is retired after its change is queued
+    if (inherited && unused == 0) {
+      return Long.MAX_VALUE; // all open grants are the predecessors'
+    }
     return Math.min(unused, pipeline.lowestHeldBlock());
   }
 

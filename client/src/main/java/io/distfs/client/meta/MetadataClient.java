@@ -7,6 +7,8 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.DirtyMarks;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.ClusterMap;
@@ -81,6 +83,7 @@ public final class MetadataClient implements AutoCloseable {
   private final LockWaiter lockWaiter;
   private final OwnContents contents = new OwnContents();
   private final Owner owner;
+  private final DirtyMarks marks;
 
   /** Who connects, where to, and how long an operation may take. */
   public record Settings(List<HostPort> servers, Duration deadline, String clientName) {}
@@ -95,6 +98,11 @@ public final class MetadataClient implements AutoCloseable {
      * and when it is known or can happen no more. In the background, in no order.
      */
     default void doubted(Mutation mutation) {}
+
+    /** Internal: where the client records what a successor needs. */
+    default StateJournal journal() {
+      return StateJournal.NONE;
+    }
   }
 
   /** Not connected yet. */
@@ -121,6 +129,7 @@ public final class MetadataClient implements AutoCloseable {
     this.timer = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-timer");
     this.orphans = new OrphanReporter(owner, this::queryPatiently, clock, background);
     this.owner = owner;
+    this.marks = new DirtyMarks(owner.journal());
     this.keeper =
         new SessionKeeper(
             new MetaSession.SessionParts(
@@ -139,7 +148,8 @@ public final class MetadataClient implements AutoCloseable {
                   background.execute(leaders::refresh);
                 }
               }
-            });
+            },
+            owner.journal());
   }
 
   /**
@@ -173,6 +183,25 @@ public final class MetadataClient implements AutoCloseable {
     }
     LOG.info("connected; leader is {}", leader);
     readOnly = keeper.session(end).readOnly;
+    startTicking();
+  }
+
+  /** Internal. A successor takes the key for writable: the kernel enforces a read-only mount. */
+  public SessionTransfer transfer() {
+    return new SessionTransfer(keeper, leaders, orphans, this::startTicking);
+  }
+
+  /** Internal: see {@link Owner#journal}. */
+  public StateJournal journal() {
+    return owner.journal();
+  }
+
+  /** Internal: the inodes whose changes a crash would lose. */
+  public DirtyMarks marks() {
+    return marks;
+  }
+
+  private void startTicking() {
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
   }
@@ -527,6 +556,12 @@ public final class MetadataClient implements AutoCloseable {
   public void close(Duration within) {
     closing = true;
     keeper.close(within);
+    leave();
+  }
+
+  /** Internal: stops all background work, and leaves the session open. */
+  public void leave() {
+    closing = true;
     timer.shutdownNow();
     background.close();
   }

@@ -78,6 +78,9 @@ final class MutationPipeline {
   private boolean halted;
 
   @GuardedBy("lock")
+  private boolean frozen;
+
+  @GuardedBy("lock")
   private @Nullable FsException ended;
 
   MutationPipeline(ClientClock clock, UploadDemand demand) {
@@ -352,18 +355,60 @@ final class MutationPipeline {
     }
   }
 
+  /** Sets the first number, before anything is added. */
+  void startAt(long first) {
+    lock.lock();
+    try {
+      nextSequence = first;
+      nextToSend = first;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Sends nothing until {@link #thaw}, and returns the next number; or 0 if anything is unresolved.
+   */
+  long freeze() {
+    lock.lock();
+    try {
+      frozen = ended == null && open.isEmpty() && ahead.count() == 0;
+      return frozen ? nextSequence : 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void thaw() {
+    lock.lock();
+    try {
+      frozen = false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * If it overtook the resumption, the servers' response would look as if they had lost changes.
+   */
+  @GuardedBy("lock")
+  private boolean followsResumption(long sequence) {
+    PendingMutation first = open.firstEntry().getValue();
+    return first.sequence < sequence && first.mutation instanceof Mutation.ResumeSession;
+  }
+
   /** The next one to send, or null if all are sent or sending is halted. */
   @Nullable Sending next() {
     lock.lock();
     try {
-      if (halted || ended != null) {
+      if (halted || frozen || ended != null) {
         return null;
       }
       if (ahead.hasSendable() && hasRoom()) {
         number(ahead.take()); // no sooner: what is not in order passes those without a number
       }
       Map.Entry<Long, PendingMutation> next = open.ceilingEntry(nextToSend);
-      if (next == null) {
+      if (next == null || followsResumption(next.getKey())) {
         return null;
       }
       PendingMutation entry = next.getValue();

@@ -5,6 +5,8 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -53,6 +55,7 @@ final class SessionKeeper {
   private final ClientClock clock;
   private final ByteString clientName;
   private final Listener listener;
+  private final StateJournal journal;
   private final ReentrantLock opening = Scheduler.current().newLock();
 
   /**
@@ -69,6 +72,10 @@ final class SessionKeeper {
 
   @GuardedBy("lock")
   private @Nullable MetaSession current;
+
+  /** Of the current session. */
+  @GuardedBy("lock")
+  private StateRecord.@Nullable Session recorded;
 
   @GuardedBy("lock")
   private long aliveSince;
@@ -103,7 +110,12 @@ final class SessionKeeper {
     void heard(MetaSession session, KeepAlive.Reply reply);
   }
 
-  SessionKeeper(MetaSession.SessionParts parts, ByteString clientName, Listener listener) {
+  SessionKeeper(
+      MetaSession.SessionParts parts,
+      ByteString clientName,
+      Listener listener,
+      StateJournal journal) {
+    this.journal = journal;
     this.parts = parts;
     this.calls = parts.calls();
     this.leaders = parts.leaders();
@@ -256,6 +268,8 @@ final class SessionKeeper {
     try {
       if (current == session) {
         current = null;
+        recorded = null;
+        journal.remove(StateRecord.Session.KEY);
       }
     } finally {
       lock.unlock();
@@ -297,7 +311,8 @@ final class SessionKeeper {
   private MetaSession open(Deadline deadline) {
     // Otherwise a change could be committed on top of a loss that is not fenced yet.
     awaitLossHandled();
-    Command command = Command.system(new Mutation.OpenSession(nonce, clientName));
+    Mutation.OpenSession open = new Mutation.OpenSession(nonce, clientName);
+    Command command = Command.system(open);
     while (true) {
       HostPort leader = leaders.await(deadline);
       if (deadline.passed()) { // a leader that answers within no time would be held for lost
@@ -310,7 +325,7 @@ final class SessionKeeper {
             Waiting.on(calls.mutate(leader, command, limit), limit.multipliedBy(2), "open session");
         nonce = Scheduler.current().randomUuid();
         if (outcome.result() instanceof Result.SessionOpened opened) {
-          return begin(opened, sent);
+          return begin(new StateRecord.Session(opened.session(), open.nonce(), 0, true), sent);
         }
         throw new FsException(
             outcome.errno() == Errno.OK ? Errno.EPROTO : outcome.errno(), "session not opened");
@@ -326,22 +341,89 @@ final class SessionKeeper {
     }
   }
 
-  private MetaSession begin(Result.SessionOpened opened, long sentNanos) {
+  private MetaSession begin(StateRecord.Session opened, long sentNanos) {
+    journal.put(opened);
+    MetaSession session = install(opened, sentNanos);
+    LOG.info("session {} opened", session.id());
+    session.prefetchIds();
+    keepAlive(session);
+    return session;
+  }
+
+  /**
+   * Makes a predecessor's session the current one. Sends and records nothing before {@link
+   * #resume}.
+   */
+  void inherit(StateRecord.Session left, long firstNumber) {
+    MetaSession session = install(left, clock.nanos());
+    session.inherit(left.nextSequence() != 0 ? left.nextSequence() : firstNumber);
+    if (left.mayHaveLeases()) {
+      session.noteLeases();
+    }
+  }
+
+  /** Begins to speak for the inherited session, if there is one. Does not block. */
+  void resume() {
+    MetaSession session = ifAlive();
+    StateRecord.Session left = session == null ? null : record(session, 0);
+    if (session != null && left != null) {
+      session.resume(left.nonce(), left.nextSequence() != 0);
+      session.prefetchIds();
+      keepAlive(session);
+    }
+  }
+
+  /**
+   * Stops sending and records the next number; false without a session, or with commands in flight.
+   */
+  boolean freeze() {
+    MetaSession session = ifAlive();
+    long next = session == null ? 0 : session.freeze();
+    return session != null && next != 0 && record(session, next) != null;
+  }
+
+  /** Undoes {@link #freeze}, in the journal first. */
+  void thaw() {
+    MetaSession session = ifAlive();
+    if (session != null && record(session, 0) != null) {
+      session.thaw();
+    }
+  }
+
+  /** Returns the previous record; null if the session has ended. */
+  private StateRecord.@Nullable Session record(MetaSession session, long nextSequence) {
+    lock.lock();
+    try {
+      StateRecord.Session before = current == session ? recorded : null;
+      if (before != null) {
+        recorded =
+            new StateRecord.Session(
+                before.id(),
+                before.nonce(),
+                nextSequence,
+                nextSequence == 0 || session.outlastsSilence());
+        journal.put(recorded);
+      }
+      return before;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private MetaSession install(StateRecord.Session opened, long sentNanos) {
     Consumer<MetaSession> onGone = gone -> lose(gone, "the server does not know it");
-    MetaSession session = new MetaSession(opened.session(), parts, onGone);
+    MetaSession session = new MetaSession(opened.id(), parts, onGone);
     last = session;
     lock.lock();
     try {
       current = session;
+      recorded = opened;
       aliveSince = sentNanos;
       awaitedSince = sentNanos;
       askedLate = false;
     } finally {
       lock.unlock();
     }
-    LOG.info("session {} opened", session.id());
-    session.prefetchIds();
-    keepAlive(session);
     return session;
   }
 

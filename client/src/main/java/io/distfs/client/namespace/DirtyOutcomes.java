@@ -57,6 +57,7 @@ public final class DirtyOutcomes {
     boolean failed = outcome.errno() != Errno.OK;
     if (files.endRelocation(change, failed) && failed) {
       cache.invalidateLost(change);
+      unmark(change);
       return;
     }
     if (failed) {
@@ -66,6 +67,7 @@ public final class DirtyOutcomes {
       lose(change);
       return;
     }
+    unmark(change);
     if (change.mutation() instanceof Mutation.WriteData write) {
       files.rescue().blocks().release(write.blocks());
       if (precededHeldChanges(outcome.result(), change.subject())) {
@@ -124,6 +126,10 @@ public final class DirtyOutcomes {
         && real.content().equals(told.content());
   }
 
+  private void unmark(Foreseen change) {
+    change.after().forEach(changed -> metadata.marks().release(changed.inode()));
+  }
+
   private void lose(Foreseen change) {
     cache.invalidateLost(change);
     files.lost(change.after(), new FsException(Errno.EIO, "a change did not reach the servers"));
@@ -142,6 +148,7 @@ public final class DirtyOutcomes {
         return;
       }
       files.nameLost(files.rescue().report(all, cache.entriesByInode()));
+      all.forEach(this::unmark);
       background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
     } finally {
       lock.unlock();

@@ -1,6 +1,8 @@
 package io.distfs.client.rescue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
@@ -29,15 +31,33 @@ public final class LossFence {
 
   private volatile boolean raised;
 
-  LossFence() {}
+  private final StateJournal journal;
 
-  void raise(Collection<InodeId> inodes) {
+  LossFence(StateJournal journal) {
+    this.journal = journal;
+  }
+
+  /** Internal: continues with a predecessor's fence. */
+  public void inherit(StateRecord.Fence left) {
     lock.lock();
     try {
-      for (LinkedHashSet<InodeId> pending : List.of(changes, syncs)) {
+      (left.isOfSync() ? syncs : changes).add(left.inode());
+      raised = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Internal: these inodes have lost changes. */
+  public void raise(Collection<InodeId> inodes) {
+    lock.lock();
+    try {
+      for (boolean isSync : List.of(false, true)) {
+        LinkedHashSet<InodeId> pending = isSync ? syncs : changes;
         pending.addAll(inodes);
+        inodes.forEach(inode -> journal.put(new StateRecord.Fence(inode, isSync)));
         while (pending.size() > INODES_MAX) {
-          pending.removeFirst();
+          journal.remove(StateRecord.Fence.key(pending.removeFirst(), isSync));
         }
       }
       raised = true;
@@ -69,6 +89,7 @@ public final class LossFence {
     lock.lock();
     try {
       if ((isSync ? syncs : changes).removeAll(inodes)) {
+        inodes.forEach(inode -> journal.remove(StateRecord.Fence.key(inode, isSync)));
         throw new FsException(
             Errno.EIO, "earlier changes to inodes " + inodes + " were lost; see the mount's log");
       }

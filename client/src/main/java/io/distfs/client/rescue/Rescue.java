@@ -2,6 +2,7 @@ package io.distfs.client.rescue;
 
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.call.Waiting;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
@@ -36,7 +37,7 @@ public final class Rescue {
   private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
   private final String mount;
   private final Executor background;
-  private final LossFence fence = new LossFence();
+  private final LossFence fence;
   private final RetainedBlocks blocks = new RetainedBlocks();
   private final Queue<Unsent> unsent = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
@@ -63,6 +64,12 @@ public final class Rescue {
    * @param mount host and mount point, for the manifest
    */
   public Rescue(List<Path> directories, String mount, Executor background) {
+    this(directories, mount, background, StateJournal.NONE);
+  }
+
+  /** Internal: with a fence that outlives the process. */
+  public Rescue(List<Path> directories, String mount, Executor background, StateJournal journal) {
+    this.fence = new LossFence(journal);
     this.directories = List.copyOf(directories);
     this.mount = mount;
     this.background = background;
@@ -162,6 +169,11 @@ public final class Rescue {
    */
   public Queue<SavedContent> deliverable() {
     return deliverable;
+  }
+
+  /** Internal: whether no content waits to be saved or delivered. */
+  public boolean isIdle() {
+    return unsent.isEmpty() && saved.isDone() && deliverable.isEmpty();
   }
 
   /** Returns when every loss reported so far is saved, or could not be. */

@@ -5,6 +5,8 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.file.Files;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.HeldLeases;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.meta.MetadataClient;
@@ -74,7 +76,7 @@ final class DistfsVfs implements Vfs {
   private final Runnable onClosed;
   private final FrontEnd frontEnd;
   private final RemovalRuns runs;
-  private final SnapshotNumbers numbers = new SnapshotNumbers();
+  private final SnapshotNumbers numbers;
   private final UserServices services;
   private final TrashArrivals arrivals;
 
@@ -86,6 +88,7 @@ final class DistfsVfs implements Vfs {
       ClosingParts closing,
       FrontEnd frontEnd) {
     this.frontEnd = frontEnd;
+    this.numbers = new SnapshotNumbers(metadata.journal());
     this.metadata = metadata;
     this.files = files;
     this.locks = locks;
@@ -132,6 +135,15 @@ final class DistfsVfs implements Vfs {
 
   ClientProbe probe(PeerRpc rpc) {
     return new DistfsProbe(rpc, metadata, files, limit::count);
+  }
+
+  Reopener reopener(InheritedState left) {
+    left.all(StateRecord.SnapshotHash.class).forEach(numbers::inherit);
+    return new Reopener(left, files.transfer(), listings, limit);
+  }
+
+  void flushAccessTimes(Deadline end) {
+    access.flush(end);
   }
 
   MetadataClient metadata() {

@@ -130,6 +130,7 @@ final class FileCalls {
   OpenHandle sound(Vfs.OpenFile file) {
     OpenHandle handle = handle(file);
     locks.requireNotLost(handle.locking());
+    handle.descriptor().completeOpen();
     return handle;
   }
 

@@ -53,7 +53,7 @@ final class FileOpener {
     NodeChanges.Created created = changes.create(parent, name, mode, exclusive, credentials);
     OpenDescriptor descriptor = created.descriptor();
     if (descriptor != null) {
-      return opened(descriptor, openFlags, credentials);
+      return opened(descriptor, openFlags);
     }
     if (!credentials.isRoot()) {
       refusedOpens.add(created.attributes().inode());
@@ -69,7 +69,7 @@ final class FileOpener {
       InodeId directory, NewMode mode, int openFlags, Credentials credentials) {
     boolean linkable = !OpenFlags.has(openFlags, OpenFlags.EXCLUSIVE);
     OpenDescriptor descriptor = changes.createUnnamed(directory, mode, linkable, credentials);
-    return opened(descriptor, openFlags, credentials);
+    return opened(descriptor, openFlags);
   }
 
   /** As {@link Vfs#open}. */
@@ -81,7 +81,7 @@ final class FileOpener {
           OpenFlags.has(openFlags, OpenFlags.TRUNCATE)
               ? files.opens().openTruncated(inode, credentials)
               : files.opens().open(inode, writes, () -> believed.apply(inode));
-      return opened(descriptor, openFlags, credentials);
+      return opened(descriptor, openFlags);
     } catch (FsException e) {
       if (e.errno() == Errno.ESTALE) {
         refusedOpens.add(inode); // the kernel looks the name up again, and shall find the truth
@@ -94,8 +94,7 @@ final class FileOpener {
   OpenHandle openNameless(InodeId inode, int openFlags, Credentials credentials) {
     requirePermitted(inode, openFlags);
     boolean truncates = OpenFlags.has(openFlags, OpenFlags.TRUNCATE);
-    return opened(
-        files.opens().openNameless(inode, truncates, credentials), openFlags, credentials);
+    return opened(files.opens().openNameless(inode, truncates, credentials), openFlags);
   }
 
   /** Writes are buffered, so the server's refusal would come too late. */
@@ -109,7 +108,7 @@ final class FileOpener {
     }
   }
 
-  private OpenHandle opened(OpenDescriptor descriptor, int openFlags, Credentials credentials) {
+  private OpenHandle opened(OpenDescriptor descriptor, int openFlags) {
     InodeId inode = descriptor.inode();
     int inodeFlags = descriptor.inodeFlags();
     if (OpenFlags.isForbidden(openFlags, inodeFlags)) {
@@ -118,6 +117,7 @@ final class FileOpener {
     }
     boolean onlyAppends = OpenFlags.has(inodeFlags, InodeFlags.APPEND_ONLY);
     long number = locks.nextHandle(inode);
-    return new OpenHandle(descriptor, number, openFlags, onlyAppends, credentials);
+    descriptor.recordAs(number);
+    return new OpenHandle(descriptor, number, openFlags, onlyAppends);
   }
 }

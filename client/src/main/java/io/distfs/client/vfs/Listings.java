@@ -1,6 +1,7 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
@@ -52,6 +53,12 @@ final class Listings {
       }
     }
     return new DirectoryStream(inode, resolver, clock, merge);
+  }
+
+  /** Registers a predecessor's open, without a query. */
+  DirectoryStream reopen(StateRecord.LossCursor left) {
+    folders.reopen(left);
+    return new DirectoryStream(left.inode(), resolver, clock, merge);
   }
 
   void close(InodeId inode) {

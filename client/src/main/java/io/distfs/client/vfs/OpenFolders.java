@@ -1,9 +1,12 @@
 package io.distfs.client.vfs;
 
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How often each folder is open here. One that is removed meanwhile keeps its attributes until its
@@ -14,6 +17,14 @@ final class OpenFolders implements HeldInodes {
   private final ConcurrentHashMap<InodeId, Open> opens = new ConcurrentHashMap<>();
 
   private record Open(int count, MountLosses.Watch watch) {
+    @Nullable Open closed() {
+      if (count > 1) {
+        return plus(-1);
+      }
+      watch.end();
+      return null;
+    }
+
     Open plus(int more) {
       return new Open(count + more, watch);
     }
@@ -29,9 +40,26 @@ final class OpenFolders implements HeldInodes {
   }
 
   void open(InodeId inode) {
+    open(inode, watch -> watch.recordAs(inode, 0));
+  }
+
+  private void open(InodeId inode, Consumer<MountLosses.Watch> first) {
     Open _ =
         opens.compute(
-            inode, (_, open) -> open == null ? new Open(1, losses.watch()) : open.plus(1));
+            inode,
+            (_, open) -> {
+              if (open != null) {
+                return open.plus(1);
+              }
+              MountLosses.Watch watch = losses.watch();
+              first.accept(watch);
+              return new Open(1, watch);
+            });
+  }
+
+  /** Registers a predecessor's open. */
+  void reopen(StateRecord.LossCursor left) {
+    open(left.inode(), watch -> watch.inherit(left));
   }
 
   /** What those who have it open were told of losses; as of a new open if nobody has. */
@@ -42,7 +70,6 @@ final class OpenFolders implements HeldInodes {
 
   /** Ends an open; true if it was the last. */
   boolean close(InodeId inode) {
-    return opens.computeIfPresent(inode, (_, open) -> open.count == 1 ? null : open.plus(-1))
-        == null;
+    return opens.computeIfPresent(inode, (_, open) -> open.closed()) == null;
   }
 }

@@ -4,7 +4,6 @@ import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.lock.Locks;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
 
 /**
@@ -14,12 +13,7 @@ import io.distfs.shared.id.InodeId;
  * @param onlyAppends whether the file was append-only when it was opened: fcntl(2) may take
  *     O_APPEND from the descriptor, as the kernel does not know
  */
-record OpenHandle(
-    OpenDescriptor descriptor,
-    long number,
-    int openFlags,
-    boolean onlyAppends,
-    Credentials credentials)
+record OpenHandle(OpenDescriptor descriptor, long number, int openFlags, boolean onlyAppends)
     implements Vfs.OpenFile {
   /** The open as locks know it. */
   Locks.Handle locking() {

@@ -1,6 +1,8 @@
 package io.distfs.client.vfs;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.SnapshotInfo;
@@ -25,6 +27,22 @@ final class SnapshotNumbers {
   /** By slot. A number must not change while a kernel caches it, so the first hash stays. */
   @GuardedBy("lock")
   private final LinkedHashMap<Integer, Long> hashes = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final StateJournal journal;
+
+  SnapshotNumbers(StateJournal journal) {
+    this.journal = journal;
+  }
+
+  /** A walk that is inside a snapshot passes its name no second time. */
+  void inherit(StateRecord.SnapshotHash left) {
+    lock.lock();
+    try {
+      hashes.put(left.slot(), left.hash());
+    } finally {
+      lock.unlock();
+    }
+  }
 
   /** Whether a directory is a {@code .snapshots}. */
   static boolean isList(InodeId directory) {
@@ -64,18 +82,16 @@ final class SnapshotNumbers {
   private long hash(int slot, long place, byte[] name) {
     lock.lock();
     try {
-      long hash =
-          hashes.computeIfAbsent(
-              slot,
-              _ ->
-                  UUID.nameUUIDFromBytes(
-                          ByteBuffer.allocate(Long.BYTES + name.length)
-                              .putLong(place)
-                              .put(name)
-                              .array())
-                      .getLeastSignificantBits());
+      Long known = hashes.get(slot);
+      if (known != null) {
+        return known;
+      }
+      byte[] path = ByteBuffer.allocate(Long.BYTES + name.length).putLong(place).put(name).array();
+      long hash = UUID.nameUUIDFromBytes(path).getLeastSignificantBits();
+      hashes.put(slot, hash);
+      journal.put(new StateRecord.SnapshotHash(slot, hash));
       if (hashes.size() > SNAPSHOTS_MAX) {
-        hashes.pollFirstEntry();
+        journal.remove(StateRecord.SnapshotHash.key(hashes.pollFirstEntry().getKey()));
       }
       return hash;
     } finally {

@@ -3,6 +3,7 @@ package io.distfs.client.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.server.namespace.DelegationRow;
 import io.distfs.server.namespace.Genesis;
 import io.distfs.server.namespace.InMemoryMetaStore;
@@ -153,7 +154,7 @@ final class DelegationModel {
     Mount() {
       Outcome opened = system(new Mutation.OpenSession(new UUID(0, ++lastId), ByteString.EMPTY));
       session = ((Result.SessionOpened) opened.result()).session();
-      file = new FileDelegation(session, INODE, nowNanos);
+      file = new FileDelegation(session, INODE, nowNanos, StateJournal.NONE);
     }
 
     void deliver(Runnable message) {

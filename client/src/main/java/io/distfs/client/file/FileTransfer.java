@@ -1,0 +1,78 @@
+package io.distfs.client.file;
+
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateRecord;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import java.util.List;
+
+/**
+ * Passes open files and their errors between processes. Asks no server. Not part of the supported
+ * API.
+ */
+public final class FileTransfer {
+  private final FileComponents files;
+  private final FileEvents events;
+
+  FileTransfer(FileComponents files, FileEvents events) {
+    this.files = files;
+    this.events = events;
+  }
+
+  /** Continues with a predecessor's errors, before any file is reopened. */
+  public void inherit(InheritedState left) {
+    for (StateRecord.Errors errors : left.all(StateRecord.Errors.class)) {
+      if (errors.inode().equals(StateRecord.Errors.MOUNT)) {
+        files.parts().behind().losses().inherit(errors);
+      } else {
+        files.open().inherit(errors);
+      }
+    }
+    left.all(StateRecord.Fence.class).forEach(files.rescue().fence()::inherit);
+    files.unsaved().inherit(left.all(StateRecord.UnsavedLine.class));
+  }
+
+  /** Registers a predecessor's open, whether or not the file still has a name. */
+  public OpenDescriptor reopen(
+      StateRecord.Open open, StateRecord.ErrorCursor errors, StateRecord.LossCursor losses) {
+    OpenDescriptor descriptor =
+        new OpenDescriptor(files.open().acquire(open.inode()), files.parts());
+    boolean _ = files.open().validate(open.inode(), 1, open.wasLive() ? 1 : 0);
+    descriptor.inherit(errors, losses);
+    return descriptor;
+  }
+
+  /** See {@link StateRecord.Open#wasLive}. */
+  public boolean wasLive(InodeId inode) {
+    return files.open().wasLive(inode);
+  }
+
+  /** Whether an open file has lost changes. */
+  public boolean hasLostChanges(InodeId inode) {
+    OpenInode file = files.open().find(inode);
+    return file != null && file.errors().now() > 0;
+  }
+
+  /**
+   * Turns a dead predecessor's mark into a loss. The mark goes last, in case this process dies too.
+   */
+  public void lose(StateRecord.Dirty dirty) {
+    FsException cause =
+        new FsException(Errno.EIO, "the mount's daemon died before the servers confirmed them");
+    events.lostFiles(dirty.isFile() ? List.of(dirty.inode()) : List.of(), cause);
+    InodeId directory = dirty.directory();
+    files
+        .rescue()
+        .fence()
+        .raise(directory == null ? List.of(dirty.inode()) : List.of(dirty.inode(), directory));
+    files.unsaved().add(dirty.inode(), 0, cause.detail());
+    files.parts().metadata().journal().remove(dirty.key());
+  }
+
+  /** Starts to send all that is buffered or queued. Does not block. */
+  public void flushSoon() {
+    files.buffered().flushSoon();
+    var _ = files.parts().behind().push();
+  }
+}

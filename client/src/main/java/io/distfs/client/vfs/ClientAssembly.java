@@ -1,0 +1,343 @@
+package io.distfs.client.vfs;
+
+import io.distfs.client.access.AccessTimes;
+import io.distfs.client.behind.Foreseen;
+import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.block.BlockClient;
+import io.distfs.client.block.ClusterMaps;
+import io.distfs.client.block.Placement;
+import io.distfs.client.cache.BlockCache;
+import io.distfs.client.cache.Validity;
+import io.distfs.client.call.Background;
+import io.distfs.client.call.LeaseCalls;
+import io.distfs.client.call.ServerCalls;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.LeaderClock;
+import io.distfs.client.file.CachedBlocks;
+import io.distfs.client.file.FileParts;
+import io.distfs.client.file.Files;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.lease.HeldLeases;
+import io.distfs.client.lease.LeaseKeeper;
+import io.distfs.client.lease.LeasedCalls;
+import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.lock.Delegations;
+import io.distfs.client.lock.Locks;
+import io.distfs.client.loss.MountLosses;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.namespace.DirtyOutcomes;
+import io.distfs.client.namespace.InvalidationQueue;
+import io.distfs.client.namespace.MetadataCache;
+import io.distfs.client.namespace.NamespaceParts;
+import io.distfs.client.namespace.Prefetcher;
+import io.distfs.client.namespace.Resolver;
+import io.distfs.client.rescue.Rescue;
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Wires the parts of a client, top to bottom. Stateless. */
+final class ClientAssembly {
+  private ClientAssembly() {}
+
+  /** What a client works with and does not make itself. */
+  record Outside(ServerCalls calls, Placement placement, ClientClock clock, List<HostPort> seeds) {}
+
+  /**
+   * A client that has not spoken to a server yet.
+   *
+   * @param leases null if the calls know none
+   * @param start schedules its background work
+   * @param disconnect frees its threads, buffers and connections
+   */
+  record Assembled(
+      DistfsVfs vfs,
+      Files files,
+      Locks locks,
+      @Nullable LeaseKeeper leases,
+      FrontEnd frontEnd,
+      Executor background,
+      Runnable start,
+      Runnable disconnect) {
+    /** Opens a new session; after a failure the client is closed. */
+    DistfsVfs connect(Consumer<MetadataClient> connect) {
+      try {
+        connect.accept(vfs.metadata());
+      } catch (FsException e) {
+        vfs.metadata().close(Duration.ZERO);
+        disconnect.run();
+        throw e;
+      }
+      start.run();
+      return vfs;
+    }
+  }
+
+  static Assembled assemble(ClientSettings settings, Outside outside, StateJournal journal) {
+    ServerCalls calls = outside.calls();
+    LeaderClock clock = new LeaderClock(outside.clock());
+    Duration deadline = settings.operationDeadline();
+    Background background = new Background();
+    Late late = new Late(journal);
+    HeldLeases leases =
+        new HeldLeases(clock, Validity.ofNanos(clock, settings.cacheTimeout().toNanos()));
+    WriteLeases writes = new WriteLeases(leases, clock);
+    LeaseCalls leased = calls instanceof LeaseCalls known ? known : null;
+    LeasedCalls asked =
+        leased == null ? null : new LeasedCalls(calls, leased, leases, writes, clock);
+    MetadataClient metadata =
+        new MetadataClient(
+            calls,
+            asked == null ? calls : asked,
+            clock,
+            new MetadataClient.Settings(outside.seeds(), deadline, settings.name()),
+            late);
+    WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
+    if (asked != null) {
+      asked.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
+    }
+    BlockClient blocks =
+        new BlockClient(
+            calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
+    // The leader gives this hint exactly from feature level 15.
+    blocks.batchWhile(
+        () -> behind.isOn() && behind.leases().hasHint(LeasedKeepAlive.Hint.RESILIENCE));
+    CachedBlocks cached =
+        new CachedBlocks(
+            blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
+    MetadataCache cache = new MetadataCache(clock, leases);
+    Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
+    Files files =
+        new Files(
+            new FileParts(
+                metadata,
+                blocks,
+                cached,
+                clock,
+                background,
+                cache,
+                leases.ofOpenFiles(),
+                behind,
+                new FileParts.Settings(
+                    settings.writeBufferBytes(),
+                    settings.readaheadBytesMax(),
+                    InlineSegment.BYTES_MAX,
+                    settings.writebackAge(),
+                    deadline)),
+            new Rescue(settings.rescueDirectories(), settings.name(), background, journal),
+            prefetcher);
+    prefetcher.skip(files::isMapped);
+    AccessTimes access =
+        new AccessTimes(
+            settings.accessTimes(),
+            clock,
+            new AccessTimes.Outside(
+                background,
+                command -> metadata.session().submitNumbered(command),
+                cache::invalidate),
+            new AccessTimes.Limits(settings.cacheTimeout(), deadline));
+    Delegations delegations =
+        new Delegations(metadata, clock, background, () -> leases.believedNanos() > 0);
+    Locks locks = new Locks(metadata, files, background, delegations);
+    NamespaceParts namespace =
+        NamespaceParts.assemble(
+            metadata,
+            new Resolver(metadata, cache, clock, leases, prefetcher),
+            files,
+            behind,
+            clock);
+    cache.subscribe(late.frontEnd);
+    InvalidationQueue invalidations = new InvalidationQueue(cache);
+    DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);
+    late.frontEnd.openFiles = files::inUse;
+    late.wired = new Wired(cache, files, locks, invalidations, outcomes);
+    LeaseKeeper keeper =
+        leased == null
+            ? null
+            : new LeaseKeeper(
+                new LeaseKeeper.Parts(
+                    metadata,
+                    leased,
+                    leases,
+                    writes,
+                    new ChangedAhead(behind, files),
+                    clock,
+                    background,
+                    late.frontEnd));
+    if (keeper != null) {
+      keeper.onDelegationRecall(delegations::recalled);
+      late.frontEnd.takeLeases = keeper::begin;
+    }
+    Runnable disconnect =
+        () -> {
+          background.close();
+          cached.close();
+          blocks.close();
+          calls.close();
+        };
+    Runnable onClosed =
+        () -> {
+          files.sessionLost();
+          outcomes.report();
+          files.rescue().awaitSaved();
+          disconnect.run();
+        };
+    Runnable start =
+        () -> {
+          metadata.onTick(_ -> blocks.tick());
+          metadata.onTick(_ -> files.tick());
+          metadata.onTick(_ -> files.redeliver(invalidations::add));
+          metadata.onTick(_ -> behind.tick());
+          metadata.onTick(
+              _ -> {
+                if (metadata.sessionIfAlive()
+                    != null) { // a lost one is reported once all its parts are known
+                  outcomes.report();
+                }
+              });
+          metadata.onTick(_ -> access.tick());
+          metadata.onTick(_ -> delegations.tick(locks::isLocked));
+          if (keeper != null) {
+            metadata.onTick(_ -> keeper.tick());
+          }
+        };
+    DistfsVfs vfs =
+        new DistfsVfs(
+            metadata,
+            files,
+            locks,
+            new DistfsVfs.Caches(
+                namespace,
+                access,
+                late.folders,
+                leases,
+                settings.asksAtOpen(),
+                change -> background.execute(() -> invalidations.add(change))),
+            new DistfsVfs.ClosingParts(clock, deadline, onClosed),
+            late.frontEnd);
+    return new Assembled(vfs, files, locks, keeper, late.frontEnd, background, start, disconnect);
+  }
+
+  /** The parts that the session and the write-behind queue call back. */
+  private record Wired(
+      MetadataCache cache,
+      Files files,
+      Locks locks,
+      InvalidationQueue invalidations,
+      DirtyOutcomes outcomes) {}
+
+  /** Routes callbacks to parts that are built after their callers, but before connecting. */
+  private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
+    private final MountLosses losses;
+    private final StateJournal journal;
+    private final OpenFolders folders;
+    private final FrontEnd frontEnd = new FrontEnd();
+    private volatile @Nullable Wired wired;
+
+    Late(StateJournal journal) {
+      this.journal = journal;
+      this.losses = new MountLosses(journal);
+      this.folders = new OpenFolders(losses);
+    }
+
+    @Override
+    public StateJournal journal() {
+      return journal;
+    }
+
+    private Wired wired() {
+      return Objects.requireNonNull(wired, "callback before the client was assembled");
+    }
+
+    @Override
+    public void sessionLost(MetaSession session) {
+      wired().files.sessionLost();
+      wired().locks.sessionLost(session);
+      wired().outcomes.report();
+    }
+
+    /** Asked about what has lost its last name: from now on no open relies on what was believed. */
+    @Override
+    public boolean holds(InodeId inode) {
+      wired().cache.invalidate(inode);
+      return folders.holds(inode) || wired().files.held().holds(inode);
+    }
+
+    @Override
+    public Set<InodeId> referredTo(Collection<InodeId> nameless, Set<InodeId> removedHere) {
+      return frontEnd.references.among(nameless, removedHere);
+    }
+
+    @Override
+    public void doubted(Mutation mutation) {
+      wired().invalidations.add(mutation);
+    }
+
+    @Override
+    public void awaitBuffers() {
+      wired().files.awaitOverdue();
+    }
+
+    @Override
+    public MountLosses losses() {
+      return losses;
+    }
+
+    @Override
+    public void ended(Foreseen change, Outcome outcome) {
+      wired().outcomes.ended(change, outcome);
+    }
+  }
+
+  /** What lies in write buffers, and behind it what is on its way without being waited for. */
+  private record ChangedAhead(WriteBehind behind, Files files) implements LeaseKeeper.Ahead {
+    @Override
+    public boolean isBuffered(InodeId inode) {
+      return files.isBuffered(inode);
+    }
+
+    @Override
+    public void emptyBuffers(List<InodeId> inodes) {
+      files.emptyBuffers(inodes);
+    }
+
+    @Override
+    public void commit(List<InodeId> inodes) {
+      behind.commit(inodes);
+    }
+
+    @Override
+    public void commitAll() {
+      files.emptyBuffers();
+      behind.commit();
+    }
+  }
+
+  private static ClusterMaps maps(MetadataClient metadata) {
+    return new ClusterMaps() {
+      @Override
+      public ClusterMap get() {
+        return metadata.map();
+      }
+
+      @Override
+      public ClusterMap asked() {
+        return metadata.askMap();
+      }
+    };
+  }
+}
