@@ -52,6 +52,7 @@ class_archive() {
     case $argument in
       -h | --help | -V | --version) return 1 ;;
       --embedded | --embedded=*) program+=-embedded ;;
+      --upgrade) program+=-upgrade ;;
     esac
   done
   if [[ ${subcommands-} && $1 != -* ]]; then

@@ -1,6 +1,8 @@
 package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.mount.adapter.KernelDirectory.Node;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
@@ -59,6 +61,7 @@ public final class DirectoryNodes {
   private final long cachedNanos;
   private final long directoriesMax;
   private final LongSupplier nanoClock;
+  private final StateJournal journal;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** By thread. Changed under the lock, but every request reads it without. */
@@ -81,10 +84,26 @@ public final class DirectoryNodes {
 
   /** For a mount whose kernel knows only the root. */
   public DirectoryNodes(FuseSettings settings) {
-    this(settings.nodes(), longestTimeout(settings).plus(TICK), DIRECTORIES_MAX, System::nanoTime);
+    this(settings, StateJournal.NONE);
   }
 
-  DirectoryNodes(NodeIds ids, Duration cached, long directoriesMax, LongSupplier nanoClock) {
+  /** With a journal for split directories: a successor can derive all other node IDs. */
+  public DirectoryNodes(FuseSettings settings, StateJournal journal) {
+    this(
+        settings.nodes(),
+        longestTimeout(settings).plus(TICK),
+        DIRECTORIES_MAX,
+        System::nanoTime,
+        journal);
+  }
+
+  DirectoryNodes(
+      NodeIds ids,
+      Duration cached,
+      long directoriesMax,
+      LongSupplier nanoClock,
+      StateJournal journal) {
+    this.journal = journal;
     this.ids = ids;
     this.cachedNanos = cached.toNanos();
     this.directoriesMax = directoriesMax;
@@ -98,6 +117,11 @@ public final class DirectoryNodes {
 
   public NodeIds ids() {
     return ids;
+  }
+
+  /** Continues with a predecessor's node. */
+  public void inherit(StateRecord.DirectoryNode left) {
+    referenced(left.id(), left.parent());
   }
 
   /** Before each request. Cheap. */
@@ -151,11 +175,15 @@ public final class DirectoryNodes {
 
   /** The kernel gets a directory's node without a name, for a file handle. Counts one reference. */
   void referenced(long nodeId) {
+    referenced(nodeId, NodeIds.NONE);
+  }
+
+  private void referenced(long nodeId, long parent) {
     lock.lock();
     try {
-      KernelDirectory directory = tracked(ids.inode(nodeId), nodeId, NodeIds.NONE);
+      KernelDirectory directory = tracked(ids.inode(nodeId), nodeId, parent);
       Node node = directory.withId(nodeId);
-      (node != null ? node : directory.add(nodeId, NodeIds.NONE)).lookups++;
+      (node != null ? node : directory.add(nodeId, parent)).lookups++;
     } finally {
       lock.unlock();
     }
@@ -193,6 +221,7 @@ public final class DirectoryNodes {
       }
       node.lookups -= count;
       if (node.lookups <= 0) {
+        journal.remove(StateRecord.DirectoryNode.key(nodeId));
         directory.nodes.remove(node);
       }
       if (directory.nodes.isEmpty()) {
@@ -271,7 +300,11 @@ public final class DirectoryNodes {
       Node _ = directory.add(firstNode, parent);
       directories.put(inode, directory);
       if (directories.size() > directoriesMax) {
-        directories.pollFirstEntry();
+        directories
+            .pollFirstEntry()
+            .getValue()
+            .nodes
+            .forEach(node -> journal.remove(StateRecord.DirectoryNode.key(node.id)));
       }
     }
     return directory;
@@ -305,7 +338,10 @@ public final class DirectoryNodes {
         if (stuck.parent == parent) {
           stuck.settle(stuck.formerParent);
         }
-        return directory.add(id, parent);
+        Node alias = directory.add(id, parent);
+        directory.nodes.forEach(
+            node -> journal.put(new StateRecord.DirectoryNode(node.id, node.parent)));
+        return alias;
       }
     }
     return null;

@@ -2,6 +2,7 @@ package io.distfs.mount.adapter;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,6 +20,12 @@ public final class HandleTable<T> {
     long handle = last.incrementAndGet();
     open.put(handle, file);
     return handle;
+  }
+
+  /** Continues with a predecessor's handles; new ones are numbered above {@code first}. */
+  public void inherit(Map<Long, T> handles, long first) {
+    open.putAll(handles);
+    last.set(first);
   }
 
   /** What was opened under a handle; EBADF if nothing. */

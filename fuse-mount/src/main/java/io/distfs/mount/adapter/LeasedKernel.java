@@ -87,6 +87,11 @@ public final class LeasedKernel implements AutoCloseable {
     this.told = new ToldNames(settings.entryTimeout().plus(TICK).toNanos(), System::nanoTime);
   }
 
+  /** This daemon follows another one, whose entry timeout may have been up to a second. */
+  public void inheritEntries() {
+    told.inherit(Duration.ofSeconds(1).plus(TICK).toNanos());
+  }
+
   /** How long the kernel may believe what it is told. */
   public Beliefs beliefs(BelievedNames withoutLeases, DirectoryNodes directories) {
     return new Beliefs(vfs, settings, withoutLeases, told, directories);

@@ -187,6 +187,11 @@ public final class MappedIo implements AutoCloseable {
     return false;
   }
 
+  /** Whether no request waits here. */
+  public boolean isIdle() {
+    return deferred.availablePermits() == DEFERRED_MAX;
+  }
+
   /** After the unmount: returns when no thread will respond any more. */
   @Override
   public void close() {

@@ -29,6 +29,10 @@ final class ToldNames {
   @GuardedBy("lock")
   private long sparedUntilNanos;
 
+  /** Until then the kernel may cache any entry that a predecessor gave it. */
+  @GuardedBy("lock")
+  private long inheritedUntilNanos;
+
   /** When an inode was told last, and until when a name of it may be believed. */
   private record Told(long nanos, long namedUntilNanos) {}
 
@@ -41,6 +45,17 @@ final class ToldNames {
     this.believedNanos = believedNanos;
     this.nanoClock = nanoClock;
     this.sparedUntilNanos = nanoClock.getAsLong();
+    this.inheritedUntilNanos = sparedUntilNanos;
+  }
+
+  /** Takes every entry for cached, for so long. */
+  void inherit(long nanos) {
+    lock.lock();
+    try {
+      inheritedUntilNanos = nanoClock.getAsLong() + nanos;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -86,7 +101,7 @@ final class ToldNames {
       if (left > 0) {
         sparedUntilNanos = now + SPARED_NANOS;
       }
-      return left;
+      return Math.max(left, inheritedUntilNanos - now);
     } finally {
       lock.unlock();
     }

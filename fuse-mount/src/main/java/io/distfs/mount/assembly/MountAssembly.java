@@ -1,11 +1,13 @@
 package io.distfs.mount.assembly;
 
 import io.distfs.client.access.AccessTimePolicy;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.trace.ClientProbe;
 import io.distfs.client.vfs.AccessLoggedVfs;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
+import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.AdapterKind;
 import io.distfs.mount.adapter.FuseAdapter;
@@ -22,6 +24,13 @@ import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.option.MountOptions;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
+import io.distfs.mount.state.MountIdentity;
+import io.distfs.mount.state.MountState;
+import io.distfs.mount.state.ProcessIdentity;
+import io.distfs.mount.takeover.Predecessor;
+import io.distfs.mount.takeover.Supervision;
+import io.distfs.mount.takeover.Tenure;
+import io.distfs.mount.takeover.TransferableMount;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
@@ -65,21 +74,55 @@ public final class MountAssembly {
    * @throws FsException with what stands in the way and what to do
    */
   public static RunningMount start(
-      MountSettings settings, @Nullable Machine machine, Consumer<String> onWait) {
+      MountSettings settings,
+      @Nullable Machine machine,
+      Supervision supervision,
+      Consumer<String> onWait) {
     DirectMemory.requireRoomFor(settings.config());
+    Predecessor predecessor =
+        supervision.invocation().takesOver()
+            ? Predecessor.find(
+                settings.mountPoint(), supervision, settings.config().get(MountKeys.WAIT))
+            : null;
+    if (predecessor != null) {
+      return SuccessorAssembly.start(predecessor, settings, machine, supervision);
+    }
     Path point = MountPoint.prepare(settings.mountPoint(), settings.options().nonEmpty()).path();
     MountSettings.Embedded embedded = settings.embedded();
     requireOutside(point, embedded);
     if (embedded == null) {
       List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
-      DistfsClient.Monitored client =
-          connect(settings, clientSettings(settings, servers, point).withMachine(machine), onWait);
-      if (client.probe().hasReadOnlyKey() && !settings.options().forFuse().contains("ro")) {
+      MountState state =
+          settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT ? createState() : null;
+      StateJournal journal = state == null ? StateJournal.NONE : state.records();
+      MountSettings effective = settings;
+      ResumableClient client =
+          connect(
+              settings,
+              clientSettings(settings, servers, point).withMachine(machine),
+              journal,
+              onWait);
+      if (client.monitored().probe().hasReadOnlyKey()
+          && !settings.options().forFuse().contains("ro")) {
         LOG.info("this machine's key is read-only: mounting with -o ro");
-        client.vfs().close(GIVE_UP_MAX); // it is set up to update atimes
-        return start(settings.readOnly(), machine, onWait);
+        client.monitored().vfs().close(GIVE_UP_MAX); // it is set up to update atimes
+        effective = settings.readOnly();
+        client =
+            connect(
+                effective,
+                clientSettings(effective, servers, point).withMachine(machine),
+                journal,
+                onWait);
       }
-      return withServers(settings, point, servers, client, null);
+      return withServers(
+          effective,
+          point,
+          new Backend(
+              servers,
+              client.monitored(),
+              null,
+              state == null ? null : new DirectMount.Recording(client, state)),
+          supervision);
     }
     EmbeddedServer server =
         EmbeddedServer.start(
@@ -93,21 +136,41 @@ public final class MountAssembly {
               clientSettings(settings, itself, point),
               settings.config().get(MountKeys.OPERATION_DEADLINE),
               LOG::debug);
-      return withServers(settings, point, itself, client, server);
+      return withServers(settings, point, new Backend(itself, client, server, null), supervision);
     } catch (RuntimeException e) {
       server.close();
       throw e;
     }
   }
 
-  private static DistfsClient.Monitored connect(
-      MountSettings settings, ClientSettings client, Consumer<String> onWait) {
+  /** What a new mount is served from. */
+  private record Backend(
+      List<HostPort> servers,
+      DistfsClient.Monitored client,
+      @Nullable EmbeddedServer server,
+      DirectMount.@Nullable Recording recording) {}
+
+  private static @Nullable MountState createState() {
+    try {
+      return MountState.create();
+    } catch (FsException e) {
+      LOG.warn("no mount state, so this mount ends with its daemon: {}", e.detail());
+      return null;
+    }
+  }
+
+  private static ResumableClient connect(
+      MountSettings settings,
+      ClientSettings client,
+      StateJournal journal,
+      Consumer<String> onWait) {
     Duration limit = settings.config().get(MountKeys.WAIT);
     String line =
         "waiting up to %d s for servers at %s (--wait)"
             .formatted(limit.toSeconds(), names(client.servers()));
-    return DistfsClient.connectMonitored(
+    return ResumableClient.connect(
         client,
+        journal,
         limit,
         why -> {
           LOG.debug("no server yet: {}", why);
@@ -158,13 +221,11 @@ public final class MountAssembly {
   }
 
   private static RunningMount withServers(
-      MountSettings settings,
-      Path point,
-      List<HostPort> servers,
-      DistfsClient.Monitored client,
-      @Nullable EmbeddedServer server) {
+      MountSettings settings, Path point, Backend backend, Supervision supervision) {
+    List<HostPort> servers = backend.servers;
+    EmbeddedServer server = backend.server;
     MountSettings.Embedded embedded = settings.embedded();
-    Vfs vfs = settings.accessLog() == null ? client.vfs() : new AccessLoggedVfs(client.vfs());
+    Vfs vfs = frontOf(settings, backend.client);
     MountMonitoring monitoring = null;
     Duration deadline = settings.config().get(MountKeys.OPERATION_DEADLINE);
     try {
@@ -173,7 +234,7 @@ public final class MountAssembly {
       } else if (settings.config().get(MountKeys.OWN_ROOT)) {
         TopFolder.giveToMaker(vfs, Path.of("/proc/self")); // which belongs to the mounting user
       }
-      monitoring = monitoring(settings, client.probe(), server);
+      monitoring = monitoring(settings.http(settings.config()), backend.client.probe(), server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
       InodeId root = Subdirectory.find(vfs, settings.config().get(MountKeys.SUBDIR));
       FuseAdapter fuse =
@@ -181,15 +242,41 @@ public final class MountAssembly {
               fuseSettings(settings, servers, point, root),
               settings.config(),
               vfs,
-              monitoring.calls());
+              monitoring.calls(),
+              backend.recording);
+      String device = Unmounter.of(point).device();
+      awaitAnswer(point);
+      TransferableMount transferable = null;
+      if (fuse instanceof DirectMount direct && backend.recording != null && device != null) {
+        transferable =
+            new TransferableMount(
+                backend.recording.client(), direct.transfer(), backend.recording.state());
+        transferable
+            .state()
+            .identify(
+                new MountIdentity(
+                    point,
+                    device,
+                    ProcessIdentity.namespace(),
+                    transferable.client().cluster(),
+                    root,
+                    direct.transfer().protocol(),
+                    backend.client.probe().hasReadOnlyKey(),
+                    SuccessorAssembly.fixed(settings)));
+      }
       RunningMount mount =
           new RunningMount(
               point,
+              device,
               new RunningMount.Parts(
-                  fuse, vfs, deadline, server == null ? () -> {} : server::close, monitoring));
-      KeyLink.publish(
-          Unmounter.of(point).device(), settings.config().get(MountKeys.KEY).orElse(null));
-      awaitAnswer(point);
+                  fuse,
+                  vfs,
+                  deadline,
+                  server == null ? () -> {} : server::close,
+                  monitoring,
+                  new Tenure(device, transferable, supervision),
+                  () -> {}));
+      KeyLink.publish(device, settings.config().get(MountKeys.KEY).orElse(null));
       KernelReadahead.raise(
           point,
           settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT
@@ -206,9 +293,13 @@ public final class MountAssembly {
     }
   }
 
-  private static MountMonitoring monitoring(
-      MountSettings settings, ClientProbe client, @Nullable EmbeddedServer server) {
-    HttpSettings http = settings.http(settings.config());
+  static Vfs frontOf(MountSettings settings, DistfsClient.Monitored client) {
+    return settings.accessLog() == null ? client.vfs() : new AccessLoggedVfs(client.vfs());
+  }
+
+  static MountMonitoring monitoring(
+      @Nullable HttpSettings http, ClientProbe client, @Nullable EmbeddedServer server) {
+
     if (server != null) { // which already measures the requests of this process
       return new MountMonitoring(client, server.metrics(), http, server.routes());
     }
@@ -217,9 +308,14 @@ public final class MountAssembly {
     return new MountMonitoring(client, metrics, http, Map.of());
   }
 
-  private static FuseAdapter open(FuseSettings fuse, Config config, Vfs vfs, CallMonitor calls) {
+  private static FuseAdapter open(
+      FuseSettings fuse,
+      Config config,
+      Vfs vfs,
+      CallMonitor calls,
+      DirectMount.@Nullable Recording recording) {
     return switch (config.get(MountKeys.ADAPTER)) {
-      case DIRECT -> DirectMount.open(fuse, vfs, calls);
+      case DIRECT -> DirectMount.open(fuse, vfs, calls, recording);
       case JNR -> FuseMount.open(fuse, vfs, calls);
     };
   }
@@ -235,8 +331,7 @@ public final class MountAssembly {
         : null;
   }
 
-  private static ClientSettings clientSettings(
-      MountSettings settings, List<HostPort> servers, Path point) {
+  static ClientSettings clientSettings(MountSettings settings, List<HostPort> servers, Path point) {
     Config config = settings.config();
     List<String> options = settings.options().forFuse();
     boolean waits = options.contains("sync") || options.contains("dirsync");
@@ -267,7 +362,7 @@ public final class MountAssembly {
             !options.contains(MountOptions.NO_DIRECTORY_ATIME));
   }
 
-  private static FuseSettings fuseSettings(
+  static FuseSettings fuseSettings(
       MountSettings settings, List<HostPort> servers, Path point, InodeId root) {
     Config config = settings.config();
     return new FuseSettings(

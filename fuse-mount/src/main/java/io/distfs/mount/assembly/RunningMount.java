@@ -5,9 +5,12 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.point.ExitReport;
-import io.distfs.mount.point.KillWatch;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
+import io.distfs.mount.takeover.TakeOverService;
+import io.distfs.mount.takeover.Tenure;
+import io.distfs.shared.error.FsException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +34,7 @@ public final class RunningMount {
   private final Path point;
   private final @Nullable String device;
   private final Parts parts;
-  private final KillWatch watch;
+  private volatile @Nullable TakeOverService takeOvers;
   private final @Nullable ExitReport report;
   private final ReentrantLock ending = new ReentrantLock();
 
@@ -43,24 +46,50 @@ public final class RunningMount {
    *
    * @param flushTimeout how long the last flush may go on without anything being saved
    * @param server stops the embedded server, if there is one
+   * @param confirm tells the predecessor, if there is one, that this daemon is complete
    */
   record Parts(
       FuseAdapter fuse,
       Vfs vfs,
       Duration flushTimeout,
       Runnable server,
-      MountMonitoring monitoring) {}
+      MountMonitoring monitoring,
+      Tenure tenure,
+      Runnable confirm) {}
 
-  RunningMount(Path point, Parts parts) {
+  RunningMount(Path point, @Nullable String device, Parts parts) {
     this.point = point;
-    this.device = Unmounter.of(point).device();
+    this.device = device;
     this.parts = parts;
-    this.watch = KillWatch.of(device);
+
     this.report = device == null ? null : ExitReport.create(device);
     parts.monitoring().mounted(device);
     if (report != null) {
       parts.monitoring().whileCleanAndOffline(report::markClean);
     }
+  }
+
+  /**
+   * The start is complete. From now on another daemon may take over, after which this one runs
+   * {@code exit}.
+   */
+  public void acceptSuccessors(Runnable exit) {
+    try {
+      if (device != null) {
+        takeOvers = new TakeOverService(device, parts.tenure(), parts.monitoring()::close, exit);
+      }
+    } catch (IOException | FsException e) {
+      LOG.info("no take-over socket, so an upgrade needs a remount: {}", e.toString());
+    }
+    parts.confirm().run();
+  }
+
+  /**
+   * On SIGTERM: whether the mount goes on without this process. If not, no take-over can begin any
+   * more.
+   */
+  public boolean leave() {
+    return parts.tenure().leave(parts.flushTimeout()) || !parts.tenure().end();
   }
 
   /** How it is observed. */
@@ -107,7 +136,7 @@ public final class RunningMount {
   }
 
   /** Not where it was detached: another mount may have the path since. */
-  private boolean isThere() {
+  public boolean isThere() {
     return device != null && device.equals(Unmounter.of(point).device());
   }
 
@@ -130,8 +159,17 @@ public final class RunningMount {
   }
 
   private List<String> close(boolean quiet) {
+    if (!parts.tenure().end()) {
+      return List.of(); // the successor finds it unmounted
+    }
+    TakeOverService service = takeOvers;
+    if (service != null) {
+      service.close();
+    }
     if (quiet || isDisconnected()) {
-      watch.close(); // first: another mount may get the number of this one's device
+      parts
+          .tenure()
+          .dismissWatchdog(); // first: another mount may get the number of this one's device
     }
     if (quiet) {
       parts.fuse().close(); // else a worker may still use it; the process is about to end

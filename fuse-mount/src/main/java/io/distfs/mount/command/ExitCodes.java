@@ -28,6 +28,9 @@ public final class ExitCodes {
   /** Unmounted, but something that was written could not be saved; the log names it. */
   public static final int UNSAVED_DATA = 35;
 
+  /** Not taken over; the old daemon, if there is one, still serves. */
+  public static final int NOT_TAKEN_OVER = 36;
+
   private ExitCodes() {}
 
   /** The code for an error while starting. */

@@ -7,22 +7,27 @@ import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.option.MountOptions;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
+import io.distfs.mount.takeover.Invocation;
+import io.distfs.mount.takeover.RunningDaemon;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.logging.Journal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The command line of distfs-mount. Confined to the main thread. */
 @Command(
@@ -42,11 +47,15 @@ import picocli.CommandLine.Parameters;
       "4:Internal error.",
       "32:The mount point is unusable, or the kernel rejected the mount.",
       "33:No server responded.",
-      "35:Unmounted, but some data could not be saved."
+      "35:Unmounted, but some data could not be saved.",
+      "36:Not taken over; the old daemon still serves."
     })
 final class MountCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "MOUNTPOINT", description = "An empty directory; created if missing.")
-  private Path mountPoint = Path.of("");
+  @Parameters(
+      paramLabel = "MOUNTPOINT",
+      arity = "0..1",
+      description = "An empty directory; created if missing.")
+  private @Nullable Path mountPoint;
 
   @Option(
       names = "--servers",
@@ -69,7 +78,8 @@ final class MountCommand implements Callable<Integer> {
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      description = "How long to wait for servers that are still starting (default: 30s).")
+      description =
+          "How long to wait for servers that are still starting, or for a take-over (default: 30s).")
   private @Nullable String wait;
 
   @Option(
@@ -125,17 +135,41 @@ final class MountCommand implements Callable<Integer> {
       description = "Log every operation to FILE, with its result and duration.")
   private @Nullable Path accessLog;
 
+  @Option(
+      names = "--upgrade",
+      description = "Replace the running daemon by this installation, under open files and locks.")
+  private boolean upgrade;
+
+  @Option(names = "--all", description = "With --upgrade: every mount that you may control.")
+  private boolean all;
+
+  @Option(
+      names = Invocation.TAKE_OVER,
+      description = "Become the daemon: from a running one, else from a keeper, else by mounting.")
+  private boolean takeOver;
+
+  @Spec private CommandSpec command = CommandSpec.create();
+
   /** Set by the launching process: the folder that relative paths are meant from. */
   @Option(names = "--background-of", hidden = true)
   private @Nullable Path launchedFrom;
 
+  private final Invocation invocation;
+
+  MountCommand(Invocation invocation) {
+    this.invocation = invocation;
+  }
+
   @Override
   public Integer call() throws InterruptedException {
+    if (upgrade || all) {
+      return upgrade();
+    }
     MountSettings settings;
     try {
       settings = settings();
     } catch (FsException e) {
-      System.err.println(Journal.error("distfs-mount: " + MountMain.words(e)));
+      MountMain.complain(MountMain.words(e), invocation);
       return ExitCodes.USAGE; // whatever is wrong with what was given, a missing file too
     }
     if (isDone(settings)) {
@@ -144,15 +178,19 @@ final class MountCommand implements Callable<Integer> {
     }
     TokenSource tokens = new TokenSource(tokenFile == null ? null : tokenPath(tokenFile));
     Machine machine = MountAssembly.machine(settings);
-    boolean isNew = tokens.letIn(machine, settings.config(), launchedFrom != null);
+    // The machine of an existing mount is known, and its successor must not wait for servers.
+    boolean continues =
+        invocation.isSuccessor()
+            || (takeOver && RunningDaemon.mountAt(settings.mountPoint()) != null);
+    boolean isNew = !continues && tokens.letIn(machine, settings.config(), launchedFrom != null);
     if (launchedFrom != null) {
-      return new MountRun(settings, machine, this::configuration, log(settings))
+      return new MountRun(settings, machine, this::configuration, log(settings), invocation)
           .inBackground(isNew ? everyBoot(settings) : "");
     }
     if (foreground) {
       LogPlace log =
           logFile == null ? LogPlace.standardError() : LogPlace.chosen(absolute(logFile));
-      return new MountRun(settings, machine, this::configuration, log).inForeground();
+      return new MountRun(settings, machine, this::configuration, log, invocation).inForeground();
     }
     return Background.launch(settings.mountPoint(), isNew ? everyBoot(settings) : "");
   }
@@ -163,7 +201,7 @@ final class MountCommand implements Callable<Integer> {
    */
   private boolean isDone(MountSettings settings) {
     boolean isPlain = options.isEmpty() && config == null && embedded == null && source == null;
-    boolean wantsProcess = foreground || pidFile != null;
+    boolean wantsProcess = foreground || pidFile != null || takeOver;
     return isPlain
         && !wantsProcess
         && !settings.config().isGiven(MountKeys.SUBDIR)
@@ -192,6 +230,32 @@ final class MountCommand implements Callable<Integer> {
             key + subdir);
   }
 
+  private int upgrade() {
+    boolean hasOthers =
+        command.commandLine().getParseResult().matchedOptions().stream()
+            .anyMatch(
+                option -> !Set.of("--upgrade", "--all", "--wait").contains(option.longestName()));
+    if (!upgrade || hasOthers || (all && mountPoint != null)) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--upgrade takes either MOUNTPOINT or --all, and only --wait besides; the daemon keeps its options");
+    }
+    Upgrade run =
+        new Upgrade(
+            MountKeys.SCHEMA
+                .load(null, wait == null ? Map.of() : Map.of(MountKeys.WAIT.name(), wait))
+                .get(MountKeys.WAIT));
+    return all ? run.all() : run.one(point());
+  }
+
+  private Path point() {
+    if (mountPoint == null) {
+      throw new ParameterException(
+          command.commandLine(), "Missing required parameter: 'MOUNTPOINT'");
+    }
+    return absolute(mountPoint);
+  }
+
   private Path tokenPath(String file) {
     return file.equals("-") ? Path.of("/dev/stdin") : absolute(Path.of(file));
   }
@@ -218,7 +282,7 @@ final class MountCommand implements Callable<Integer> {
     }
     Config values = MountKeys.SCHEMA.load(config == null ? null : absolute(config), given);
     return new MountSettings(
-        absolute(mountPoint),
+        point(),
         values,
         mountOptions,
         source,

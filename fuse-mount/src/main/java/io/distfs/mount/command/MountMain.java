@@ -1,5 +1,7 @@
 package io.distfs.mount.command;
 
+import io.distfs.mount.takeover.Invocation;
+import io.distfs.mount.takeover.NotTakenOverException;
 import io.distfs.shared.ProcessName;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.config.TypedPath;
@@ -7,6 +9,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.TokenInput;
 import io.distfs.shared.logging.Journal;
 import java.nio.file.Path;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -25,13 +28,15 @@ public final class MountMain {
       System.err.println("distfs-mount: " + TokenInput.NOT_AN_ARGUMENT);
       return ExitCodes.USAGE;
     }
+    Invocation invocation = new Invocation(List.of(arguments));
     CommandLine line =
-        new CommandLine(new MountCommand())
+        new CommandLine(new MountCommand(invocation))
             .registerConverter(Path.class, TypedPath::ofArgument)
-            .setExecutionExceptionHandler((e, command, result) -> explained(e))
+            .setExecutionExceptionHandler((e, command, result) -> explained(e, invocation))
             .setParameterExceptionHandler(
                 (e, words) -> {
                   System.err.println("distfs-mount: " + e.getMessage());
+                  invocation.reportFailure(String.valueOf(e.getMessage()));
                   System.err.println("Try distfs-mount --help.");
                   return ExitCodes.USAGE;
                 });
@@ -39,18 +44,28 @@ public final class MountMain {
     try {
       return line.execute(arguments);
     } catch (Error e) { // the top of the program: its exit code says whose fault it was
-      return explained(e);
+      return explained(e, invocation);
     }
   }
 
-  private static int explained(Throwable error) {
+  private static int explained(Throwable error, Invocation invocation) {
+    if (error instanceof NotTakenOverException) {
+      invocation.reportFailure(String.valueOf(error.getMessage()));
+      System.err.println(Journal.error("distfs-mount: not taken over: " + error.getMessage()));
+      return ExitCodes.NOT_TAKEN_OVER;
+    }
     if (error instanceof FsException expected) {
-      System.err.println(Journal.error("distfs-mount: " + words(expected)));
+      complain(words(expected), invocation);
       return ExitCodes.of(expected);
     }
     LoggerFactory.getLogger(MountMain.class).error("unexpected", error);
-    System.err.println(Journal.error("distfs-mount: internal error: " + error));
+    complain("internal error: " + error, invocation);
     return ExitCodes.INTERNAL;
+  }
+
+  static void complain(String message, Invocation invocation) {
+    System.err.println(Journal.error("distfs-mount: " + message));
+    invocation.reportFailure(message);
   }
 
   /** The message without the errno's name in front, which is for logs. */

@@ -9,6 +9,8 @@ import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.logging.MountLogging;
 import io.distfs.mount.point.ProcessSession;
+import io.distfs.mount.takeover.Invocation;
+import io.distfs.mount.takeover.Supervision;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
@@ -28,7 +30,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,13 +45,19 @@ final class MountRun {
   private final @Nullable Machine machine;
   private final Supplier<Config> reader;
   private final LogPlace log;
+  private final Invocation invocation;
 
   /**
    * @param machine what servers on other machines know this one by; null where all are here
    * @param reader reads the configuration of the settings again
    */
   MountRun(
-      MountSettings settings, @Nullable Machine machine, Supplier<Config> reader, LogPlace log) {
+      MountSettings settings,
+      @Nullable Machine machine,
+      Supplier<Config> reader,
+      LogPlace log,
+      Invocation invocation) {
+    this.invocation = invocation;
     this.settings = settings;
     this.machine = machine;
     this.reader = reader;
@@ -59,7 +66,7 @@ final class MountRun {
 
   /** Mounts and stays until unmounted; the exit code. */
   int inForeground() throws InterruptedException {
-    return untilUnmounted(() -> {}, () -> true);
+    return untilUnmounted(true, "");
   }
 
   /**
@@ -68,11 +75,10 @@ final class MountRun {
    * @param next what to tell its user then; may be empty
    */
   int inBackground(String next) throws InterruptedException {
-    return untilUnmounted(ProcessSession::detach, () -> Background.tellReady(next));
+    return untilUnmounted(false, next);
   }
 
-  private int untilUnmounted(Runnable onMounted, BooleanSupplier isWanted)
-      throws InterruptedException {
+  private int untilUnmounted(boolean inForeground, String next) throws InterruptedException {
     log.open();
     level(settings.config());
     CompletableFuture<RunningMount> starting = new CompletableFuture<>();
@@ -86,18 +92,22 @@ final class MountRun {
         .addShutdownHook(new Thread(() -> terminate(starting, manager), "terminate"));
     RunningMount mount;
     try {
-      mount = started();
+      mount = started(new Supervision(invocation, settings, inForeground, log.file()));
       starting.complete(mount);
     } finally {
       boolean _ = starting.cancel(false); // unless it is complete
     }
     KernelWarnings.of(settings.options(), System.getProperty("os.version")).ifPresent(this::warn);
-    onMounted.run();
+    if (!inForeground) {
+      ProcessSession.detach();
+    }
+    mount.acceptSuccessors(MountRun::exitWithoutUnmount);
     RequestPriority.takeForSession(); // only now: a start has no claim to it
     RequestPriority.takeFromCompiler();
     manager.ready("mounted on " + settings.mountPoint());
     List<String> unsaved;
-    if (isWanted.getAsBoolean()) {
+    boolean isAwaited = (inForeground && !invocation.isByWatchdog()) || Background.tellReady(next);
+    if (isAwaited || invocation.takesOver()) {
       unsaved = mount.awaitEnd();
     } else {
       LOG.warn("the process that requested the mount has exited; unmounting");
@@ -119,11 +129,11 @@ final class MountRun {
   }
 
   /** The pid file comes last: it may be another's, which has the mount point. */
-  private RunningMount started() throws InterruptedException {
+  private RunningMount started(Supervision supervision) throws InterruptedException {
     RunningMount mount;
     try {
       Path made = MountAssembly.newFilesystem(settings);
-      mount = MountAssembly.start(settings, machine, this::sayWaiting);
+      mount = MountAssembly.start(settings, machine, supervision, this::sayWaiting);
       if (log.file() != null && made != null) {
         // Not in the log alone: whoever expects data there has to see that its disk is not mounted.
         System.err.println(
@@ -134,9 +144,15 @@ final class MountRun {
       throw e;
     }
     try {
-      writePidFile();
+      if (!invocation.isSuccessor() || mount.isThere()) {
+        writePidFile();
+      }
       return mount;
     } catch (FsException e) {
+      if (invocation.takesOver()) {
+        warn(e.detail()); // programs may be using the mount
+        return mount;
+      }
       List<String> _ = mount.unmount();
       throw e;
     }
@@ -174,6 +190,9 @@ final class MountRun {
       Thread.currentThread().interrupt();
       return;
     }
+    if (mount.leave()) {
+      exitWithoutUnmount();
+    }
     try {
       manager.stopping();
       int code = exitCode(mount, mount.unmount());
@@ -184,6 +203,11 @@ final class MountRun {
       Thread.currentThread().interrupt();
       LOG.error("interrupted while unmounting {}", settings.mountPoint());
     }
+  }
+
+  private static void exitWithoutUnmount() {
+    ClassArchive.keep();
+    Runtime.getRuntime().halt(ExitCodes.OK);
   }
 
   private static int exitCode(RunningMount mount, List<String> unsaved) {
@@ -208,7 +232,10 @@ final class MountRun {
   private void removePidFile() {
     Path file = settings.pidFile();
     try {
-      if (file != null) {
+      // After a lazy unmount it may be a new mount's.
+      if (file != null
+          && Files.exists(file)
+          && Files.readString(file).equals(ProcessHandle.current().pid() + "\n")) {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {

@@ -72,6 +72,14 @@ public final class MountKeys {
           "direct",
           "FUSE adapter: direct, or jnr, which needs libfuse 2 and supports fewer calls.");
 
+  /** Who holds the mount between two daemons. */
+  public static final ConfigKey<KeeperChoice> KEEPER =
+      ConfigKey.of(
+          "keeper",
+          KeeperChoice.TYPE,
+          "auto",
+          "What keeps the mount for a new daemon if this one dies: auto, off, or the socket of a separate keeper.");
+
   /** Worker threads. */
   public static final ConfigKey<Integer> THREADS =
       ConfigKey.of(
@@ -249,6 +257,7 @@ public final class MountKeys {
           KEY,
           SUBDIR,
           ADAPTER,
+          KEEPER,
           THREADS,
           ATTRIBUTE_TIMEOUT,
           ENTRY_TIMEOUT,

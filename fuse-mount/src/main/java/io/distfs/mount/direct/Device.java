@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.client.journal.StateJournal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
@@ -32,10 +33,23 @@ final class Device {
   private static final MethodHandle CLOSE =
       LibC.function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
+  private static final MethodHandle READV = LibC.function("readv", TRANSFER);
+
   private final int descriptor;
+  private final UnansweredRequests unanswered;
 
   Device(int descriptor) {
+    this(descriptor, new UnansweredRequests(StateJournal.NONE, null));
+  }
+
+  Device(int descriptor, UnansweredRequests unanswered) {
     this.descriptor = descriptor;
+    this.unanswered = unanswered;
+  }
+
+  /** What a successor is to know of the requests that were read here. */
+  UnansweredRequests unanswered() {
+    return unanswered;
   }
 
   /** Opens the device for a mount to come. */
@@ -63,6 +77,16 @@ final class Device {
   int read(MemorySegment state, MemorySegment buffer) {
     try {
       long count = (long) READ.invokeExact(state, descriptor, buffer, buffer.byteSize());
+      return count < 0 ? -LibC.errno(state) : (int) count;
+    } catch (Throwable e) {
+      throw thrown(e);
+    }
+  }
+
+  /** As {@link #read}, into the two parts of a {@code struct iovec[2]}. */
+  int readInTwo(MemorySegment state, MemorySegment vector) {
+    try {
+      long count = (long) READV.invokeExact(state, descriptor, vector, 2L);
       return count < 0 ? -LibC.errno(state) : (int) count;
     } catch (Throwable e) {
       throw thrown(e);

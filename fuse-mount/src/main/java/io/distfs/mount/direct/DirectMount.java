@@ -1,6 +1,8 @@
 package io.distfs.mount.direct;
 
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
+import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
@@ -13,6 +15,7 @@ import io.distfs.mount.adapter.PageCachePolicy;
 import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.mount.point.Unmounter;
+import io.distfs.mount.state.MountState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
@@ -20,6 +23,7 @@ import io.distfs.shared.metrics.Metrics;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +41,30 @@ public final class DirectMount implements FuseAdapter {
   private final LeasedKernel leased;
   private final MappedIo mapped;
 
+  private final DeviceTransfer transfer;
+
+  /** The client behind the Vfs, and where it and the adapter record their state. */
+  public record Recording(ResumableClient client, MountState state) {}
+
+  /** An open device on which INIT is over. */
+  private record Connection(int descriptor, Negotiation negotiation) {}
+
   private DirectMount(
-      Device device, Negotiation negotiation, FuseSettings settings, Vfs vfs, CallMonitor calls) {
-    this.device = device;
+      Connection connection,
+      FuseSettings settings,
+      Vfs vfs,
+      CallMonitor calls,
+      @Nullable Recording recording) {
+    Negotiation negotiation = connection.negotiation;
+    StateJournal journal = recording == null ? StateJournal.NONE : recording.state.records();
+    this.device =
+        new Device(
+            connection.descriptor,
+            new UnansweredRequests(
+                journal,
+                recording == null || negotiation.has(Feature.HAS_RESEND)
+                    ? null
+                    : recording.state.requests()));
     ShortReplies shortReplies = new ShortReplies(device);
     this.killed =
         new KilledCallers(
@@ -48,7 +73,7 @@ public final class DirectMount implements FuseAdapter {
             });
     this.waits = new LockWaits(shortReplies, killed);
 
-    DirectoryNodes directories = new DirectoryNodes(settings);
+    DirectoryNodes directories = new DirectoryNodes(settings, journal);
     this.notifications =
         new Notifications(device, directories, negotiation.has(Feature.HAS_EXPIRE_ONLY));
     this.leased = new LeasedKernel(vfs, settings, notifications::send);
@@ -72,7 +97,8 @@ public final class DirectMount implements FuseAdapter {
                 mapped,
                 new RacingOpens(vfs, settings),
                 new RefusedCreates(),
-                directories));
+                directories,
+                new Handles(journal, recording == null ? null : recording.client)));
     this.workers =
         new Workers(
             device,
@@ -80,6 +106,19 @@ public final class DirectMount implements FuseAdapter {
             exchange -> serve(exchange, dispatcher, calls),
             killed,
             settings.threads());
+    this.transfer =
+        new DeviceTransfer(
+            new DeviceTransfer.Parts(
+                device,
+                negotiation,
+                settings.nodes(),
+                workers.gate(),
+                dispatcher,
+                waits,
+                mapped,
+                leased,
+                this::stop));
+    workers.start();
   }
 
   private static void serve(Exchange exchange, Dispatcher dispatcher, CallMonitor calls) {
@@ -100,11 +139,12 @@ public final class DirectMount implements FuseAdapter {
    * @throws FsException with what stood in the way
    */
   public static DirectMount open(FuseSettings settings, Vfs vfs) {
-    return open(settings, vfs, new CallMonitor(new Metrics()));
+    return open(settings, vfs, new CallMonitor(new Metrics()), null);
   }
 
   /** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
-  public static DirectMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
+  public static DirectMount open(
+      FuseSettings settings, Vfs vfs, CallMonitor calls, @Nullable Recording recording) {
     Device device = Mounter.forThisUser().mount(settings);
     boolean agreed = false;
     try {
@@ -114,8 +154,10 @@ public final class DirectMount implements FuseAdapter {
           negotiation.minor(),
           negotiation.requestBytes() >> 10,
           negotiation.features());
-      DirectMount mount = new DirectMount(device, negotiation, settings, vfs, calls);
-      mount.workers.start();
+      DirectMount mount =
+          new DirectMount(
+              new Connection(device.descriptor(), negotiation), settings, vfs, calls, recording);
+      mount.workers.gate().open();
       agreed = true;
       return mount;
     } finally {
@@ -124,6 +166,24 @@ public final class DirectMount implements FuseAdapter {
         Unmounter.of(Path.of(settings.mountPoint())).detach();
       }
     }
+  }
+
+  /**
+   * An adapter on another daemon's device, which reads nothing before {@link DeviceTransfer#begin}.
+   */
+  public static DirectMount successor(
+      int device, FuseSettings settings, Vfs vfs, CallMonitor calls, Recording recording) {
+    return new DirectMount(
+        new Connection(device, Negotiation.of(recording.state.identity().protocol())),
+        settings,
+        vfs,
+        calls,
+        recording);
+  }
+
+  /** How its device passes between daemons. */
+  public DeviceTransfer transfer() {
+    return transfer;
   }
 
   /** INIT is the first request; nothing else comes before it is answered. */
@@ -178,6 +238,10 @@ public final class DirectMount implements FuseAdapter {
   @Override
   public void close() {
     waits.endAll();
+    stop();
+  }
+
+  private void stop() {
     mapped.close();
     notifications.close();
     leased.close();

@@ -24,9 +24,12 @@ final class DirectoryOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final HeldLookups lookups;
-  private final HandleTable<OpenDirectory> directories = new HandleTable<>();
+  private final HandleTable<OpenDirectory> directories;
+  private final Handles handles;
 
-  DirectoryOperations(Vfs vfs, Replies replies, HeldLookups lookups) {
+  DirectoryOperations(Vfs vfs, Replies replies, HeldLookups lookups, Handles handles) {
+    this.handles = handles;
+    this.directories = handles.directories();
     this.vfs = vfs;
     this.replies = replies;
     this.lookups = lookups;
@@ -34,8 +37,14 @@ final class DirectoryOperations {
 
   void open(Exchange exchange) {
     long handle = directories.add(vfs.openDirectory(exchange.node()));
-    if (!replies.opened(exchange, handle, 0)) {
-      vfs.releaseDirectory(directories.remove(handle));
+    boolean taken = false;
+    try {
+      handles.recordDirectory(handle, exchange);
+      taken = replies.opened(exchange, handle, 0);
+    } finally {
+      if (!taken) {
+        release(handle);
+      }
     }
   }
 
@@ -75,8 +84,12 @@ final class DirectoryOperations {
     return directory;
   }
 
+  void release(long handle) {
+    vfs.releaseDirectory(handles.removeDirectory(handle));
+  }
+
   void release(Exchange exchange) {
-    vfs.releaseDirectory(directories.remove(exchange.longAt(RELEASE_HANDLE)));
+    release(exchange.longAt(RELEASE_HANDLE));
     boolean _ = exchange.ok();
   }
 

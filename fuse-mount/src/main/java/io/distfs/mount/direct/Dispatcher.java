@@ -3,6 +3,8 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.INTERRUPT_IN;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import io.distfs.client.journal.StateRecord;
+import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.Beliefs;
@@ -27,7 +29,8 @@ final class Dispatcher implements Workers.Dispatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  private final HandleTable<OpenFile> open = new HandleTable<>();
+  private final HandleTable<OpenFile> open;
+  private final Handles handles;
   private final NodeOperations nodes;
   private final NameOperations names;
   private final FileOperations files;
@@ -62,9 +65,12 @@ final class Dispatcher implements Workers.Dispatch {
       MappedIo mapped,
       RacingOpens opens,
       RefusedCreates refusedCreates,
-      DirectoryNodes directories) {}
+      DirectoryNodes directories,
+      Handles handles) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
+    this.handles = parts.handles();
+    this.open = handles.files();
     BelievedNames names = new BelievedNames(settings.entryTimeout());
     Beliefs beliefs = parts.leased().beliefs(names, parts.directories());
     Replies replies = new Replies(beliefs, parts.lookups(), parts.directories(), vfs::inodeNumber);
@@ -75,8 +81,8 @@ final class Dispatcher implements Workers.Dispatch {
     this.names =
         new NameOperations(
             vfs, replies, new SetIdCallers(vfs, parts.negotiation()), parts.directories());
-    this.files = new FileOperations(vfs, replies, parts, open, nameless);
-    this.directories = new DirectoryOperations(vfs, replies, parts.lookups());
+    this.files = new FileOperations(vfs, replies, parts, nameless);
+    this.directories = new DirectoryOperations(vfs, replies, parts.lookups(), handles);
     this.xattrs = new XattrOperations(vfs, parts.negotiation());
     this.ioctls = new IoctlOperations(vfs, parts.notifications());
     this.waits = parts.waits();
@@ -94,10 +100,32 @@ final class Dispatcher implements Workers.Dispatch {
         refuse(exchange);
         return;
       }
+      if (ResentRequests.isResent(exchange.unique())) {
+        admitResent(exchange);
+      }
       dispatch(exchange);
     } catch (FsException e) {
       LOG.debug("request {}: {}", exchange.opcode(), e.getMessage());
-      exchange.errorUnlessAnswered(e.errno());
+      exchange.errorUnlessAnswered(
+          e.errno() == Errno.ESTALE && handles.isLost(exchange.node()) ? Errno.EIO : e.errno());
+    }
+  }
+
+  /** Continues with a predecessor's handles. */
+  void inherit(ResumableClient.Reopened reopened) {
+    handles.inherit(reopened);
+    reopened.files().values().forEach(files::inherit);
+    reopened.left().all(StateRecord.DirectoryNode.class).forEach(directoryNodes::inherit);
+  }
+
+  private void admitResent(Exchange exchange) {
+    switch (handles.takeOpenedBy(exchange.unique())) {
+      case StateRecord.FileHandle file -> files.release(file.handle());
+      case StateRecord.DirectoryHandle directory -> directories.release(directory.handle());
+      case null, default -> {}
+    }
+    if (!ResentRequests.isRepeatable(exchange)) {
+      throw new FsException(Errno.EIO, "outcome unknown: the daemon died during this request");
     }
   }
 

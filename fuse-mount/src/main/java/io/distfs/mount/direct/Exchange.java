@@ -4,6 +4,7 @@ import static io.distfs.mount.direct.KernelStructs.IN_HEADER;
 import static io.distfs.mount.direct.KernelStructs.OUT_HEADER;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.MappedIo;
@@ -17,9 +18,11 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *   answer:   ... | fuse_out_header | body, at a page's beginning, up to 1 MiB of data
  * </pre>
  */
-final class Exchange {
+final class Exchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
   /** Room for a request of the greatest size and what stands before its data. */
@@ -71,6 +74,11 @@ final class Exchange {
   /** {@link #callerWithGroups}, for who decides whether it is needed; no object per request. */
   private final Supplier<Credentials> groups = this::callerWithGroups;
 
+  /** Where the beginning of each request is recorded, and the vector that reads it there. */
+  private final @Nullable MemorySegment slot;
+
+  private final MemorySegment vector;
+
   private boolean answered;
 
   /** Memory lives as long as the arena. */
@@ -84,12 +92,49 @@ final class Exchange {
     this.body = new Fields(pages.asSlice(PAGE_BYTES));
     this.requestBytes = request.memory().asByteBuffer();
     this.bodyBytes = body.memory().asByteBuffer();
+    this.slot = device.unanswered().acquireSlot();
+    MemorySegment rest = request.memory().asSlice(UnansweredRequests.SLOT_BYTES);
+    this.vector =
+        slot == null
+            ? MemorySegment.NULL
+            : arena.allocateFrom(
+                ValueLayout.JAVA_LONG,
+                slot.address(),
+                slot.byteSize(),
+                rest.address(),
+                rest.byteSize());
+  }
+
+  @Override
+  public void close() {
+    if (slot != null) {
+      device.unanswered().releaseSlot(slot);
+    }
+  }
+
+  /** In place of {@link #receive}: the beginning of a request that a predecessor has read. */
+  void load(MemorySegment head) {
+    answered = false;
+    request.memory().copyFrom(head);
+  }
+
+  /** Records the request for a successor, until it gets its response. */
+  void record() {
+    device
+        .unanswered()
+        .add(
+            new StateRecord.Request(
+                unique(), ByteString.wrap(request.bytesAt(0, UnansweredRequests.HEAD_BYTES))));
   }
 
   /** Waits for a request; a negative errno if none came. */
   int receive() {
     answered = false;
-    int count = device.read(state, request.memory());
+    int count =
+        slot == null ? device.read(state, request.memory()) : device.readInTwo(state, vector);
+    if (slot != null) {
+      request.memory().copyFrom(slot);
+    }
     if (count >= 0 && (count < BODY || count != request.intAt(LENGTH))) {
       LOG.error("a request of {} bytes says it has {}", count, request.intAt(LENGTH));
       return -Errno.EPROTO.number();
@@ -232,6 +277,9 @@ final class Exchange {
 
   /** This read or write, in a form that stays valid after the next request is received. */
   MappedIo.Request detach(Vfs.OpenFile file, long offset) {
+    if (slot != null) {
+      record();
+    }
     return new MappedIo.Request(
         unique(), pid(), file, offset, new DetachedResponse(new ShortReplies(device), unique()));
   }
@@ -263,6 +311,7 @@ final class Exchange {
     answer.putLong(OUT_UNIQUE, unique());
     int refused = device.write(state, answer.memory(), length);
     answered = true;
+    device.unanswered().responded(unique());
     if (refused != 0) {
       LOG.debug("the kernel did not take an answer: {}", Errno.of(refused));
     }

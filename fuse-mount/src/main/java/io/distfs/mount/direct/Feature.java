@@ -50,7 +50,7 @@ enum Feature {
   DIRECT_IO_ALLOW_MMAP(36, true, "programs map files also with direct_io"),
   PASSTHROUGH(37, false, "data lies in blocks of other servers, not in a local file"),
   NO_EXPORT_SUPPORT(38, false, "file handles outlive what the kernel caches"),
-  HAS_RESEND(39, false, "a restarted mount is a new session"),
+  HAS_RESEND(39, true, "a successor gets the requests that a dead daemon had read"),
   ALLOW_IDMAP(40, true, "volumes of containers with users of their own; the kernel judges alone"),
   OVER_IO_URING(41, false, "off by default in kernels"),
   REQUEST_TIMEOUT(42, false, "every operation has the client's deadline");
@@ -77,6 +77,9 @@ enum Feature {
     if (settings.unshared()) {
       out.add(POSIX_LOCKS);
       out.add(FLOCK_LOCKS);
+    }
+    if (Boolean.getBoolean("distfs.withoutResend")) { // as before Linux 6.9, for tests
+      out.add(HAS_RESEND);
     }
     List<String> options = settings.options();
     if (!options.contains("default_permissions") || !options.contains("allow_other")) {

@@ -51,11 +51,11 @@ final class FileOperations {
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
   private static final int O_CREAT = 0100;
-  private static final int O_APPEND = 02000;
+  static final int O_APPEND = 02000;
   private static final int O_DIRECT = RawFile.O_DIRECT;
 
   /** O_DSYNC of asm-generic/fcntl.h; O_SYNC has this bit too. */
-  private static final int O_DSYNC = 010000;
+  static final int O_DSYNC = 010000;
 
   /** The bit that O_SYNC has beside it: attributes are to be durable as well. */
   private static final int O_SYNC_ONLY = 04000000;
@@ -97,6 +97,7 @@ final class FileOperations {
   private final Replies replies;
   private final PageCachePolicy pageCache;
   private final HandleTable<OpenFile> files;
+  private final Handles handles;
   private final Notifications notifications;
   private final LeasedKernel leased;
   private final MappedIo mapped;
@@ -113,17 +114,13 @@ final class FileOperations {
   /** Whether to close a file that was only read concerns the kernel alone: so do its locks then. */
   private final boolean closesAlone;
 
-  FileOperations(
-      Vfs vfs,
-      Replies replies,
-      Dispatcher.Parts parts,
-      HandleTable<OpenFile> files,
-      NamelessInodes nameless) {
+  FileOperations(Vfs vfs, Replies replies, Dispatcher.Parts parts, NamelessInodes nameless) {
     this.nameless = nameless;
     this.vfs = vfs;
     this.replies = replies;
     this.pageCache = parts.pageCache();
-    this.files = files;
+    this.handles = parts.handles();
+    this.files = handles.files();
     this.notifications = parts.notifications();
     this.leased = parts.leased();
     this.mapped = parts.mapped();
@@ -141,6 +138,7 @@ final class FileOperations {
     }
     OpenFile file = nameless.open(exchange, flags);
     handOut(
+        exchange,
         file,
         flags,
         (handle, opened, bits) -> {
@@ -165,6 +163,7 @@ final class FileOperations {
             existing -> refusedCreates.add(exchange, name, existing),
             () -> CapableCaller.isBoundByMode(exchange.pid()));
     handOut(
+        exchange,
         file,
         flags,
         (handle, opened, bits) -> replies.created(exchange, opened.attributes(), handle, bits));
@@ -175,6 +174,7 @@ final class FileOperations {
     NewMode mode = newMode(exchange);
     OpenFile file = vfs.createUnnamed(exchange.node(), mode, flags, callers.maker(exchange, mode));
     handOut(
+        exchange,
         file,
         flags,
         (handle, opened, bits) -> replies.created(exchange, opened.attributes(), handle, bits));
@@ -193,15 +193,13 @@ final class FileOperations {
   private record Opened(Attributes attributes, boolean sameContent) {}
 
   /** Gives the kernel a handle of an open file; what it does not take is released at once. */
-  private void handOut(OpenFile file, int flags, OpenAnswer answer) {
+  private void handOut(Exchange exchange, OpenFile file, int flags, OpenAnswer answer) {
     long handle = files.add(file);
-    leased.opened(file.inode());
-    if (writesUncached(file)) {
-      uncached.opened(file.inode());
-    }
+    track(file);
     boolean taken = false;
     long begun = System.nanoTime();
     try {
+      handles.recordFile(handle, exchange);
       Attributes attributes = vfs.getAttributes(file.inode());
       int bits = Replies.FOPEN_PARALLEL_DIRECT_WRITES;
       // Through the page cache the kernel would cut a record in two where a page begins, and what
@@ -228,8 +226,21 @@ final class FileOperations {
     }
   }
 
-  private void release(long handle) {
-    OpenFile file = files.remove(handle);
+  private void track(OpenFile file) {
+    leased.opened(file.inode());
+    if (writesUncached(file)) {
+      uncached.opened(file.inode());
+    }
+  }
+
+  /** A predecessor has opened it. */
+  void inherit(OpenFile file) {
+    track(file);
+    uncached.paging(file.inode());
+  }
+
+  void release(long handle) {
+    OpenFile file = handles.removeFile(handle);
     leased.released(file.inode());
     if (writesUncached(file)) {
       uncached.released(file.inode());

@@ -2,6 +2,7 @@ package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.point.ChildProcess;
+import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.nio.file.Files;
@@ -26,7 +27,8 @@ final class Fusermount implements Mounter {
       throw new FsException(
           Errno.ENOENT, TOOL + " is missing; install the package fuse3, or mount as root");
     }
-    try (DescriptorSocket socket = DescriptorSocket.open()) {
+    DescriptorSocket.Pair sockets = DescriptorSocket.pair(DescriptorSocket.Type.STREAM);
+    try (DescriptorSocket socket = sockets.ours()) {
       List<String> command =
           List.of(
               TOOL.toString(),
@@ -34,12 +36,17 @@ final class Fusermount implements Mounter {
               String.join(",", options(settings)),
               "--",
               settings.mountPoint());
-      ChildProcess child =
-          ChildProcess.start(command, SOCKET_VARIABLE + "=" + socket.childDescriptor());
-      socket.closeChildEnd();
-      int descriptor = socket.receive();
+      ChildProcess child;
+      try (DescriptorSocket theirs = sockets.theirs()) {
+        child =
+            ChildProcess.start(
+                command,
+                List.of(theirs.descriptor()),
+                SOCKET_VARIABLE + "=" + ChildProcess.FIRST_DESCRIPTOR);
+      }
+      List<Integer> received = socket.receive().descriptors();
       int exit = child.await();
-      if (descriptor < 0) {
+      if (received.isEmpty()) {
         throw new FsException(
             Errno.EPERM,
             TOOL
@@ -52,7 +59,7 @@ final class Fusermount implements Mounter {
                 + Device.PATH
                 + " and --cap-add SYS_ADMIN");
       }
-      return new Device(descriptor);
+      return new Device(received.getFirst());
     }
   }
 

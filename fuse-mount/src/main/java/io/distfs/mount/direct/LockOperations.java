@@ -66,6 +66,7 @@ final class LockOperations {
     } else {
       Wish wish = new Wish(file, lock, wait);
       if (wait || !waits.tryOnWorker(exchange.unique(), wish)) {
+        exchange.record();
         waits.begin(exchange.unique(), exchange.pid(), wish);
       }
     }

@@ -5,9 +5,11 @@ import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +33,40 @@ final class LockWaits {
 
   private final ShortReplies replies;
   private final KilledCallers killed;
-  private final ConcurrentMap<Long, Thread> waiting = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Long, Waiter> waiting = new ConcurrentHashMap<>();
   private final Semaphore workerPermits = new Semaphore(ON_WORKERS_MAX);
+
+  /** Incomplete while the waits are withdrawn. */
+  private volatile CompletableFuture<Void> resumption = CompletableFuture.completedFuture(null);
+
+  private final class Waiter {
+    final Thread thread;
+    volatile boolean isCancelled;
+    volatile @Nullable CompletableFuture<Void> awaited;
+
+    Waiter(long unique, KilledCallers.Slot slot, Wish wish) {
+      thread =
+          Thread.ofVirtual()
+              .name("lock-" + unique)
+              .unstarted(CallTrace.handOff(() -> run(this, unique, slot, wish)));
+    }
+
+    void cancel() {
+      isCancelled = true;
+      thread.interrupt();
+    }
+
+    /** After an interrupt: whether it was only a withdrawal, which is over now. */
+    boolean resumes() {
+      if (!isCancelled) {
+        CompletableFuture<Void> next = resumption;
+        awaited = next;
+        next.join();
+        boolean _ = Thread.interrupted();
+      }
+      return !isCancelled;
+    }
+  }
 
   LockWaits(ShortReplies replies, KilledCallers killed) {
     this.replies = replies;
@@ -78,14 +112,11 @@ final class LockWaits {
     }
     KilledCallers.Slot slot = killed.slot();
     slot.begin(unique, pid, KilledCallers.Asks.ELSE);
-    Thread thread =
-        Thread.ofVirtual()
-            .name("lock-" + unique)
-            .unstarted(CallTrace.handOff(() -> run(unique, slot, wish)));
-    waiting.put(unique, thread);
+    Waiter waiter = new Waiter(unique, slot, wish);
+    waiting.put(unique, waiter);
     boolean started = false;
     try {
-      thread.start();
+      waiter.thread.start();
       started = true;
     } finally {
       if (!started) {
@@ -97,10 +128,27 @@ final class LockWaits {
 
   /** The caller of a request got a signal; if it waits here for its turn, it ends now. */
   void interrupt(long unique) {
-    Thread thread = waiting.get(unique);
-    if (thread != null) {
-      thread.interrupt();
+    Waiter waiter = waiting.get(unique);
+    if (waiter != null) {
+      waiter.cancel();
     }
+  }
+
+  /**
+   * Has the waits leave the leader's queue without a response. Returns whether all have, or have
+   * ended.
+   */
+  boolean withdraw() {
+    if (resumption.isDone()) {
+      resumption = new CompletableFuture<>();
+      waiting.values().forEach(waiter -> waiter.thread.interrupt());
+    }
+    return waiting.values().stream().allMatch(waiter -> resumption.equals(waiter.awaited));
+  }
+
+  /** The withdrawn waits queue again. */
+  void resume() {
+    resumption.complete(null);
   }
 
   /**
@@ -108,8 +156,9 @@ final class LockWaits {
    * device must not be closed before.
    */
   void endAll() {
-    for (Thread thread : waiting.values()) {
-      thread.interrupt();
+    for (Waiter waiter : waiting.values()) {
+      waiter.cancel();
+      Thread thread = waiter.thread;
       try {
         if (!thread.join(END_MAX)) {
           LOG.warn("{} has not ended after {} s", thread.getName(), END_MAX.toSeconds());
@@ -121,10 +170,12 @@ final class LockWaits {
     }
   }
 
-  private void run(long unique, KilledCallers.Slot slot, Wish wish) {
+  private void run(Waiter waiter, long unique, KilledCallers.Slot slot, Wish wish) {
     Errno errno = Errno.EIO;
     try {
-      errno = lock(wish);
+      do {
+        errno = lock(wish);
+      } while (errno == Errno.EINTR && waiter.resumes());
     } finally {
       killed.remove(slot);
       answer(unique, errno, wish);

@@ -6,12 +6,15 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.distfs.mount.state.MountIdentity;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.RawFile;
 import java.lang.foreign.MemorySegment;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What this adapter and a kernel agree on in INIT. Immutable.
@@ -88,6 +91,21 @@ record Negotiation(int minor, Set<Feature> features, int requestBytes) {
     return init.get(JAVA_INT, at(INIT_IN, "max_readahead"));
   }
 
+  /** What the first daemon of a mount has agreed on. */
+  static Negotiation of(MountIdentity.Protocol recorded) {
+    return new Negotiation(
+        recorded.minor(),
+        Stream.of(Feature.values())
+            .filter(feature -> (recorded.flags() & feature.bit) != 0)
+            .collect(Collectors.toUnmodifiableSet()),
+        recorded.requestBytes());
+  }
+
+  MountIdentity.Protocol recorded() {
+    return new MountIdentity.Protocol(
+        minor, features.stream().mapToLong(feature -> feature.bit).sum(), requestBytes);
+  }
+
   boolean has(Feature feature) {
     return features.contains(feature);
   }
@@ -98,10 +116,7 @@ record Negotiation(int minor, Set<Feature> features, int requestBytes) {
    * @param readaheadBytes the kernel's own, which is kept
    */
   void write(MemorySegment answer, int readaheadBytes) {
-    long flags = 0;
-    for (Feature feature : features) {
-      flags |= feature.bit;
-    }
+    long flags = recorded().flags();
     answer.asSlice(0, INIT_OUT.byteSize()).fill((byte) 0);
     answer.set(JAVA_INT, at(INIT_OUT, "major"), MAJOR);
     answer.set(JAVA_INT, at(INIT_OUT, "minor"), minor);

@@ -52,6 +52,7 @@ final class Opcodes {
 
   static final int NOTIFY_INVAL_INODE = 2;
   static final int NOTIFY_INVAL_ENTRY = 3;
+  static final int NOTIFY_RESEND = 7;
   static final int NOTIFY_PRUNE = 9;
 
   private Opcodes() {}

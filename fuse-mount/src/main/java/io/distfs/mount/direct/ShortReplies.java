@@ -41,6 +41,7 @@ final class ShortReplies {
       message.set(JAVA_INT, ERROR, -errno.number());
       message.set(JAVA_LONG, UNIQUE, unique);
       int refused = device.write(LibC.state(arena), message, message.byteSize());
+      device.unanswered().responded(unique);
       if (refused != 0) {
         LOG.debug("request {} was answered already: {}", unique, Errno.of(refused));
       }

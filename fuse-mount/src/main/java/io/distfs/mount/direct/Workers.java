@@ -39,6 +39,7 @@ final class Workers {
   private final Dispatch dispatch;
   private final KilledCallers killed;
   private final Leadership leadership = new Leadership(LEADERS);
+  private final RequestGate gate = new RequestGate();
   private final int threadCount;
   private final AtomicInteger threads;
   private final AtomicInteger started = new AtomicInteger();
@@ -61,6 +62,11 @@ final class Workers {
     this.threads = new AtomicInteger(threadCount);
   }
 
+  RequestGate gate() {
+    return gate;
+  }
+
+  /** They read once the {@link #gate} is open. */
   void start() {
     for (int i = 0; i < threadCount; i++) {
       startOne();
@@ -122,9 +128,10 @@ final class Workers {
   private void run() {
     KilledCallers.Slot slot = killed.slot();
     boolean spare = false;
-    try (Arena arena = Arena.ofConfined()) {
-      Exchange exchange = exchange(arena);
-      spare = exchange == null || new Worker(exchange, slot).run();
+    try (Arena arena = Arena.ofConfined();
+        Exchange exchange = exchange(arena);
+        RequestGate.Pass pass = gate.register()) {
+      spare = exchange == null || new Worker(exchange, slot, pass).run();
     } catch (RuntimeException | Error e) {
       failed = true;
       LOG.error("a worker failed unexpectedly; stopping the mount", e);
@@ -145,9 +152,11 @@ final class Workers {
     private final Exchange exchange;
     private final KilledCallers.Slot slot;
     private final Leadership.Follower follower = new Leadership.Follower();
+    private final RequestGate.Pass pass;
     private boolean leading;
 
-    Worker(Exchange exchange, KilledCallers.Slot slot) {
+    Worker(Exchange exchange, KilledCallers.Slot slot, RequestGate.Pass pass) {
+      this.pass = pass;
       this.exchange = exchange;
       this.slot = slot;
     }
@@ -174,9 +183,12 @@ final class Workers {
             }
           }
         }
+        pass.beginRead();
         int received = exchange.receive();
         if (received >= 0) {
+          pass.beginWork();
           handle();
+          pass.end();
         } else if (!isTransient(-received)) {
           if (-received != Errno.ENODEV.number()) {
             failed = true;

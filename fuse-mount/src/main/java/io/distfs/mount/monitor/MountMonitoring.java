@@ -31,7 +31,8 @@ public final class MountMonitoring implements AutoCloseable {
   private final Metrics metrics;
   private final CallMonitor calls;
   private final MountReporter reporter;
-  private final @Nullable WebServer web;
+  private final Map<String, Route> routes;
+  private volatile @Nullable WebServer web;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("distfs-monitor").factory());
@@ -53,9 +54,25 @@ public final class MountMonitoring implements AutoCloseable {
     this.calls = new CallMonitor(metrics);
     this.reporter = new MountReporter(client, calls);
     client.exportTo(metrics);
-    Map<String, Route> routes = new HashMap<>(serverRoutes);
+    this.routes = new HashMap<>(serverRoutes);
     routes.putAll(Endpoints.of(metrics, reporter::notReady));
     this.web = WebServer.start(http, routes);
+  }
+
+  /** Starts serving HTTP once the port is free: a killed predecessor may still have it. */
+  public void serveWhenFree(HttpSettings http) {
+    serveWhenFree(http, true);
+  }
+
+  private void serveWhenFree(HttpSettings http, boolean isFirst) {
+    try {
+      web = WebServer.start(http, routes);
+    } catch (FsException e) {
+      if (isFirst) {
+        LOG.warn("{}; trying again each second", e.detail());
+      }
+      var _ = timer.schedule(() -> serveWhenFree(http, false), 1, TimeUnit.SECONDS);
+    }
   }
 
   /** For the FUSE adapter. */

@@ -42,6 +42,18 @@ public final class ChildProcess {
               ValueLayout.ADDRESS,
               ValueLayout.JAVA_INT));
 
+  /** The number of the first descriptor that a child is given. */
+  public static final int FIRST_DESCRIPTOR = 3;
+
+  /** More than {@code posix_spawn_file_actions_t} takes. */
+  private static final int ACTIONS_BYTES = 256;
+
+  /** The JVM opens its files and sockets without O_CLOEXEC, and a lasting child would keep them. */
+  private static final String CLOSE_ABOVE =
+      """
+    for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < %d)) || exec {fd}>&-; done
+    """;
+
   private static final int WNOHANG = 1;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -58,6 +70,58 @@ public final class ChildProcess {
    * @param variables additions to its environment, NAME=VALUE
    */
   public static ChildProcess start(List<String> command, String... variables) {
+    return start(command, List.of(), variables);
+  }
+
+  /**
+   * As {@link #start(List, String...)}, with these descriptors numbered from {@link
+   * #FIRST_DESCRIPTOR} on.
+   */
+  public static ChildProcess start(
+      List<String> command, List<Integer> descriptors, String... variables) {
+    List<Integer> copies = new ArrayList<>();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment actions = arena.allocate(ACTIONS_BYTES, Long.BYTES);
+      int _ = SystemCalls.call("posix_spawn_file_actions_init", actions);
+      try {
+        for (int descriptor : descriptors) {
+          copies.add(
+              SystemCalls.duplicate(descriptor)); // it may have the number that another is to get
+          int _ =
+              SystemCalls.call(
+                  "posix_spawn_file_actions_adddup2",
+                  actions,
+                  copies.getLast(),
+                  FIRST_DESCRIPTOR + copies.size() - 1);
+        }
+        return spawn(command, actions, variables);
+      } finally {
+        int _ = SystemCalls.call("posix_spawn_file_actions_destroy", actions);
+        copies.forEach(SystemCalls::close);
+      }
+    }
+  }
+
+  /** Runs a bash script that inherits only these descriptors and the standard ones. */
+  public static ChildProcess bash(
+      String script, List<String> arguments, List<Integer> descriptors) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "bash",
+                "-c",
+                CLOSE_ABOVE.formatted(FIRST_DESCRIPTOR + descriptors.size()) + script,
+                "bash"));
+    command.addAll(arguments);
+    return start(command, descriptors);
+  }
+
+  public int pid() {
+    return pid;
+  }
+
+  private static ChildProcess spawn(
+      List<String> command, MemorySegment actions, String... variables) {
     List<String> environment = new ArrayList<>(List.of(variables));
     System.getenv().forEach((name, value) -> environment.add(name + "=" + value));
     try (Arena arena = Arena.ofConfined()) {
@@ -68,7 +132,7 @@ public final class ChildProcess {
                   LibC.state(arena),
                   pid,
                   LibC.path(arena, command.getFirst()),
-                  MemorySegment.NULL,
+                  actions,
                   MemorySegment.NULL,
                   strings(arena, command),
                   strings(arena, environment));
@@ -88,7 +152,7 @@ public final class ChildProcess {
   }
 
   /** As {@link #await()}, but kills the child at the limit and then returns empty. */
-  OptionalInt await(Duration limit) {
+  public OptionalInt await(Duration limit) {
     Deadline deadline = Deadline.in(ClientClock.system(), limit);
     while (!deadline.passed()) {
       OptionalInt status = waitpid(WNOHANG);

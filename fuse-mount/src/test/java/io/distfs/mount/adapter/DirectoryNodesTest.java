@@ -2,6 +2,7 @@ package io.distfs.mount.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.client.journal.StateJournal;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import java.time.Duration;
@@ -17,7 +18,8 @@ final class DirectoryNodesTest {
 
   private final NodeIds ids = new NodeIds(InodeId.ROOT);
   private long nanos;
-  private final DirectoryNodes nodes = new DirectoryNodes(ids, CACHED, 3, () -> nanos);
+  private final DirectoryNodes nodes =
+      new DirectoryNodes(ids, CACHED, 3, () -> nanos, StateJournal.NONE);
 
   @Test
   void nodeThatIsUsedAfterItsMoveIsKept() {

@@ -17,6 +17,7 @@ class WorkersTest {
       Workers workers =
           new Workers(new Device(NO_DESCRIPTOR), new NodeIds(InodeId.ROOT), _ -> {}, killed, 2);
       workers.start();
+      workers.gate().open();
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
       assertThat(workers.hasFailed()).isTrue();
     }

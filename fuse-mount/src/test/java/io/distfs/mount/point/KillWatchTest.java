@@ -25,8 +25,8 @@ class KillWatchTest {
 
   @TempDir private Path folder;
 
-  private static void awaitEnd(KillWatch watch) throws Exception {
-    watch.handle().onExit().get(SECONDS_MAX, TimeUnit.SECONDS);
+  private static void awaitEnd(KillWatch watch) {
+    Awaitility.await().atMost(SECONDS_MAX, TimeUnit.SECONDS).until(() -> watch.handle().isEmpty());
   }
 
   @Test
@@ -39,7 +39,7 @@ class KillWatchTest {
   void theConnectionOfAProcessThatWasKilledAndCannotEndIsEnded() throws Exception {
     Path abort = Files.createFile(folder.resolve("abort"));
     Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
-    try (KillWatch watch = KillWatch.watch(killed.pid(), abort)) {
+    try (KillWatch watch = KillWatch.watch(killed.pid(), abort, KillWatch.Plan.ABORT)) {
       awaitEnd(watch);
       assertThat(abort).hasContent("1");
     } finally {
@@ -50,10 +50,10 @@ class KillWatchTest {
   @Test
   void itEndsWithTheMountAndNotByASignalBefore() throws Exception {
     Path abort = Files.createFile(folder.resolve("abort"));
-    KillWatch watch = KillWatch.watch(ProcessHandle.current().pid(), abort);
+    KillWatch watch = KillWatch.watch(ProcessHandle.current().pid(), abort, KillWatch.Plan.ABORT);
     Awaitility.await().until(() -> ignoresTermination(watch)); // a moment after its start
-    assertThat(watch.handle().destroy()).isTrue();
-    assertThat(watch.handle().isAlive()).isTrue();
+    assertThat(watch.handle().orElseThrow().destroy()).isTrue();
+    assertThat(watch.handle().orElseThrow().isAlive()).isTrue();
     watch.close();
     awaitEnd(watch);
     assertThat(abort).isEmptyFile();
@@ -61,7 +61,7 @@ class KillWatchTest {
 
   /** By the set of ignored signals in proc(5), the first of which is the lowest bit. */
   private static boolean ignoresTermination(KillWatch watch) throws IOException {
-    Path status = Path.of("/proc", Long.toString(watch.handle().pid()), "status");
+    Path status = Path.of("/proc", Long.toString(watch.handle().orElseThrow().pid()), "status");
     return Files.readAllLines(status).stream()
         .filter(line -> line.startsWith("SigIgn:"))
         .mapToLong(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))

@@ -1,0 +1,140 @@
+package io.distfs.mount.assembly;
+
+import io.distfs.client.machine.Machine;
+import io.distfs.client.vfs.ResumableClient;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.config.MountKeys;
+import io.distfs.mount.config.MountSettings;
+import io.distfs.mount.direct.DirectMount;
+import io.distfs.mount.monitor.MountMonitoring;
+import io.distfs.mount.state.MountIdentity;
+import io.distfs.mount.state.MountState;
+import io.distfs.mount.takeover.NotTakenOverException;
+import io.distfs.mount.takeover.Predecessor;
+import io.distfs.mount.takeover.Supervision;
+import io.distfs.mount.takeover.Tenure;
+import io.distfs.mount.takeover.TransferableMount;
+import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.config.Config;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.http.HttpSettings;
+import io.distfs.shared.http.WebServer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts a daemon together on an existing mount. It makes no call on that mount, which may have no
+ * daemon. Stateless.
+ */
+final class SuccessorAssembly {
+  private static final Logger LOG = LoggerFactory.getLogger(SuccessorAssembly.class);
+
+  private SuccessorAssembly() {}
+
+  /** The mount is served when this returns. Throws {@link NotTakenOverException}. */
+  static RunningMount start(
+      Predecessor predecessor,
+      MountSettings given,
+      @Nullable Machine machine,
+      Supervision supervision) {
+    MountState state = predecessor.state();
+    MountIdentity identity = state.identity();
+    MountSettings settings = identity.hasReadOnlyKey() ? given.readOnly() : given;
+    Config config = settings.config();
+    HttpSettings http = orRefuse(() -> check(identity, settings));
+    List<HostPort> servers = config.get(MountKeys.SERVERS);
+    ResumableClient client =
+        ResumableClient.successor(
+            identity.cluster(),
+            MountAssembly.clientSettings(settings, servers, identity.point()).withMachine(machine),
+            state.records());
+    Vfs vfs = MountAssembly.frontOf(settings, client.monitored());
+    MountMonitoring monitoring = MountAssembly.monitoring(null, client.monitored().probe(), null);
+    monitoring.calls().setSlowCall(config.get(MountKeys.SLOW_CALL));
+    DirectMount fuse =
+        DirectMount.successor(
+            predecessor.device(),
+            MountAssembly.fuseSettings(settings, servers, identity.point(), identity.root()),
+            vfs,
+            monitoring.calls(),
+            new DirectMount.Recording(client, state));
+
+    TransferableMount mount = new TransferableMount(client, fuse.transfer(), state);
+    ResumableClient.Reopened reopened = orRefuse(() -> predecessor.succeed(mount));
+    Tenure tenure = new Tenure(identity.device(), mount, supervision);
+    mount.begin(reopened);
+    LOG.info("{} is taken over, with {} open files", identity.point(), reopened.files().size());
+
+    predecessor.awaitRelease();
+    if (http != null) {
+      monitoring.serveWhenFree(http);
+    }
+    return new RunningMount(
+        identity.point(),
+        identity.device(),
+        new RunningMount.Parts(
+            fuse,
+            vfs,
+            config.get(MountKeys.OPERATION_DEADLINE),
+            () -> {},
+            monitoring,
+            tenure,
+            () -> predecessor.confirm(reopened.files().size())));
+  }
+
+  /** The settings that the kernel or the session depend on. */
+  static Map<String, String> fixed(MountSettings settings) {
+    Config config = settings.config();
+    return Map.of(
+        "key",
+        config.get(MountKeys.KEY).orElseGet(Machine::usualKey).toString(),
+        "subdir",
+        Path.of("/", config.get(MountKeys.SUBDIR)).normalize().toString(),
+        "unshared",
+        config.get(MountKeys.UNSHARED).toString(),
+        "adapter",
+        config.get(MountKeys.ADAPTER).name().toLowerCase(Locale.ROOT),
+        MountKeys.ACCESS_TIME.name(),
+        config.get(MountKeys.ACCESS_TIME).name().toLowerCase(Locale.ROOT),
+        "direct_io",
+        Boolean.toString(settings.options().directIo()),
+        "--embedded",
+        Boolean.toString(settings.embedded() != null),
+        "the kernel's options",
+        String.join(",", new TreeSet<>(settings.options().forFuse())));
+  }
+
+  /** Returns the HTTP settings, which can be used only after the commit. */
+  private static @Nullable HttpSettings check(MountIdentity identity, MountSettings settings) {
+    fixed(settings)
+        .forEach(
+            (name, value) -> {
+              String before = identity.fixed().getOrDefault(name, value);
+              if (!before.equals(value)) {
+                throw new NotTakenOverException(
+                    "%s cannot change from '%s' to '%s' while mounted; undo that, or unmount first"
+                        .formatted(name, before, value));
+              }
+            });
+    HttpSettings http = settings.http(settings.config());
+    if (http != null) {
+      WebServer.check(http);
+    }
+    return http;
+  }
+
+  private static <T extends @Nullable Object> T orRefuse(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (FsException e) {
+      throw new NotTakenOverException(e);
+    }
+  }
+}

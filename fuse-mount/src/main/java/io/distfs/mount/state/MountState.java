@@ -1,0 +1,184 @@
+package io.distfs.mount.state;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.distfs.mount.point.SystemCalls;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.wire.WireReader;
+import io.distfs.shared.wire.WireWriter;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+
+/**
+ * The sparse memfd that passes from daemon to daemon with the FUSE device. Only its owner writes
+ * it, reads the device and speaks for the session. One thread at a time changes the header.
+ *
+ * <pre>
+ *        0  format | owner | incarnation | ended | the last dead owner | the times of the last deaths
+ *      256  the mount's identity
+ *   32 KiB  the beginning of each worker's last request
+ *   64 KiB  records
+ * </pre>
+ */
+public final class MountState {
+  /** So many deaths within {@link #DEATH_WINDOW} end the mount. */
+  public static final int DEATHS_MAX = 5;
+
+  /** "DFSMNT", and the version. A release must read the format of the one before. */
+  private static final long FORMAT = 0x0001_544E_4D53_4644L;
+
+  private static final long OWNER = 8;
+  private static final long INCARNATION = 16;
+  private static final long ENDED = 24;
+  private static final long LAST_DEAD = 32;
+  private static final long DEATHS = 40;
+  private static final long IDENTITY = 256;
+  private static final long REQUESTS = 32 << 10;
+  private static final long RECORDS = 64 << 10;
+  private static final long BYTES = 1 << 30;
+
+  /** The property lets a test kill the daemon again and again. */
+  private static final Duration DEATH_WINDOW =
+      Duration.ofSeconds(Long.getLong("distfs.deathWindowSeconds", 60));
+
+  private static final int MFD_CLOEXEC = 1;
+  private static final VarHandle WORD = JAVA_LONG.varHandle();
+
+  private final int descriptor;
+  private final MemorySegment memory;
+  private final RecordSlots records;
+  private final ProcessIdentity self = ProcessIdentity.own();
+
+  private MountState(int descriptor) {
+    this.descriptor = descriptor;
+    try (FileChannel file =
+        FileChannel.open(
+            Path.of("/proc/self/fd/" + descriptor),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE)) {
+      if (file.size() < BYTES) {
+        throw new FsException(Errno.EBADMSG, "the mount state has only " + file.size() + " bytes");
+      }
+      memory = file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES, Arena.ofAuto());
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "the mount state cannot be mapped: " + Reasons.of(e), e);
+    }
+    records = new RecordSlots(memory.asSlice(RECORDS).asByteBuffer());
+  }
+
+  /** An empty state that this process owns. */
+  public static MountState create() {
+    int descriptor = SystemCalls.call("memfd_create", "distfs-mount-state", MFD_CLOEXEC);
+    try {
+      int _ = SystemCalls.call("ftruncate", descriptor, BYTES);
+      MountState state = new MountState(descriptor);
+      state.memory.set(JAVA_LONG, OWNER, state.self.word());
+      state.records.beginWriting();
+      return state;
+    } catch (FsException e) {
+      SystemCalls.close(descriptor);
+      throw e;
+    }
+  }
+
+  /** Maps another daemon's state. EBADMSG if its format is unknown. */
+  public static MountState open(int descriptor) {
+    MountState state = new MountState(descriptor);
+    long format = state.memory.get(JAVA_LONG, 0);
+    if (format != FORMAT) {
+      throw new FsException(
+          Errno.EBADMSG,
+          "the mount state has format %016x, and this version reads %016x; unmount, and mount again"
+              .formatted(format, FORMAT));
+    }
+    return state;
+  }
+
+  public int descriptor() {
+    return descriptor;
+  }
+
+  public RecordSlots records() {
+    return records;
+  }
+
+  /** Memory for the requests in flight. */
+  public MemorySegment requests() {
+    return memory.asSlice(REQUESTS, RECORDS - REQUESTS);
+  }
+
+  /** Completes a new state. */
+  public void identify(MountIdentity identity) {
+    WireWriter out = new WireWriter();
+    identity.write(out);
+    identityBytes().put(out.toBuffer());
+    WORD.setVolatile(memory, 0L, FORMAT);
+  }
+
+  public MountIdentity identity() {
+    return MountIdentity.read(new WireReader("mount state", identityBytes()));
+  }
+
+  private ByteBuffer identityBytes() {
+    return memory.asSlice(IDENTITY, REQUESTS - IDENTITY).asByteBuffer();
+  }
+
+  public ProcessIdentity owner() {
+    return new ProcessIdentity((long) WORD.getVolatile(memory, OWNER));
+  }
+
+  /**
+   * Takes the place of an owner that is dead or has left; false if it lives, or another was faster.
+   */
+  public boolean seize(ProcessIdentity owner) {
+    return !owner.isAlive() && WORD.compareAndSet(memory, OWNER, owner.word(), self.word());
+  }
+
+  /**
+   * The commit of a take-over. False, with nothing done, if a record has changed since that count.
+   */
+  public boolean handTo(ProcessIdentity successor, long expectedChanges) {
+    return records.endWriting(expectedChanges)
+        && WORD.compareAndSet(memory, OWNER, self.word(), successor.word());
+  }
+
+  /** The incarnation of whichever daemon comes next. */
+  public long nextIncarnation() {
+    return memory.get(JAVA_LONG, INCARNATION) + 1;
+  }
+
+  /** This process has become the owner, and writes from now on. */
+  public void begin(long incarnation) {
+    WORD.setVolatile(memory, INCARNATION, incarnation);
+    records.beginWriting();
+  }
+
+  /** Counts an owner's death, once however many successors try; false if it is one too many. */
+  public boolean admitsDeath(ProcessIdentity owner, long nowNanos) {
+    if ((long) WORD.getAndSet(memory, LAST_DEAD, owner.word()) == owner.word()) {
+      return true;
+    }
+    MemorySegment earlier = memory.asSlice(DEATHS, (DEATHS_MAX - 1L) * Long.BYTES);
+    long oldest = earlier.get(JAVA_LONG, 0);
+    earlier.copyFrom(earlier.asSlice(Long.BYTES)).setAtIndex(JAVA_LONG, DEATHS_MAX - 2L, nowNanos);
+    return oldest == 0 || nowNanos - oldest > DEATH_WINDOW.toNanos();
+  }
+
+  /** The mount is ending: no daemon may continue it. */
+  public void end() {
+    WORD.setVolatile(memory, ENDED, 1L);
+  }
+
+  public boolean hasEnded() {
+    return (long) WORD.getVolatile(memory, ENDED) != 0;
+  }
+}

@@ -1,0 +1,104 @@
+package io.distfs.mount.takeover;
+
+import io.distfs.mount.point.ChildProcess;
+import io.distfs.mount.point.DescriptorSocket;
+import io.distfs.mount.point.SystemCalls;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How this process was started: its arguments, and the descriptors of sd_listen_fds(3).
+ * Thread-safe.
+ */
+public final class Invocation {
+  /** The option that makes a process a successor. */
+  public static final String TAKE_OVER = "--take-over";
+
+  private static final String PREDECESSOR = "predecessor";
+
+  /** In the background, nothing reads the daemon's standard output any more. */
+  private static final String SPAWN =
+      """
+    export LISTEN_PID=$$ LISTEN_FDS=1 LISTEN_FDNAMES=%s
+    unset DISTFS_KEEPER
+    exec "$@" </dev/null %s
+    """;
+
+  private final List<String> arguments;
+  private final Map<String, Integer> passed = new HashMap<>();
+  private final @Nullable MessageChannel predecessor;
+
+  /** Takes over the passed descriptors, so that no child inherits them. */
+  public Invocation(List<String> arguments) {
+    this.arguments = List.copyOf(arguments);
+    if (Long.toString(ProcessHandle.current().pid()).equals(System.getenv("LISTEN_PID"))) {
+      int descriptor = ChildProcess.FIRST_DESCRIPTOR;
+      for (String name :
+          Objects.requireNonNullElse(System.getenv("LISTEN_FDNAMES"), "").split(":", -1)) {
+        if (name.equals(PREDECESSOR) || Descriptors.NAMES.contains(name)) {
+          passed.put(name, SystemCalls.duplicate(descriptor));
+          SystemCalls.close(descriptor);
+        }
+        descriptor++;
+      }
+    }
+    Integer socket = passed.get(PREDECESSOR);
+    predecessor =
+        socket == null ? null : new MessageChannel(new DescriptorSocket(socket), "the daemon");
+  }
+
+  /** The script that has started this JVM; null if none has. */
+  public static @Nullable String launcher() {
+    return System.getProperty("distfs.launcher");
+  }
+
+  /** Whether a daemon or a keeper has passed it a mount. No user waits for it then. */
+  public boolean isSuccessor() {
+    return !passed.isEmpty();
+  }
+
+  /** Whether a dead daemon's watchdog has started it, and waits for its ready line. */
+  public boolean isByWatchdog() {
+    return isSuccessor() && System.getenv("DISTFS_KEEPER") != null;
+  }
+
+  /** Passes the cause of a failed start to the daemon that has started this process, if one has. */
+  public void reportFailure(String cause) {
+    if (predecessor != null) {
+      predecessor.sendIfConnected(Message.refusal(cause));
+    }
+  }
+
+  /** Whether it is to continue the mount, if one exists. */
+  public boolean takesOver() {
+    return arguments.contains(TAKE_OVER);
+  }
+
+  @Nullable MessageChannel predecessor() {
+    return predecessor;
+  }
+
+  @Nullable Descriptors descriptors() {
+    Integer device = passed.get(Descriptors.NAMES.get(0));
+    Integer state = passed.get(Descriptors.NAMES.get(1));
+    return device == null || state == null ? null : new Descriptors(device, state);
+  }
+
+  List<String> successorCommand(String launcher) {
+    return Stream.concat(
+            takesOver() ? Stream.of(launcher) : Stream.of(launcher, TAKE_OVER), arguments.stream())
+        .toList();
+  }
+
+  /** Starts a successor in this process's cgroup, with its user and limits. */
+  ChildProcess spawnSuccessor(String launcher, DescriptorSocket toDaemon, boolean inForeground) {
+    return ChildProcess.bash(
+        SPAWN.formatted(PREDECESSOR, inForeground ? "" : "&>/dev/null"),
+        successorCommand(launcher),
+        List.of(toDaemon.descriptor()));
+  }
+}

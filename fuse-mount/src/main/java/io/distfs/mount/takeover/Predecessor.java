@@ -1,0 +1,64 @@
+package io.distfs.mount.takeover;
+
+import io.distfs.client.vfs.ResumableClient;
+import io.distfs.mount.point.MountPoint;
+import io.distfs.mount.state.MountState;
+import io.distfs.shared.mount.LocalMount;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The successor's side of a take-over or a recovery. Confined to the main thread. */
+public sealed interface Predecessor permits LivePredecessor, DeadPredecessor {
+  /**
+   * The running daemon of the mount point, else what a keeper holds of one.
+   *
+   * @return null if there is nothing to continue, and the caller is to mount
+   */
+  static @Nullable Predecessor find(Path point, Supervision supervision, Duration wait) {
+    MessageChannel parent = supervision.invocation().predecessor();
+    if (parent != null) {
+      return LivePredecessor.greet(parent, wait);
+    }
+    Descriptors passed = supervision.invocation().descriptors();
+    if (passed != null) {
+      Predecessor dead = DeadPredecessor.of(passed, supervision);
+      if (dead == null) {
+        throw new NotTakenOverException(point + " was unmounted");
+      }
+      return dead;
+    }
+    LocalMount mount = RunningDaemon.mountAt(point);
+    MessageChannel daemon = mount == null ? null : RunningDaemon.connect(mount);
+    if (daemon != null) {
+      return LivePredecessor.greet(daemon, wait);
+    }
+    Descriptors kept = supervision.store() instanceof SocketStore keeper ? keeper.fetch() : null;
+    if (kept != null) {
+      return DeadPredecessor.of(kept, supervision);
+    }
+    MountPoint.removeDead(point);
+    LocalMount left = RunningDaemon.mountAt(point);
+    if (left != null) {
+      throw RunningDaemon.absent(left);
+    }
+    return null;
+  }
+
+  /** The descriptor of the FUSE device. */
+  int device();
+
+  MountState state();
+
+  /**
+   * Makes this process the owner, with all handles rebuilt. After an FsException the predecessor is
+   * as it was.
+   */
+  ResumableClient.Reopened succeed(TransferableMount mount);
+
+  /** Returns when its ports and sockets are free, or should be. */
+  default void awaitRelease() {}
+
+  /** This process serves, and has published its process ID. */
+  default void confirm(int openFiles) {}
+}

@@ -1,0 +1,95 @@
+package io.distfs.mount.takeover;
+
+import io.distfs.mount.config.KeeperChoice;
+import io.distfs.mount.config.MountKeys;
+import io.distfs.mount.config.MountSettings;
+import io.distfs.mount.point.ChildProcess;
+import io.distfs.mount.point.DescriptorSocket;
+import io.distfs.mount.point.KillWatch;
+import io.distfs.mount.state.ProcessIdentity;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.systemd.ServiceManager;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who starts the next daemon of this mount, and who holds its descriptors until then. Immutable.
+ */
+public final class Supervision {
+  private final Invocation invocation;
+  private final boolean inForeground;
+  private final @Nullable Path log;
+  private final KeeperChoice keeper;
+  private final ServiceManager manager = ServiceManager.ofEnvironment();
+  private final @Nullable DescriptorStore store;
+
+  /** For this process, with its log file if it has one. */
+  public Supervision(
+      Invocation invocation, MountSettings settings, boolean inForeground, @Nullable Path log) {
+    this.invocation = invocation;
+    this.inForeground = inForeground;
+    this.log = log;
+    // The kernel would serve the entries of lost files for an hour.
+    this.keeper =
+        settings.config().get(MountKeys.UNSHARED)
+            ? KeeperChoice.OFF
+            : settings.config().get(MountKeys.KEEPER);
+    Path socket = keeper.socket();
+    String systemd = manager.socket();
+    if (socket != null) {
+      store = new SocketStore(socket, settings.mountPoint());
+    } else {
+      store =
+          keeper.isOn() && inForeground && systemd != null && invocation.takesOver()
+              ? new SystemdStore(systemd)
+              : null;
+    }
+  }
+
+  public Invocation invocation() {
+    return invocation;
+  }
+
+  @Nullable DescriptorStore store() {
+    return store;
+  }
+
+  /** A daemon that a watchdog has started only fills in until the supervisor starts its own. */
+  boolean leavesOnSignal() {
+    return keeper.socket() != null || (inForeground && invocation.isByWatchdog());
+  }
+
+  /** Kubernetes would restart a daemon that exits, and that one would take the mount back. */
+  boolean idlesAfterTakeOver() {
+    return keeper.socket() != null && inForeground && !invocation.isByWatchdog();
+  }
+
+  KillWatch.Plan watchPlan(Descriptors descriptors) {
+    String launcher = Invocation.launcher();
+    if (launcher == null || !keeper.isOn() || (inForeground && store == null)) {
+      return KillWatch.Plan.ABORT;
+    }
+    return new KillWatch.Plan(
+        store == null ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
+        invocation.successorCommand(launcher),
+        descriptors.list(),
+        log);
+  }
+
+  ChildProcess spawnSuccessor(String launcher, DescriptorSocket toDaemon) {
+    if (inForeground && manager.socket() == null) {
+      throw new FsException(
+          Errno.EBUSY,
+          "the daemon runs with --foreground, and its supervisor would see it exit; have the supervisor start 'distfs-mount --take-over' instead");
+    }
+    return invocation.spawnSuccessor(launcher, toDaemon, inForeground);
+  }
+
+  /** A successor that this process has spawned is the daemon now. */
+  void replacedBy(ProcessIdentity successor) {
+    if (inForeground) {
+      manager.mainProcess(successor.pid());
+    }
+  }
+}
