@@ -4,6 +4,12 @@
 stop_mount() {
   local pid=
   pid=$(live_pid mount) || true
+  if [[ -z $pid && -e $data/run/mount.pid ]] && is_distfs_mount "$mount_point" && ! is_dead_mount "$mount_point"; then
+    for _ in {1..30}; do # a successor serves a moment before it writes the pid file
+      pid=$(live_pid mount) && break
+      sleep 0.1
+    done
+  fi
   if is_distfs_mount "$mount_point"; then
     if [[ -z $pid ]]; then
       # One that answers is somebody else's by now.

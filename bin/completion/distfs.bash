@@ -96,7 +96,7 @@ _distfs_mount() {
     _distfs_words "ro noatime strictatime nosuid nodev noexec direct_io nonempty blkdev no_allow_other unshared=true subdir=/"
   else
     _distfs_words "--servers --token-file --wait --embedded --listen --config --adapter --source -o -f --foreground
-      --pid-file --log-file --access-log --help --version"
+      --pid-file --log-file --access-log --upgrade --all --take-over --help --version"
   fi
 }
 

@@ -73,12 +73,19 @@ class BootedPackageIT {
     String serverBefore = system.run(server);
     String mountBefore = system.run(mount);
 
-    assertThat(system.run(INSTALL + "/root/new.deb 2>&1"))
-        .contains("/mnt/distfs keeps running its old version")
-        .contains("/srv/boot keeps running its old version");
+    assertThat(system.run(underOpenFiles(INSTALL + "/root/new.deb 2>&1 7>&- 8>&-")))
+        .containsPattern("/mnt/distfs: .* took over")
+        .containsPattern("/srv/boot: .* took over");
 
     assertThat(system.run(server)).isNotEqualTo(serverBefore);
-    assertThat(system.run(mount)).isEqualTo(mountBefore);
+    assertThat(system.run(mount)).isNotEqualTo(mountBefore);
+    system.run(underOpenFiles("systemctl reload distfs-mount@mnt-distfs"));
+    system.run(underOpenFiles("kill -KILL $(" + mount + ")"));
+    system.run(
+        underOpenFiles(
+            "echo 'bogus: 1' >>/etc/distfs/mount.yaml && ! systemctl reload distfs-mount@mnt-distfs && sed -i '$d' /etc/distfs/mount.yaml"));
+    assertThat(system.run("journalctl -u distfs-mount@mnt-distfs"))
+        .contains("status=36", "unknown key 'bogus'");
     system.run(SAME + "/mnt/distfs/doc");
     system.run("cp -a /etc /mnt/distfs/ && diff -r --no-dereference /etc /srv/boot/etc");
     system.run("systemctl restart distfs-mount@mnt-distfs && " + SAME + "/mnt/distfs/doc");
@@ -114,5 +121,10 @@ class BootedPackageIT {
         fusermount3 -u files
         """);
     BootedSystem.remove(root);
+  }
+
+  private static String underOpenFiles(String command) {
+    return "exec 7>/mnt/distfs/open 8>/srv/boot/opened && sync /mnt/distfs /srv/boot && %s && echo a >&7 && echo b >&8 && grep -q a /srv/boot/open"
+        .formatted(command);
   }
 }
