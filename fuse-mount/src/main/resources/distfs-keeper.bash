@@ -3,6 +3,9 @@
 # Standard input brings this script and then the daemon's words, and ends when the daemon's last thread does.
 # Descriptors 4 and 5 are the FUSE device and the mount state.
 
+trap '' HUP INT QUIT TERM # here: bash cannot reset for a successor what it was started ignoring
+[[ $restarts == IF_STUCK ]] || exec 2>/dev/null
+
 is_stuck() {
   local state
   read -r state <"/proc/$daemon/task/$daemon/stat" && [[ ${state##*) } == Z* ]]
@@ -28,18 +31,25 @@ await_death() {
 
 # Ends this process once a successor serves, since that has a keeper of its own.
 restart() {
-  local line
+  local line status
   for _ in 1 2 3 4 5; do
     exec 7< <(
       trap - INT QUIT TERM
       unset NOTIFY_SOCKET
       export LISTEN_PID=$BASHPID LISTEN_FDS=2 LISTEN_FDNAMES=device:state DISTFS_KEEPER=1
-      exec "${successor[@]}" </dev/null 2>&1 3>&4 4>&5 5>&- 6>&- 7>&-
+      [[ ! -w $log ]] || exec 2>>"$log"
+      exec "${successor[@]}" </dev/null 3>&4 4>&5 5>&- 6>&- 7>&-
     )
-    while IFS= read -r line <&7; do
+    status=0
+    until ((status)); do
+      IFS= read -rt 120 line <&7 || status=$?
       [[ $line != distfs-mount-is-ready ]] || exit
-      printf '%s\n' "$line" >>"$log"
     done
+    if ((status > 128)); then # it may be waiting for a file on this very mount
+      kill -KILL $!
+      echo 1 >&6
+      exit
+    fi
     wait $!
     (($? == 128 + 9)) || return # any other failure would repeat itself
   done
@@ -51,11 +61,7 @@ main() {
     [[ $restarts != ALWAYS ]] || restart
     exit
   fi
-  if [[ $restarts != NEVER ]]; then
-    restart
-    read -rt 10 # another successor may have been faster
-    (($? > 128)) || exit
-  fi
+  [[ $restarts == NEVER ]] || restart
   echo 1 >&6
   exit
 }

@@ -1,9 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.Pace;
-import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
-import io.distfs.client.journal.StateRecord;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.WaitReason;
@@ -43,7 +41,7 @@ final class BufferedFiles {
                 file,
                 (_, known) -> {
                   if (known == null) {
-                    mark(file);
+                    file.mark();
                   }
                   return true;
                 });
@@ -70,15 +68,6 @@ final class BufferedFiles {
       forgetIfClean(file);
     }
     overdue = late;
-  }
-
-  private void mark(OpenInode file) {
-    FileContent.Origin origin = file.content().origin();
-    parts
-        .metadata()
-        .marks()
-        .acquire(
-            new StateRecord.Dirty(file.inode(), true, origin == null ? null : origin.directory()));
   }
 
   void forgetIfClean(OpenInode file) {

@@ -107,7 +107,7 @@ final class FileSync {
   }
 
   boolean hasWritten() {
-    return pool.usedBytes() > 0 || open.haveLost();
+    return pool.usedBytes() > 0 || open.haveLost() || rescue.fence().wasRaised();
   }
 
   void requireWhole(InodeId inode) {

@@ -40,6 +40,7 @@ public final class FileTransfer {
         new OpenDescriptor(files.open().acquire(open.inode()), files.parts());
     boolean _ = files.open().validate(open.inode(), 1, open.wasLive() ? 1 : 0);
     descriptor.inherit(errors, losses);
+    descriptor.foundIn(open.directory());
     return descriptor;
   }
 

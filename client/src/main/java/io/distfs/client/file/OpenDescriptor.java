@@ -122,6 +122,16 @@ public final class OpenDescriptor {
     }
   }
 
+  /** Internal: see {@link OpenInode#directory}. */
+  public void foundIn(@Nullable InodeId directory) {
+    file.foundIn(directory);
+  }
+
+  /** Internal: see {@link OpenInode#directory}. */
+  public @Nullable InodeId directory() {
+    return file.directory();
+  }
+
   /** The inode. */
   public InodeId inode() {
     return file.inode();

@@ -128,6 +128,7 @@ public final class OpenFiles {
   /** As {@link #made(Attributes)}; the directory's settings apply to it. */
   public OpenDescriptor made(Attributes attributes, InodeId directory) {
     OpenDescriptor descriptor = made(attributes);
+    descriptor.foundIn(directory);
     descriptor.file().content().created(new FileContent.Origin(directory, parts.clock().nanos()));
     return descriptor;
   }

@@ -7,6 +7,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.rescue.Rescue;
@@ -60,6 +61,7 @@ final class OpenInode implements WriteBehind.Gathering {
   private final AtomicLong writeCount = new AtomicLong();
   private volatile boolean closedAhead;
   private volatile boolean rescued;
+  private volatile @Nullable InodeId directory;
 
   /**
    * End of the rescued appends, and the content they follow. Guarded by the lock of the content.
@@ -241,6 +243,8 @@ final class OpenInode implements WriteBehind.Gathering {
             : rescue.canSave() && !batch.wasRefused();
     if (isOwed) {
       rescued = true;
+      mark(); // until the loss is reported
+
       Attributes known = known();
       long version = known == null ? -1 : known.content().version();
       List<ByteRange> places = batch.places(rescueShift(batch, version));
@@ -305,6 +309,22 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Whether bytes that cannot be delivered now are kept, in memory or by the rescue. */
   boolean keepsUndelivered() {
     return outlastsOutages() || rescue.canSave();
+  }
+
+  /** Where it was last found or created, if that is known. A loss of the file fences that too. */
+  @Nullable InodeId directory() {
+    return directory;
+  }
+
+  void foundIn(@Nullable InodeId parent) {
+    if (parent != null) {
+      directory = parent;
+    }
+  }
+
+  /** Acquires a dirty mark. */
+  void mark() {
+    parts.metadata().marks().acquire(new StateRecord.Dirty(inode(), true, directory));
   }
 
   /** Whether the rescue reports a loss of this file. */

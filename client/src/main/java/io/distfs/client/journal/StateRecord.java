@@ -54,7 +54,13 @@ public sealed interface StateRecord {
    * @param number ascending in the order of opens, across all processes of the mount
    * @param wasLive whether the file had a link outside the trash
    */
-  record Open(InodeId inode, long number, int flags, boolean onlyAppends, boolean wasLive) {}
+  record Open(
+      InodeId inode,
+      long number,
+      int flags,
+      boolean onlyAppends,
+      boolean wasLive,
+      @Nullable InodeId directory) {}
 
   /**
    * A file handle of the kernel.
@@ -122,7 +128,10 @@ public sealed interface StateRecord {
     }
   }
 
-  /** A lock delegation that the leader may have granted, with the command that ends it. */
+  /**
+   * A file's locks, as the command that ends their delegation. Its ID is 0 unless the leader may
+   * have granted one.
+   */
   record Delegation(SessionId session, DelegationChange.Return end) implements StateRecord {
 
     /** The key of such a record. */
@@ -139,7 +148,7 @@ public sealed interface StateRecord {
   /**
    * An inode with acknowledged changes that may not be committed.
    *
-   * @param directory where this client created the file, if it did
+   * @param directory of a file, if it is known
    */
   record Dirty(InodeId inode, boolean isFile, @Nullable InodeId directory) implements StateRecord {
 
@@ -271,6 +280,14 @@ public sealed interface StateRecord {
     @Override
     public Key key() {
       return key(unique);
+    }
+  }
+
+  /** A command whose write leases the servers remember; only while the client is quiesced. */
+  record Remembered(long sequence) implements StateRecord {
+    @Override
+    public Key key() {
+      return new Key(Remembered.class, sequence, 0);
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.LeaderClock;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.cluster.HostPort;
@@ -187,6 +188,18 @@ public final class LeaseKeeper {
   /** Internal: passes the recalls of lock delegations to a listener, which must not block. */
   public void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {
     recalls.onDelegationRecall(listener);
+  }
+
+  /**
+   * Internal: what a successor has to release below feature level 15, where no resumption does it.
+   */
+  public List<StateRecord.Remembered> remembered() {
+    return writes.commands().all().stream().map(StateRecord.Remembered::new).toList();
+  }
+
+  /** Internal: see {@link #remembered}. */
+  public void inherit(StateRecord.Remembered command) {
+    writes.commands().answered(command.sequence(), true);
   }
 
   /** Sends what is due. */

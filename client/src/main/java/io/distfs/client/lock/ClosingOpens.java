@@ -25,8 +25,11 @@ final class ClosingOpens {
 
   /** A descriptor of this open was closed, perhaps the last. */
   void flushed(Locks.Handle handle) {
-    closing.computeIfAbsent(
-        handle.number(), _ -> new Closing(handle.inode(), new CompletableFuture<>()));
+    flushed(handle.inode(), handle.number());
+  }
+
+  void flushed(InodeId inode, long open) {
+    closing.computeIfAbsent(open, _ -> new Closing(inode, new CompletableFuture<>()));
   }
 
   /** The open is in use, or gone together with its locks. */

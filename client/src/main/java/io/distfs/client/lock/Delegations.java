@@ -106,6 +106,23 @@ public final class Delegations {
     }
   }
 
+  /** One that stayed without a daemon would be revoked, which ends the session. */
+  boolean returnAll() {
+    boolean isDone = true;
+    for (Entry entry : entries.values()) {
+      if (entry.session.alive() && entry.file.isDelegated()) {
+        var _ = change(entry, entry.file::beginReturn);
+        isDone = false;
+      }
+    }
+    return isDone;
+  }
+
+  private @Nullable Entry dispose(Key key) {
+    metadata.journal().remove(StateRecord.Delegation.key(key.session.id(), key.inode));
+    return null;
+  }
+
   /** Decides a lock or an unlock in memory if possible, and otherwise by {@code send}. */
   Outcome set(MetaSession session, InodeId inode, FileLock request, Supplier<Outcome> send) {
     return using(
@@ -272,13 +289,12 @@ public final class Delegations {
     entries.forEach(
         (key, entry) -> {
           if (!key.session.alive()) {
-            entries.remove(key);
-            metadata.journal().remove(StateRecord.Delegation.key(key.session.id(), key.inode));
+            entries.computeIfPresent(key, (_, _) -> dispose(key));
           } else if (entry.file.isDisposable(now) && !isLocked.test(key.inode)) {
             entries.computeIfPresent(
                 key,
                 (_, known) ->
-                    known.users.get() == 0 && known.file.isDisposable(now) ? null : known);
+                    known.users.get() == 0 && known.file.isDisposable(now) ? dispose(key) : known);
           } else if (entry.file.isIdle(now)) {
             var _ = change(entry, entry.file::beginReturn);
           }

@@ -71,7 +71,7 @@ final class FileDelegation {
   void inherit(DelegationChange.Return left) {
     mutex.lock();
     try {
-      state = State.HELD;
+      state = left.id() == 0 ? State.NONE : State.HELD;
       id = left.id();
       locks = new SessionLocks(locks.session(), left.locks());
     } finally {
@@ -80,12 +80,13 @@ final class FileDelegation {
   }
 
   private void record() {
-    if (state == State.NONE) {
+    if (state == State.NONE && locks.locks().isEmpty()) {
       journal.remove(StateRecord.Delegation.key(locks.session(), inode));
     } else {
       journal.put(
           new StateRecord.Delegation(
-              locks.session(), new DelegationChange.Return(inode, id, locks.locks())));
+              locks.session(),
+              new DelegationChange.Return(inode, state == State.NONE ? 0 : id, locks.locks())));
     }
   }
 
@@ -178,6 +179,7 @@ final class FileDelegation {
         SessionLocks after = locks.after(request, granted);
         if (after.locks().size() <= DelegationChange.LOCKS_MAX) {
           locks = after;
+          record();
         }
       }
     } finally {

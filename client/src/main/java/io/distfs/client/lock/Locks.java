@@ -118,6 +118,7 @@ public final class Locks {
             .map(handle -> handle.open().number())
             .collect(Collectors.toSet());
     for (StateRecord.LockOwner one : owners) {
+      closing.flushed(one.inode(), one.open()); // its release may be queued in the kernel
       if (!opens.contains(one.open())) {
         releaseLater(one.inode(), one.open());
       }
@@ -152,6 +153,11 @@ public final class Locks {
         background.execute(() -> unlockLater(inode, file, owner, mark));
       }
     }
+  }
+
+  /** Internal: starts to return all delegations, and returns whether none is left. */
+  public boolean returnDelegations() {
+    return delegations.returnAll();
   }
 
   private void failOpens(InodeId inode) {
@@ -333,7 +339,7 @@ public final class Locks {
     Mutation all = mutationOf(inode, unlockOf(owner));
     boolean done = false;
     while (!done && session.alive() && file.begun(owner) == mark) {
-      Waiting.pause(RETRY_PAUSE);
+
       try {
         // Judged when it is numbered: a lock begun later comes after it in the order of commands.
         CompletableFuture<Outcome> sent =
@@ -344,6 +350,9 @@ public final class Locks {
         done = isGivenUp(metadata.outcome(sent, "unlock"));
       } catch (RuntimeException | Error e) {
         LOG.debug("locks on inode {} not given up yet: {}", inode, e.toString());
+      }
+      if (!done) {
+        Waiting.pause(RETRY_PAUSE);
       }
     }
     if (done) {

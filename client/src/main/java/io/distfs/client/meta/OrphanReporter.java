@@ -80,6 +80,9 @@ final class OrphanReporter {
   /** Removed by this client, and not reported as given up. */
   private final Set<InodeId> removedHere = ConcurrentHashMap.newKeySet();
 
+  /** Until the first report, any orphan may have been removed by a predecessor. */
+  private volatile boolean isInherited;
+
   OrphanReporter(
       HeldInodes table, Function<Query, Answer> queries, ClientClock clock, Executor background) {
     this.table = table;
@@ -87,6 +90,12 @@ final class OrphanReporter {
     this.clock = clock;
     this.background = background;
     this.pace = new ReportPace(clock.nanos());
+  }
+
+  /** The session was another process's. */
+  void inherit(MetaSession from) {
+    isInherited = true;
+    heard(from, 0);
   }
 
   /** The server speaks of orphans up to this number. */
@@ -273,10 +282,14 @@ final class OrphanReporter {
       if (!(queries.apply(new Query.OrphansAfter(upTo, PAGE)) instanceof Answer.Orphans page)) {
         return false;
       }
+      if (isInherited) {
+        page.inodes().forEach(this::removed);
+      }
       held.addAll(held(page.inodes(), asksReferences));
       count = page.inodes().size();
       upTo = Math.max(upTo, page.upTo());
     } while (count == PAGE);
+    isInherited = false;
     if (held.size() > Mutation.HELD_MAX) {
       boolean _ = held.retainAll(held(held, false)); // what is open comes first
     }

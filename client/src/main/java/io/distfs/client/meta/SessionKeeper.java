@@ -369,7 +369,6 @@ final class SessionKeeper {
     if (session != null && left != null) {
       session.resume(left.nonce(), left.nextSequence() != 0);
       session.prefetchIds();
-      keepAlive(session);
     }
   }
 

@@ -40,7 +40,7 @@ public final class SessionTransfer {
     keeper.resume();
     MetaSession session = keeper.ifAlive();
     if (session != null) {
-      orphans.heard(session, 0);
+      orphans.inherit(session);
     }
     startTicking.run();
   }

@@ -147,7 +147,9 @@ public final class DirtyOutcomes {
       if (all.isEmpty() && !files.rescue().hasUnsent()) {
         return;
       }
-      files.nameLost(files.rescue().report(all, cache.entriesByInode()));
+      List<InodeId> unsent = new ArrayList<>();
+      files.nameLost(files.rescue().report(all, cache.entriesByInode(), unsent::add));
+      unsent.forEach(metadata.marks()::release);
       all.forEach(this::unmark);
       background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
     } finally {

@@ -42,6 +42,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   private final Validity validity;
   private final AttributeCache attributes;
   private final NameCache names;
+  private volatile boolean hasPredecessor;
   private final CompleteDirectories complete;
   private final NameHashes hashes;
   private final XattrCache xattrs;
@@ -203,7 +204,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
 
   /** See {@code Vfs.mayHaveForgotten}. */
   public boolean mayHaveForgotten(InodeId directory, FileName name) {
-    return !(names.last(directory, name) instanceof NameCache.Known.Absent);
+    return hasPredecessor || !(names.last(directory, name) instanceof NameCache.Known.Absent);
   }
 
   /** See {@link NameCache#entriesByInode}. */
@@ -413,5 +414,10 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
     names.forgetAll();
     complete.forgetAll();
     hashes.invalidateAll();
+  }
+
+  /** Internal: the front end may know entries from a predecessor, which count as evicted here. */
+  public void inheritEntries() {
+    hasPredecessor = true;
   }
 }

@@ -345,4 +345,13 @@ public final class Resolver {
   private static FsException absent(InodeId parent, FileName name) {
     return new FsException(Errno.ENOENT, "'" + name + "' in inode " + parent);
   }
+
+  /**
+   * Internal: the directory in which the last lookup has found this inode; null if it found
+   * another.
+   */
+  public @Nullable InodeId lastDirectoryOf(InodeId inode) {
+    Found last = lastFound;
+    return last.equals(new Found(last.directory, inode)) ? last.directory : null;
+  }
 }

@@ -78,6 +78,16 @@ public final class LossFence {
     }
   }
 
+  /** Internal: whether {@link #admitChange} would throw. */
+  public boolean refusesChange(InodeId inode) {
+    lock.lock();
+    try {
+      return changes.contains(inode);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Throws EIO if this is the first fsync of the inode since its loss. */
   public void admitSync(InodeId inode) {
     if (raised) {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,12 +109,22 @@ public final class Rescue {
    * @return one line for each lost file or change
    */
   public List<String> report(List<Foreseen> changes, Map<InodeId, Footprint.Entry> names) {
+    return report(changes, names, _ -> {});
+  }
+
+  /**
+   * Internal: as {@link #report(List, Map)}, and names the file of each {@link Unsent} that it
+   * covers.
+   */
+  public List<String> report(
+      List<Foreseen> changes, Map<InodeId, Footprint.Entry> names, Consumer<InodeId> onUnsent) {
     Loss loss = new Loss(names);
     changes.forEach(change -> loss.add(change, blocks));
     for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
       loss.content(next.inode).add(next.places, next.data);
       loss.content(next.inode).extendTo(next.size);
       loss.content(next.inode).basedOn(next.base);
+      onUnsent.accept(next.inode);
       if (next.fences) {
         loss.touch(next.inode);
       }
@@ -171,9 +182,9 @@ public final class Rescue {
     return deliverable;
   }
 
-  /** Internal: whether no content waits to be saved or delivered. */
+  /** Internal: whether no content waits to be saved. */
   public boolean isIdle() {
-    return unsent.isEmpty() && saved.isDone() && deliverable.isEmpty();
+    return unsent.isEmpty() && saved.isDone();
   }
 
   /** Returns when every loss reported so far is saved, or could not be. */

@@ -138,6 +138,7 @@ final class DistfsVfs implements Vfs {
   }
 
   Reopener reopener(InheritedState left) {
+    cache.inheritEntries();
     left.all(StateRecord.SnapshotHash.class).forEach(numbers::inherit);
     return new Reopener(left, files.transfer(), listings, limit);
   }
@@ -380,13 +381,16 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public OpenFile open(InodeId inode, int openFlags, Credentials credentials) {
+    InodeId directory = resolver.lastDirectoryOf(inode);
     if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
       files.awaitClosed();
     }
     if (OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
       inodeChanges.beforeWriting(inode);
     }
-    return limit.open(() -> opener.open(inode, openFlags, credentials));
+    OpenHandle handle = limit.open(() -> opener.open(inode, openFlags, credentials));
+    handle.descriptor().foundIn(directory);
+    return handle;
   }
 
   @Override

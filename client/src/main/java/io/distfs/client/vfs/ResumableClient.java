@@ -53,6 +53,7 @@ public final class ResumableClient {
   private final FileTransfer files;
   private final LeaseKeeper leases;
   private final DistfsClient.Monitored monitored;
+  private List<StateRecord.Remembered> remembered = List.of();
 
   /** A predecessor's handles, by the kernel's numbers, and its records that belong to none. */
   public record Reopened(
@@ -146,7 +147,13 @@ public final class ResumableClient {
         open.number(),
         open.openFlags(),
         open.onlyAppends(),
-        files.wasLive(open.inode()));
+        files.wasLive(open.inode()),
+        open.descriptor().directory());
+  }
+
+  /** Whether the next change of an inode is to fail. */
+  public boolean isFenced(InodeId inode) {
+    return parts.files().rescue().fence().refusesChange(inode);
   }
 
   /** See {@link FileTransfer#hasLostChanges}. */
@@ -178,6 +185,9 @@ public final class ResumableClient {
     state.unclaimed.forEach(metadata.journal()::remove);
     List<StateRecord.Dirty> lost = state.left.all(StateRecord.Dirty.class);
     lost.forEach(files::lose);
+    remembered = state.left.all(StateRecord.Remembered.class);
+    remembered.forEach(leases::inherit);
+    forgetRemembered();
     metadata.transfer().resume();
     parts.locks().inherit(state.left);
     leases.setPaused(false);
@@ -188,6 +198,11 @@ public final class ResumableClient {
         .background()
         .execute(
             () -> lost.stream().limit(LOGGED_PATHS_MAX).forEach(dirty -> logPath(dirty.inode())));
+  }
+
+  private void forgetRemembered() {
+    remembered.forEach(command -> metadata.journal().remove(command.key()));
+    remembered = List.of();
   }
 
   private void logPath(InodeId inode) {
@@ -233,10 +248,22 @@ public final class ResumableClient {
           files.flushSoon();
           return metadata.marks().isEmpty();
         });
-    await(deadline, "rescued data still waits for free space", parts.files().rescue()::isIdle);
+    await(deadline, "undeliverable data is still being saved", parts.files().rescue()::isIdle);
+    await(deadline, "the servers have not taken back the locks", parts.locks()::returnDelegations);
     // Only now: a commit may have waited for a mount that waits for a lease of this one.
     leases.setPaused(true);
     await(deadline, "the servers do not respond", metadata.transfer()::freeze);
+    remembered = leases.remembered();
+    remembered.forEach(metadata.journal()::put);
+    parts
+        .files()
+        .rescue()
+        .deliverable()
+        .forEach(
+            content ->
+                LOG.warn(
+                    "a new daemon will not complete {}; its data stays in the rescue directory",
+                    content.path()));
   }
 
   private static void await(Deadline deadline, String obstacle, BooleanSupplier isDone) {
@@ -250,17 +277,23 @@ public final class ResumableClient {
 
   /** Undoes {@link #freeze}, also one that has failed. */
   public void thaw() {
+    forgetRemembered();
     metadata.transfer().thaw();
     leases.setPaused(false);
   }
 
   /** Before an exit without {@link #freeze}: saves what cannot be sent, which costs the session. */
-  public void rescueUnsent() {
-    MetaSession session = metadata.sessionIfAlive();
-    if (session != null && !metadata.marks().isEmpty()) {
-      session.abandon();
-      metadata.awaitLossHandled();
-      parts.vfs().close(Duration.ZERO);
+  public void rescueUnsent(Duration limit) {
+    try {
+      drain(Deadline.in(ClientClock.system(), limit));
+    } catch (FsException e) {
+      MetaSession session = metadata.sessionIfAlive();
+      if (session != null && !metadata.marks().isEmpty()) {
+        LOG.warn("giving up session {}: {}", session.id(), e.detail());
+        session.abandon();
+        metadata.awaitLossHandled();
+        parts.vfs().close(Duration.ZERO);
+      }
     }
   }
 

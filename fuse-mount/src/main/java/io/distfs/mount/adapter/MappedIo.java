@@ -94,8 +94,14 @@ public final class MappedIo implements AutoCloseable {
    * @param write writes the same bytes as write(2) would, and responds unless it throws
    */
   public void writeBack(Request request, ByteBuffer data, Runnable write) {
-    boolean isDone = !leased.isRecalling(request.file.inode()) && writeAsUsual(write);
-    if (isDone || attempt(() -> buffer(request, data.duplicate()))) {
+    if (leased.isRecalling(request.file.inode()) || !writeAsUsual(write)) {
+      writeBack(request, data);
+    }
+  }
+
+  /** Only buffers the pages, and leaves the file's errors to its program. */
+  public void writeBack(Request request, ByteBuffer data) {
+    if (attempt(() -> buffer(request, data.duplicate()))) {
       return;
     }
     byte[] copy = new byte[data.remaining()];

@@ -49,7 +49,10 @@ public final class MountMain {
   }
 
   private static int explained(Throwable error, Invocation invocation) {
-    if (error instanceof NotTakenOverException) {
+    if (error instanceof NotTakenOverException refusal) {
+      if (refusal.isServed() && invocation.isByWatchdog()) {
+        boolean _ = Background.tellReady(""); // or it might abort that daemon's connection
+      }
       invocation.reportFailure(String.valueOf(error.getMessage()));
       System.err.println(Journal.error("distfs-mount: not taken over: " + error.getMessage()));
       return ExitCodes.NOT_TAKEN_OVER;

@@ -17,6 +17,7 @@ import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Passes the FUSE connection between daemons. One thread at a time. */
@@ -35,6 +36,7 @@ public final class DeviceTransfer {
       LockWaits waits,
       MappedIo mapped,
       LeasedKernel leased,
+      Notifications notifications,
       Runnable stop) {}
 
   DeviceTransfer(Parts parts) {
@@ -55,7 +57,19 @@ public final class DeviceTransfer {
    */
   public void pause(Deadline deadline) {
     parts.gate.shut();
-    while (!(parts.gate.drain() && parts.mapped.isIdle() && parts.waits.withdraw())) {
+    await(deadline, () -> parts.gate.drain() && parts.mapped.isIdle() && parts.waits.withdraw());
+  }
+
+  /**
+   * A thread that invalidates a locked page would keep the process from exiting until a successor
+   * serves. EBUSY.
+   */
+  public void awaitNotifications(Deadline deadline) {
+    await(deadline, parts.notifications::isIdle);
+  }
+
+  private static void await(Deadline deadline, BooleanSupplier isDone) {
+    while (!isDone.getAsBoolean()) {
       if (deadline.passed()) {
         throw new FsException(Errno.EBUSY, "some calls do not finish; see 'distfs why'");
       }

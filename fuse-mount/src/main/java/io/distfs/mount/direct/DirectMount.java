@@ -117,6 +117,7 @@ public final class DirectMount implements FuseAdapter {
                 waits,
                 mapped,
                 leased,
+                notifications,
                 this::stop));
     workers.start();
   }

@@ -296,8 +296,13 @@ final class FileOperations {
     long offset = exchange.longAt(WRITE_OFFSET);
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) != 0) {
       ByteBuffer data = exchange.dataAt(WRITE_IN.byteSize(), exchange.intAt(WRITE_SIZE)).slice();
-      mapped.writeBack(
-          exchange.detach(file, offset), data, () -> writePages(exchange, handle, file, offset));
+      if (handles.isFenced(
+          file.inode())) { // after an error the kernel would discard these pages too
+        mapped.writeBack(exchange.detach(file, offset), data);
+      } else {
+        mapped.writeBack(
+            exchange.detach(file, offset), data, () -> writePages(exchange, handle, file, offset));
+      }
     } else if (isUncached(file.openFlags())) {
       int count = write(exchange, file);
       if (uncached.isPaged(file.inode())) {

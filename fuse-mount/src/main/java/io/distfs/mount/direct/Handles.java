@@ -89,4 +89,8 @@ final class Handles {
   boolean isLost(InodeId inode) {
     return client != null && inheritedFiles.contains(inode) && client.hasLostChanges(inode);
   }
+
+  boolean isFenced(InodeId inode) {
+    return client != null && client.isFenced(inode);
+  }
 }

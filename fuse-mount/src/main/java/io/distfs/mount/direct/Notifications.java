@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -71,6 +72,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   private final Device device;
   private final DirectoryNodes nodes;
   private final boolean expires;
+  private final AtomicInteger invalidations = new AtomicInteger();
 
   private final ExecutorService threads = NotificationPool.create("fuse-notify");
 
@@ -215,7 +217,17 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
 
   /** False if the kernel does not know the inode. */
   boolean send(InodeId inode, long offset, long length) {
-    return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+    invalidations.incrementAndGet();
+    try {
+      return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+    } finally {
+      invalidations.decrementAndGet();
+    }
+  }
+
+  /** Whether no invalidation waits in the kernel. */
+  boolean isIdle() {
+    return invalidations.get() == 0;
   }
 
   private boolean invalidate(long node, long offset, long length) {

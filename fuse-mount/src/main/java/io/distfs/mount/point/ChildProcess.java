@@ -11,10 +11,16 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A child started by posix_spawn(3). Unlike one of {@link ProcessBuilder} it inherits descriptors,
@@ -53,6 +59,13 @@ public final class ChildProcess {
       """
     for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < %d)) || exec {fd}>&-; done
     """;
+
+  /** A search of PATH could touch the mount while no daemon serves it. */
+  private static final Path BASH = Path.of("/bin/bash");
+
+  /** These have a new shell look at directories, run other code or time out. */
+  private static final Set<String> SHELL_VARIABLES =
+      Set.of("PWD", "OLDPWD", "BASH_ENV", "SHELLOPTS", "TMOUT");
 
   private static final int WNOHANG = 1;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -104,16 +117,17 @@ public final class ChildProcess {
 
   /** Runs a bash script that inherits only these descriptors and the standard ones. */
   public static ChildProcess bash(
-      String script, List<String> arguments, List<Integer> descriptors) {
+      String script, List<String> arguments, List<Integer> descriptors, List<String> variables) {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "bash",
+                Files.isExecutable(BASH) ? BASH.toString() : "bash",
+                "--norc",
                 "-c",
                 CLOSE_ABOVE.formatted(FIRST_DESCRIPTOR + descriptors.size()) + script,
                 "bash"));
     command.addAll(arguments);
-    return start(command, descriptors);
+    return start(command, descriptors, variables.toArray(String[]::new));
   }
 
   public int pid() {
@@ -122,8 +136,12 @@ public final class ChildProcess {
 
   private static ChildProcess spawn(
       List<String> command, MemorySegment actions, String... variables) {
+    Map<String, String> inherited = new HashMap<>(System.getenv());
+    inherited.keySet().removeAll(SHELL_VARIABLES);
+    Stream.of(variables)
+        .forEach(variable -> inherited.remove(variable.substring(0, variable.indexOf('='))));
     List<String> environment = new ArrayList<>(List.of(variables));
-    System.getenv().forEach((name, value) -> environment.add(name + "=" + value));
+    inherited.forEach((name, value) -> environment.add(name + "=" + value));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pid = arena.allocate(ValueLayout.JAVA_INT);
       int failure =

@@ -43,8 +43,7 @@ public final class KillWatch implements AutoCloseable {
    */
   private static final String LAUNCH =
       """
-    trap '' HUP INT QUIT TERM
-    exec setsid bash -c 'exec -a "$0" "$BASH" --norc -s "$1"' "$@" <&3 3>&- &>/dev/null
+    exec setsid "$BASH" --norc -c 'exec -a "$0" "$BASH" --norc -s "$1"' "$@" <&3 3>&- >/dev/null
     """;
 
   private final long daemon;
@@ -75,11 +74,17 @@ public final class KillWatch implements AutoCloseable {
    *
    * @param descriptors the device and the state
    * @param log gets what a successor prints before it serves
+   * @param variables overrides of the environment, NAME=VALUE
    */
   public record Plan(
-      Restarts restarts, List<String> successor, List<Integer> descriptors, @Nullable Path log) {
+      Restarts restarts,
+      List<String> successor,
+      List<Integer> descriptors,
+      @Nullable Path log,
+      List<String> variables) {
     /** It only aborts the connection of a stuck daemon. */
-    public static final Plan ABORT = new Plan(Restarts.NEVER, List.of(), List.of(), null);
+    public static final Plan ABORT =
+        new Plan(Restarts.NEVER, List.of(), List.of(), null, List.of());
   }
 
   private KillWatch(long daemon, @Nullable Path abort, Plan plan) {
@@ -146,7 +151,8 @@ public final class KillWatch implements AutoCloseable {
             ChildProcess.bash(
                 LAUNCH,
                 List.of(name, Long.toString(daemon)),
-                Stream.concat(Stream.of(theirs.descriptor()), plan.descriptors.stream()).toList());
+                Stream.concat(Stream.of(theirs.descriptor()), plan.descriptors.stream()).toList(),
+                plan.variables);
         pid = child.pid();
         tell(script(plan));
         return child;
@@ -167,7 +173,7 @@ public final class KillWatch implements AutoCloseable {
               daemon,
               quoted(Objects.toString(abort, "")),
               now.restarts,
-              quoted(Objects.toString(now.log, "/dev/null")),
+              quoted(Objects.toString(now.log, "")),
               now.successor.stream().map(KillWatch::quoted).collect(Collectors.joining(" ")),
               new String(text.readAllBytes(), StandardCharsets.UTF_8));
     }

@@ -32,11 +32,12 @@ final class RecordCodec {
   private static final int SNAPSHOT_HASH = 13;
   private static final int DIRECTORY_NODE = 14;
   private static final int REQUEST = 15;
+  private static final int REMEMBERED = 16;
 
   private static final InodeId NO_INODE = new InodeId(0);
   private static final int LINE_CHARACTERS_MAX = 300;
 
-  private static final int FIXED_BYTES_MAX = 44;
+  private static final int FIXED_BYTES_MAX = 52;
   private static final int REQUEST_BYTES_MAX = 108;
   private static final int VARIABLE_BYTES_MAX = 1276;
 
@@ -138,6 +139,10 @@ final class RecordCodec {
         out.i64(node.id());
         out.i64(node.parent());
       }
+      case StateRecord.Remembered command -> {
+        out.u8(REMEMBERED);
+        out.i64(command.sequence());
+      }
       case StateRecord.Request request -> {
         out.u8(REQUEST);
         out.i64(request.unique());
@@ -152,6 +157,7 @@ final class RecordCodec {
     out.i32(open.flags());
     out.flag(open.onlyAppends());
     out.flag(open.wasLive());
+    out.i64(Objects.requireNonNullElse(open.directory(), NO_INODE).value());
   }
 
   private static void write(WireWriter out, DelegationChange.Return end) {
@@ -202,6 +208,7 @@ final class RecordCodec {
       case SNAPSHOT_HASH -> new StateRecord.SnapshotHash(in.i32(), in.i64());
       case DIRECTORY_NODE -> new StateRecord.DirectoryNode(in.i64(), in.i64());
       case REQUEST -> new StateRecord.Request(in.i64(), ByteString.wrap(in.raw(in.u16())));
+      case REMEMBERED -> new StateRecord.Remembered(in.i64());
       default -> throw in.unknown("record", tag);
     };
   }
@@ -217,7 +224,12 @@ final class RecordCodec {
 
   private static StateRecord.Open open(WireReader in) {
     return new StateRecord.Open(
-        inode(in), in.i64(), in.i32(), in.flag("onlyAppends"), in.flag("wasLive"));
+        inode(in),
+        in.i64(),
+        in.i32(),
+        in.flag("onlyAppends"),
+        in.flag("wasLive"),
+        optionalInode(in));
   }
 
   private static DelegationChange.Return delegationEnd(WireReader in) {

@@ -30,7 +30,7 @@ record DeadPredecessor(int device, MountState state, ProcessIdentity owner) impl
         return null;
       }
       if (owner.isAlive()) {
-        throw new NotTakenOverException("process " + owner.pid() + " is the daemon");
+        throw new NotTakenOverException(owner);
       }
       var _ = state.records().load();
       if (!owner.equals(ProcessIdentity.NONE) && !state.admitsDeath(owner, System.nanoTime())) {
@@ -62,7 +62,7 @@ record DeadPredecessor(int device, MountState state, ProcessIdentity owner) impl
   private static void abandon(Descriptors descriptors, Supervision supervision) {
     DescriptorStore store = supervision.store();
     if (store != null) {
-      store.drop();
+      store.drop(descriptors);
     }
     descriptors.close();
   }
@@ -70,8 +70,7 @@ record DeadPredecessor(int device, MountState state, ProcessIdentity owner) impl
   @Override
   public ResumableClient.Reopened succeed(TransferableMount mount) {
     if (!state.seize(owner)) {
-      throw new FsException(
-          Errno.EBUSY, "process " + state.owner().pid() + " has taken over first");
+      throw new NotTakenOverException(state.owner());
     }
     InheritedState left = new InheritedState(state.nextIncarnation(), state.records().load());
     state.begin(left.incarnation());

@@ -6,7 +6,7 @@ interface DescriptorStore {
   void keep(Descriptors descriptors);
 
   /** The mount ends: it closes them. */
-  void drop();
+  void drop(Descriptors descriptors);
 
   /** Another daemon has taken over: this one no longer touches the descriptors. */
   default void leave() {}

@@ -3,6 +3,10 @@ package io.distfs.mount.takeover;
 import io.distfs.mount.point.SystemCalls;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.ProcessIdentity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -28,6 +32,16 @@ public record Descriptors(int device, int state) {
           "the mount belongs to another PID namespace; start the successor there");
     }
     return opened;
+  }
+
+  /** A mount point may have had several mounts. */
+  boolean areOfSameMount(Descriptors other) {
+    try {
+      return Files.isSameFile(
+          Path.of("/proc/self/fd/" + state), Path.of("/proc/self/fd/" + other.state));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   void close() {

@@ -99,6 +99,7 @@ public final class Invocation {
     return ChildProcess.bash(
         SPAWN.formatted(PREDECESSOR, inForeground ? "" : "&>/dev/null"),
         successorCommand(launcher),
-        List.of(toDaemon.descriptor()));
+        List.of(toDaemon.descriptor()),
+        List.of());
   }
 }

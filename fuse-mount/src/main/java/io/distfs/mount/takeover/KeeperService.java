@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +40,17 @@ public final class KeeperService {
     Message request = daemon.receive(MessageChannel.STEP_MAX);
     lock.lock();
     try {
-      Descriptors found = null;
-      switch (request.kind()) {
-        case STORE, DROP -> replace(request.text(), request.descriptors());
-        case FETCH -> found = mounts.get(request.text());
-        default -> throw daemon.unexpected(request);
+      Descriptors passed = request.descriptors();
+      if (request.kind() == Message.Kind.STORE && passed != null) {
+        store(request.text(), passed);
+      } else if (request.kind() == Message.Kind.DROP && passed != null) {
+        drop(request.text(), passed);
+      } else if (request.kind() != Message.Kind.FETCH) {
+        throw daemon.unexpected(request);
       }
-      daemon.send(new Message(Message.Kind.DONE, 0, "", found));
+      daemon.send(
+          new Message(
+              Message.Kind.DONE, 0, "", passed == null ? mounts.get(request.text()) : null));
     } finally {
       lock.unlock();
     }
@@ -55,19 +58,26 @@ public final class KeeperService {
   }
 
   @GuardedBy("lock")
-  private void replace(String point, @Nullable Descriptors descriptors) {
-    Descriptors old = mounts.remove(point);
-    if (old != null) {
-      old.close();
-    }
-    if (descriptors == null) {
-      LOG.info("released {}", point);
-    } else if (mounts.size() < MOUNTS_MAX) {
-      mounts.put(point, descriptors);
-      LOG.info("holding {}", point);
-    } else {
+  private void store(String point, Descriptors descriptors) {
+    if (mounts.size() >= MOUNTS_MAX && !mounts.containsKey(point)) {
       descriptors.close();
       throw new FsException(Errno.ENFILE, "the keeper holds " + MOUNTS_MAX + " mounts already");
     }
+    Descriptors old = mounts.put(point, descriptors);
+    if (old != null) {
+      old.close();
+    }
+    LOG.info("holding {}", point);
+  }
+
+  @GuardedBy("lock")
+  private void drop(String point, Descriptors descriptors) {
+    Descriptors held = mounts.get(point);
+    if (held != null && held.areOfSameMount(descriptors)) {
+      mounts.remove(point);
+      held.close();
+      LOG.info("released {}", point);
+    }
+    descriptors.close();
   }
 }

@@ -34,8 +34,12 @@ public sealed interface Predecessor permits LivePredecessor, DeadPredecessor {
       return LivePredecessor.greet(daemon, wait);
     }
     Descriptors kept = supervision.store() instanceof SocketStore keeper ? keeper.fetch() : null;
-    if (kept != null) {
-      return DeadPredecessor.of(kept, supervision);
+    Predecessor dead = kept == null ? null : DeadPredecessor.of(kept, supervision);
+    if (kept != null && dead != null) {
+      if (mount != null && mount.device().equals(dead.state().identity().device())) {
+        return dead;
+      }
+      kept.close(); // only bind mounts are left of it, and the caller counts on this path
     }
     MountPoint.removeDead(point);
     LocalMount left = RunningDaemon.mountAt(point);

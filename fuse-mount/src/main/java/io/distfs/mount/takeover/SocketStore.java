@@ -105,11 +105,11 @@ final class SocketStore implements DescriptorStore {
   }
 
   @Override
-  public void drop() {
+  public void drop(Descriptors descriptors) {
     leave();
     try (MessageChannel keeper = connect()) {
       if (keeper != null) {
-        var _ = call(keeper, Message.Kind.DROP, null);
+        var _ = call(keeper, Message.Kind.DROP, descriptors);
       }
     } catch (FsException e) {
       LOG.warn("the keeper at {} may still hold the mount: {}", socket, e.detail());

@@ -11,6 +11,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.systemd.ServiceManager;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ public final class Supervision {
   private final boolean inForeground;
   private final @Nullable Path log;
   private final KeeperChoice keeper;
+  private final Path point;
   private final ServiceManager manager = ServiceManager.ofEnvironment();
   private final @Nullable DescriptorStore store;
 
@@ -30,6 +34,7 @@ public final class Supervision {
     this.invocation = invocation;
     this.inForeground = inForeground;
     this.log = log;
+    this.point = settings.mountPoint();
     // The kernel would serve the entries of lost files for an hour.
     this.keeper =
         settings.config().get(MountKeys.UNSHARED)
@@ -67,14 +72,23 @@ public final class Supervision {
 
   KillWatch.Plan watchPlan(Descriptors descriptors) {
     String launcher = Invocation.launcher();
-    if (launcher == null || !keeper.isOn() || (inForeground && store == null)) {
+    if (launcher == null
+        || !keeper.isOn()
+        || (inForeground && store == null && !invocation.isByWatchdog())) {
       return KillWatch.Plan.ABORT;
     }
     return new KillWatch.Plan(
-        store == null ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
+        store == null && !inForeground ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
         invocation.successorCommand(launcher),
         descriptors.list(),
-        log);
+        log,
+        List.of("PATH=" + pathOutsideMount()));
+  }
+
+  private String pathOutsideMount() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":", -1))
+        .filter(directory -> !Path.of(directory).startsWith(point))
+        .collect(Collectors.joining(":"));
   }
 
   ChildProcess spawnSuccessor(String launcher, DescriptorSocket toDaemon) {

@@ -22,7 +22,7 @@ record SystemdStore(String socket) implements DescriptorStore {
   }
 
   @Override
-  public void drop() {
+  public void drop(Descriptors descriptors) {
     Descriptors.NAMES.forEach(name -> tell("FDSTOREREMOVE=1\nFDNAME=" + name, List.of()));
   }
 

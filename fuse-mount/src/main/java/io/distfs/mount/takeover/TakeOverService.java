@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +65,8 @@ public final class TakeOverService implements AutoCloseable {
         case HELLO -> {
           caller.requireSameUser();
           boolean serves =
-              finish(caller, handOver(caller, request, deadline)).kind() == Message.Kind.SERVING;
+              finish(caller, handOver(caller, request, deadline, _ -> {})).kind()
+                  == Message.Kind.SERVING;
           if (serves && tenure.supervision().idlesAfterTakeOver()) {
             mount.device().leave();
           } else {
@@ -87,11 +89,16 @@ public final class TakeOverService implements AutoCloseable {
       }
       Successor successor;
       try {
-        successor = handOver(channel, channel.expect(Message.Kind.HELLO, left(deadline)), deadline);
+        successor =
+            handOver(
+                channel,
+                channel.expect(Message.Kind.HELLO, left(deadline)),
+                deadline,
+                tenure.supervision()::replacedBy);
       } catch (FsException e) {
         throw reap(child, e);
       }
-      tenure.supervision().replacedBy(successor.identity);
+
       command.sendIfConnected(finish(channel, successor));
       exit.run();
     }
@@ -108,7 +115,11 @@ public final class TakeOverService implements AutoCloseable {
         failure.errno(), failure.detail() + " with status " + status.getAsInt(), failure);
   }
 
-  private Successor handOver(MessageChannel channel, Message hello, Deadline deadline) {
+  private Successor handOver(
+      MessageChannel channel,
+      Message hello,
+      Deadline deadline,
+      Consumer<ProcessIdentity> onCommit) {
     channel.send(
         new Message(
             Message.Kind.OFFER,
@@ -118,7 +129,7 @@ public final class TakeOverService implements AutoCloseable {
     var identity =
         new ProcessIdentity(
             channel.expect(Message.Kind.PREPARED, left(deadline).plus(EXIT_MAX)).number());
-    tenure.handOver(channel, identity, deadline);
+    tenure.handOver(channel, identity, deadline, () -> onCommit.accept(identity));
     return new Successor(identity, hello.text());
   }
 

@@ -35,6 +35,8 @@ public final class Tenure {
   @GuardedBy("lock")
   private Phase phase = Phase.SERVING;
 
+  private volatile boolean isSignalled;
+
   private enum Phase {
     SERVING,
     ENDING,
@@ -70,7 +72,8 @@ public final class Tenure {
   }
 
   /** Quiesces, lets a prepared successor read the state, and commits; or throws, and serves on. */
-  void handOver(MessageChannel successor, ProcessIdentity identity, Deadline deadline) {
+  void handOver(
+      MessageChannel successor, ProcessIdentity identity, Deadline deadline, Runnable onCommit) {
     TransferableMount parts = transferable();
     lock.lock();
     try {
@@ -78,18 +81,22 @@ public final class Tenure {
         throw new FsException(Errno.EBUSY, "the daemon is stopping");
       }
       try {
-        parts.quiesce(deadline);
+        parts.quiesce(deadline, true);
         long changes = parts.state().records().changes();
         successor.send(new Message(Message.Kind.QUIESCED));
         var _ = successor.expect(Message.Kind.READY, MessageChannel.STEP_MAX);
         if (!identity.isAlive()) {
           throw new FsException(Errno.EHOSTDOWN, "the successor has exited");
         }
+        if (isSignalled) {
+          throw new FsException(Errno.EBUSY, "the daemon is stopping");
+        }
         // The commit: from here on the successor is the daemon.
         if (!parts.state().handTo(identity, changes)) {
           throw new FsException(Errno.EBUSY, "the mount's state changed meanwhile; try again");
         }
         phase = Phase.LEFT;
+        onCommit.run();
       } finally {
         if (phase == Phase.SERVING) {
           parts.resume();
@@ -105,6 +112,7 @@ public final class Tenure {
 
   /** On SIGTERM: returns whether the mount goes on without this process, which is then to exit. */
   public boolean leave(Duration limit) {
+    isSignalled = !supervision.leavesOnSignal();
     lock.lock();
     try {
       if (phase == Phase.SERVING
@@ -129,13 +137,13 @@ public final class Tenure {
       Waiting.pause(KEEPER_POLL_INTERVAL);
     }
     try {
-      parts.quiesce(deadline);
+      parts.quiesce(deadline, false);
       // If a record has changed, the successor waits for this process to exit instead.
       boolean _ = parts.state().handTo(ProcessIdentity.NONE, parts.state().records().changes());
       LOG.info("leaving the mount to its keeper");
     } catch (FsException e) {
       LOG.error("leaving the mount to its keeper as after a crash: {}", e.detail());
-      parts.client().rescueUnsent();
+      parts.client().rescueUnsent(MessageChannel.STEP_MAX);
     }
     return true;
   }
@@ -150,7 +158,7 @@ public final class Tenure {
           mount.state().end();
         }
         if (store != null) {
-          store.drop();
+          store.drop(transferable().descriptors());
         }
         watch.release();
       }

@@ -32,13 +32,16 @@ public record TransferableMount(ResumableClient client, DeviceTransfer device, M
    * Returns with nothing in flight and new requests queueing in the kernel; or throws why not, and
    * serves.
    */
-  void quiesce(Deadline deadline) {
+  void quiesce(Deadline deadline, boolean hasSuccessor) {
     while (true) {
       try {
         client.drain(deadline);
         Deadline attempt = Deadline.in(ClientClock.system(), PAUSE_MAX);
         device.pause(attempt);
         client.freeze(attempt);
+        if (!hasSuccessor) {
+          device.awaitNotifications(attempt);
+        }
         return;
       } catch (FsException e) {
         resume();
