@@ -224,7 +224,10 @@ public final class JoinedCluster implements AutoCloseable {
     }
     all.stream().map(Server::process).filter(ServerProcess::isStarted).forEach(ServerProcess::kill);
     // They would wait for the servers, and write their logs while the folder is removed.
-    mountProcesses.forEach(ProcessHandle::destroyForcibly);
+    for (ProcessHandle daemon : mountProcesses) {
+      daemon.children().forEach(ProcessHandle::destroyForcibly); // its keeper
+      daemon.destroyForcibly();
+    }
     await().atMost(LIMIT).until(() -> mountProcesses.stream().noneMatch(ProcessHandle::isAlive));
   }
 }

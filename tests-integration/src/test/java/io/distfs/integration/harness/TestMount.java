@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A real mount made by {@code distfs-mount}, unmounted by the test. Not thread-safe. */
@@ -52,6 +53,22 @@ public final class TestMount implements AutoCloseable {
         List.of("env", "-u", "DISTFS_JAVA_OPTS"),
         folder,
         List.of("--servers", cluster.addresses()));
+  }
+
+  /** As {@link #of}, with a keeper and further options for the JVM. */
+  public static TestMount kept(
+      TestCluster cluster, Path folder, String javaOptions, String... more) {
+    cluster.awaitLeader();
+    return mount(
+        List.of(
+            "env",
+            "DISTFS_JAVA_OPTS="
+                + System.getenv().getOrDefault("DISTFS_JAVA_OPTS", "")
+                + " "
+                + javaOptions),
+        Checkout.bin("distfs-mount"),
+        folder,
+        Stream.concat(Stream.of("--servers", cluster.addresses()), Stream.of(more)).toList());
   }
 
   /** As {@link #of}, reading everything over the network, as from another machine. */
@@ -106,7 +123,12 @@ public final class TestMount implements AutoCloseable {
   }
 
   private static TestMount mount(List<String> prefix, Path folder, List<String> arguments) {
-    return mount(prefix, Checkout.bin("distfs-mount"), folder, arguments);
+    // A kill stands for a crash of the machine, unless the test asks for a keeper.
+    return mount(
+        prefix,
+        Checkout.bin("distfs-mount"),
+        folder,
+        Stream.concat(Stream.of("-o", "keeper=off"), arguments.stream()).toList());
   }
 
   private static TestMount mount(

@@ -128,6 +128,8 @@ class QuickstartIT {
       file.getFD().sync();
     }
     ProcessHandle mount = ProcessHandle.of(mountPid()).orElseThrow();
+    Shell.bash("kill -STOP " + mount.pid()); // or it would replace its keeper
+    mount.children().forEach(ProcessHandle::destroyForcibly);
     mount.destroyForcibly();
     mount.onExit().join();
     assertThat(status().at("/state").asText()).isEqualTo("stale");

@@ -68,6 +68,15 @@ enum Action {
   GARBLE_MOVES(Kind.MOVE_FAULT, 1),
   SWEEP_IN_MOVE(Kind.MOVE_FAULT, 1),
 
+  // On a further mount, whose daemon is replaced; only in the scenarios of SuccessionMaker.
+  WRITE_HELD(Kind.SUCCESSION, 1),
+  SYNC_HELD(Kind.SUCCESSION, 1),
+  CLOSE_HELD(Kind.SUCCESSION, 1),
+  UNLINK_HELD(Kind.SUCCESSION, 1),
+  LOCK_HELD(Kind.SUCCESSION, 1),
+  UPGRADE_DAEMON(Kind.SUCCESSION, 1),
+  KILL_DAEMON(Kind.SUCCESSION, 1),
+
   // To a server; the actor 0 is whichever leads.
   KILL_SERVER(Kind.SERVER_FAULT, 4),
   CUT_POWER(Kind.SERVER_FAULT, 3),
@@ -113,6 +122,7 @@ enum Action {
     DELIVERY,
     ADMIN,
     STORAGE,
+    SUCCESSION,
     MOVE_FAULT,
     SERVER_FAULT,
     DISK_FAULT,
@@ -123,7 +133,7 @@ enum Action {
     }
 
     boolean isFault() {
-      return !isCall() && !isCommand();
+      return !isCall() && !isCommand() && this != SUCCESSION;
     }
 
     boolean isCommand() {

@@ -25,6 +25,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 .map(bug -> new InjectedBug(bug.name(), bug.edits(), bug::parts)),
             ofBatching().stream(),
             ofStorage().stream(),
+            ofSuccession().stream(),
             released().stream())
         .flatMap(Function.identity())
         .toList();
@@ -33,8 +34,61 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
   /** The seeds that must find it. */
   String seeds() {
     long first =
-        ofStorage().stream().anyMatch(bug -> bug.name.equals(name)) ? StorageMaker.SEED_FIRST : 1;
+        isAmong(ofStorage())
+            ? StorageMaker.SEED_FIRST
+            : isAmong(ofSuccession()) ? SuccessionMaker.SEED_FIRST : 1;
     return first + ".." + (first + 499);
+  }
+
+  private boolean isAmong(List<InjectedBug> bugs) {
+    return bugs.stream().anyMatch(bug -> bug.name.equals(name));
+  }
+
+  private static List<InjectedBug> ofSuccession() {
+    return List.of(
+        inSource(
+            "A_MARK_FOLLOWS_THE_RESPONSE",
+            List.of(
+                new SourceEdit("client", "client/file/BufferedFiles", "file.mark();", ""),
+                new SourceEdit(
+                    "client",
+                    "client/file/BufferedFiles",
+                    "parts.metadata().marks().release(file.inode());",
+                    ""))),
+        inSource(
+            "A_MARK_IS_CLEARED_AT_THE_SEND",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/behind/WriteBehind",
+                    "return new Mutation.Together.Part(",
+                    "inodes.forEach(metadata.marks()::release); return new Mutation.Together.Part("))),
+        inSource(
+            "A_SESSION_IS_NOT_RESUMED",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/meta/MetaSession",
+                    "new Mutation.ResumeSession(nonce)",
+                    "new Mutation.NoteReads(java.util.List.of())"))),
+        inSource(
+            "ORPHANS_ARE_REPORTED_BEFORE_THE_HANDLES",
+            List.of(
+                new SourceEdit(
+                    "client", "client/vfs/ResumableClient", "metadata.transfer().resume();", ""),
+                new SourceEdit(
+                    "client",
+                    "client/vfs/ResumableClient",
+                    "files.inherit(left);",
+                    "metadata.transfer().resume(); Waiting.pause(Duration.ofSeconds(2)); files.inherit(left);"))),
+        inSource(
+            "A_DELEGATED_LOCK_IS_NOT_RECORDED",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/lock/FileDelegation",
+                    "locks.session(), left.locks()",
+                    "locks.session(), List.of()"))));
   }
 
   static List<InjectedBug> ofStorage() {

@@ -149,24 +149,26 @@ final class SimulatedMount {
 
   /** A client in the caller's process. Its buffers are small, so that they fill. */
   static Vfs connect(Cluster cluster, SimulatedRpc rpc, boolean writesBehind) {
+    return DistfsClient.connectOver(rpc, settings(cluster, writesBehind)).vfs();
+  }
+
+  static ClientSettings settings(Cluster cluster, boolean writesBehind) {
     String name = Scheduler.current().toString();
-    var settings =
-        new ClientSettings(
-            cluster.addresses(),
-            name,
-            ClientSettings.OPERATION_DEADLINE_DEFAULT,
-            ClientSettings.CACHE_TIMEOUT_DEFAULT,
-            CACHE_BYTES,
-            BUFFER_BYTES,
-            ClientSettings.READAHEAD_BYTES_MAX_DEFAULT,
-            ClientSettings.WRITEBACK_AGE_DEFAULT,
-            AccessTimePolicy.DEFAULT,
-            false,
-            ClientSettings.SERVER_USER_DEFAULT,
-            null,
-            writesBehind,
-            List.of(cluster.directory.resolve("rescue")));
-    return DistfsClient.connectOver(rpc, settings).vfs();
+    return new ClientSettings(
+        cluster.addresses(),
+        name,
+        ClientSettings.OPERATION_DEADLINE_DEFAULT,
+        ClientSettings.CACHE_TIMEOUT_DEFAULT,
+        CACHE_BYTES,
+        BUFFER_BYTES,
+        ClientSettings.READAHEAD_BYTES_MAX_DEFAULT,
+        ClientSettings.WRITEBACK_AGE_DEFAULT,
+        AccessTimePolicy.DEFAULT,
+        false,
+        ClientSettings.SERVER_USER_DEFAULT,
+        null,
+        writesBehind,
+        List.of(cluster.directory.resolve("rescue")));
   }
 
   /** The servers have ended the session of the client with that name. */

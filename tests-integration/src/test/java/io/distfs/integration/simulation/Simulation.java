@@ -72,10 +72,13 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
     Workload workload = new Workload(cluster, administrator.kernel);
     administrator.configure(workload.treesDirectory);
     workload.mount();
+    CompletableFuture<Void> successions =
+        Successions.start(cluster, workload, administrator.kernel);
     workload.start();
 
     Faults faults = new Faults(cluster, administrator.commands);
     List<CompletableFuture<Void>> actors = new ArrayList<>();
+    actors.add(successions);
     for (Step step : scenario.steps()) {
       if (step.action().kind.isFault()) {
         actors.add(

@@ -117,4 +117,15 @@ final class SimulationIT {
   void seeds10001To12000KeepAllInvariants() {
     assertThat(passing(LONG_MAX, List.of("10001..12000"))).contains("12000: passed");
   }
+
+  @Test
+  void replacedDaemonsKeepAllInvariants() {
+    assertThat(passing(SHORT_MAX, List.of("12001..12025"))).contains("12025: passed");
+  }
+
+  @Tag("full")
+  @Test
+  void seeds12001To13000KeepAllInvariants() {
+    assertThat(passing(LONG_MAX, List.of("12001..13000"))).contains("13000: passed");
+  }
 }

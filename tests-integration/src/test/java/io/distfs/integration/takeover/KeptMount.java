@@ -1,0 +1,83 @@
+package io.distfs.integration.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TestCluster;
+import io.distfs.integration.harness.TestMount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A mount with a keeper, and scripts that act on it. */
+record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements AutoCloseable {
+  static final String ANY_DEATHS = "-Ddistfs.deathWindowSeconds=0";
+
+  /** A line with a bare {@code !} could not fail the script. */
+  private static final String PRELUDE =
+      """
+    set -x
+    PATH=%s:$PATH M=%s D=%s servers=%s tools=%s
+    fails() { local out; if out=$("${@:2}" 2>&1); then return 1; fi; [[ $out == *"$1"* ]]; }
+    refused() { local out status=0; out=$("${@:2}" 2>&1) || status=$?; [[ $status == 36 && $out == *"$1"* ]]; }
+    await() { local -; set +x; local end=$((SECONDS + 90)); until "$@"; do ((SECONDS < end)); sleep 0.05; done; }
+    replaced() { [[ -s $D/mount.pid && $(<$D/mount.pid) != "$1" ]]; }
+    crash() { local pid=$(<$D/mount.pid); kill -KILL $pid; await replaced $pid; }
+    signal_servers() { kill -$1 %s; }
+    trap 'signal_servers CONT' EXIT
+    """;
+
+  static KeptMount of(TestCluster cluster, Path folder, String javaOptions) throws IOException {
+    Path config = Files.writeString(folder.resolve("mount.yaml"), "");
+    return new KeptMount(
+        cluster,
+        TestMount.kept(cluster, folder, javaOptions, "--config", config.toString()),
+        folder);
+  }
+
+  void run(String script) {
+    run(Duration.ofMinutes(5), script);
+  }
+
+  private void run(Duration limit, String script) {
+    String servers =
+        cluster.servers().stream()
+            .map(server -> Long.toString(server.pid()))
+            .collect(Collectors.joining(" "));
+    String prelude =
+        PRELUDE.formatted(
+            Checkout.file("bin"),
+            mount.point(),
+            folder,
+            cluster.addresses(),
+            Checkout.file("tests-integration/src/test/resources/tools"),
+            servers);
+    Shell.Output output =
+        Shell.run(limit, List.of("bash", "-euo", "pipefail", "-c", prelude + script));
+    String text = output.text();
+    assertThat(output.status())
+        .as(() -> text.substring(Math.max(0, text.length() - 3000)) + mount.logTail())
+        .isZero();
+    text.lines()
+        .filter(line -> line.startsWith("right") || line.endsWith(" errors"))
+        .forEach(System.out::println);
+  }
+
+  /** Replaces the daemon so often under the programs of {@code take_over.py}. */
+  void replaceUnderLoad(String how, int count, TestMount other) throws IOException {
+    run(
+        Duration.ofMinutes(4 + count / 2),
+        "python3 $tools/take_over.py %s %d distfs-mount $D/mount.pid $M %s; distfs verify --servers $servers; rm -r %s"
+            .formatted(how, count, other.point(), other.path(how)));
+    assertThat(mount.log()).filteredOn(line -> line.matches(".* session \\d+ opened")).hasSize(1);
+  }
+
+  @Override
+  public void close() {
+    mount.close();
+  }
+}

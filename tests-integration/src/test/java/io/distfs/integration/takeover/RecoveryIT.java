@@ -1,0 +1,133 @@
+package io.distfs.integration.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.SourceEdit;
+import io.distfs.integration.harness.TestCluster;
+import io.distfs.integration.harness.TestMount;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What becomes of a mount after kill -9 of its daemon. */
+final class RecoveryIT {
+  private static final String WITHOUT_RESEND =
+      KeptMount.ANY_DEATHS + " -Ddistfs.withoutResend=true";
+
+  @TempDir private static Path shared;
+  private static TestCluster cluster;
+  private static TestMount other;
+
+  @TempDir private Path folder;
+
+  @BeforeAll
+  static void start() {
+    cluster = TestCluster.start(shared.resolve("cluster"), 1);
+    other = TestMount.of(cluster, shared.resolve("other"));
+  }
+
+  @AfterAll
+  static void stop() {
+    try {
+      other.close();
+    } finally {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void nothingIsLostInSilence() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.replaceUnderLoad("kill", 2, other);
+    }
+  }
+
+  @Test
+  void nothingIsLostInSilenceOnAnOlderKernel() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, WITHOUT_RESEND)) {
+      kept.replaceUnderLoad("kill-without-resend", 2, other);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void aHundredKillsLoseNothingInSilence() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, KeptMount.ANY_DEATHS)) {
+      kept.replaceUnderLoad("kill", 100, other);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void aHundredKillsLoseNothingInSilenceOnAnOlderKernel() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, WITHOUT_RESEND)) {
+      kept.replaceUnderLoad("kill-without-resend", 100, other);
+    }
+  }
+
+  @Test
+  void errorsOutliveASecondKill() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.run(
+          """
+          python3 $tools/lost_writes.py $D/mount.pid $M %d
+          kill $(<$D/mount.pid)
+          await test ! -e $D/mount.pid
+          """
+              .formatted(cluster.servers().getFirst().pid()));
+      assertThat(kept.mount().errors()).anyMatch(line -> line.contains("not saved: inode"));
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void theFifthDeathInAMinuteEndsTheMount() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "-Ddistfs.deathWindowSeconds=600")) {
+      kept.run(
+          """
+          keeper=$(pgrep -P $(<$D/mount.pid))
+          kill -KILL $keeper
+          has_new_keeper() { pgrep -P $(<$D/mount.pid) -f ^distfs-keeper | grep -qvx $keeper; }
+          await has_new_keeper
+          for _ in 1 2 3 4; do crash; done
+          kill -KILL $(<$D/mount.pid)
+          await fails 'not connected' stat -f $M
+          grep 'died 5 times' $D/mount.log
+          """);
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void aResentAppendThatIsExecutedIsNoticed() throws IOException {
+    Path classes = Files.createDirectory(folder.resolve("classes"));
+    SourceEdit.compile(
+        List.of(
+            new SourceEdit(
+                "fuse-mount", "mount/direct/ResentRequests", "FileOperations.O_APPEND", "0")),
+        classes);
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.run(
+          """
+          mkdir -p $D/bug/target
+          cp -r %s $D/bug
+          cp -rL %s $D/bug/target
+          %s/bin/jar uf $D/bug/target/distfs/lib/distfs-fuse-mount-*.jar -C $D/classes io
+          $D/bug/bin/distfs-mount --upgrade $M
+          fails 'a resent append was executed' python3 $tools/lost_writes.py $D/mount.pid $M %d
+          """
+              .formatted(
+                  Checkout.file("bin"),
+                  Checkout.file("target/distfs"),
+                  System.getProperty("java.home"),
+                  cluster.servers().getFirst().pid()));
+    }
+  }
+}
