@@ -89,10 +89,16 @@ final class Connection {
               () -> {
                 Reception reception = found.reception();
                 handlers = reception.handlers();
-                var greeting =
-                    new Greeting(
-                        reception.identity(), reception.introducer().introduction(client.identity));
-                respond(0, () -> onGreeted.accept(greeting));
+                try {
+                  var greeting =
+                      new Greeting(
+                          reception.identity(),
+                          reception.introducer().introduction(client.identity));
+                  respond(0, () -> onGreeted.accept(greeting));
+                } catch (FsException e) { // as in ServerConnection, it costs only the connection
+                  RunLog.note(() -> "no greeting: " + e.getMessage());
+                  closeByServer();
+                }
               });
         });
   }
