@@ -44,10 +44,11 @@ public final class Unsaved {
     count.add(left.size());
     lock.lock();
     try {
-      left.stream()
-          .sorted(Comparator.comparingInt(StateRecord.UnsavedLine::index))
-          .map(StateRecord.UnsavedLine::text)
-          .forEachOrdered(lines::add);
+      lines.addAll(
+          left.stream()
+              .sorted(Comparator.comparingInt(StateRecord.UnsavedLine::index))
+              .map(StateRecord.UnsavedLine::text)
+              .toList());
     } finally {
       lock.unlock();
     }

@@ -68,8 +68,8 @@ final class SuccessorAssembly {
 
     TransferableMount mount = new TransferableMount(client, fuse.transfer(), state);
     ResumableClient.Reopened reopened = orRefuse(() -> predecessor.succeed(mount));
-    Tenure tenure = new Tenure(identity.device(), mount, supervision);
     mount.begin(reopened);
+    Tenure tenure = new Tenure(identity.device(), mount, supervision);
     LOG.info("{} is taken over, with {} open files", identity.point(), reopened.files().size());
 
     predecessor.awaitRelease();

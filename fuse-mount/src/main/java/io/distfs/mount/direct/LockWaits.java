@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +41,7 @@ final class LockWaits {
   private final class Waiter {
     final Thread thread;
     volatile boolean isCancelled;
-    volatile @Nullable CompletableFuture<Void> awaited;
+    volatile CompletableFuture<Void> awaited = CompletableFuture.completedFuture(null);
 
     Waiter(long unique, KilledCallers.Slot slot, Wish wish) {
       thread =
@@ -143,7 +142,7 @@ final class LockWaits {
       resumption = new CompletableFuture<>();
       waiting.values().forEach(waiter -> waiter.thread.interrupt());
     }
-    return waiting.values().stream().allMatch(waiter -> resumption.equals(waiter.awaited));
+    return waiting.values().stream().allMatch(waiter -> !waiter.awaited.isDone());
   }
 
   /** The withdrawn waits queue again. */

@@ -54,12 +54,6 @@ public final class ChildProcess {
   /** More than {@code posix_spawn_file_actions_t} takes. */
   private static final int ACTIONS_BYTES = 256;
 
-  /** The JVM opens its files and sockets without O_CLOEXEC, and a lasting child would keep them. */
-  private static final String CLOSE_ABOVE =
-      """
-    for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < %d)) || exec {fd}>&-; done
-    """;
-
   /** A search of PATH could touch the mount while no daemon serves it. */
   private static final Path BASH = Path.of("/bin/bash");
 
@@ -118,13 +112,18 @@ public final class ChildProcess {
   /** Runs a bash script that inherits only these descriptors and the standard ones. */
   public static ChildProcess bash(
       String script, List<String> arguments, List<Integer> descriptors, List<String> variables) {
+    // The JVM opens its files and sockets without O_CLOEXEC, and a lasting child would keep them.
     List<String> command =
         new ArrayList<>(
             List.of(
                 Files.isExecutable(BASH) ? BASH.toString() : "bash",
                 "--norc",
                 "-c",
-                CLOSE_ABOVE.formatted(FIRST_DESCRIPTOR + descriptors.size()) + script,
+                """
+    for fd in /proc/self/fd/*; do fd=${fd##*/}; ((fd < %d)) || exec {fd}>&-; done
+    """
+                        .formatted(FIRST_DESCRIPTOR + descriptors.size())
+                    + script,
                 "bash"));
     command.addAll(arguments);
     return start(command, descriptors, variables.toArray(String[]::new));

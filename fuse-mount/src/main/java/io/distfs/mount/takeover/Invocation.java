@@ -20,14 +20,6 @@ public final class Invocation {
 
   private static final String PREDECESSOR = "predecessor";
 
-  /** In the background, nothing reads the daemon's standard output any more. */
-  private static final String SPAWN =
-      """
-    export LISTEN_PID=$$ LISTEN_FDS=1 LISTEN_FDNAMES=%s
-    unset DISTFS_KEEPER
-    exec "$@" </dev/null %s
-    """;
-
   private final List<String> arguments;
   private final Map<String, Integer> passed = new HashMap<>();
   private final @Nullable MessageChannel predecessor;
@@ -96,8 +88,14 @@ public final class Invocation {
 
   /** Starts a successor in this process's cgroup, with its user and limits. */
   ChildProcess spawnSuccessor(String launcher, DescriptorSocket toDaemon, boolean inForeground) {
+    // In the background, nothing reads the daemon's standard output any more.
     return ChildProcess.bash(
-        SPAWN.formatted(PREDECESSOR, inForeground ? "" : "&>/dev/null"),
+        """
+    export LISTEN_PID=$$ LISTEN_FDS=1 LISTEN_FDNAMES=%s
+    unset DISTFS_KEEPER
+    exec "$@" </dev/null %s
+    """
+            .formatted(PREDECESSOR, inForeground ? "" : "&>/dev/null"),
         successorCommand(launcher),
         List.of(toDaemon.descriptor()),
         List.of());

@@ -37,7 +37,7 @@ final class LastingMount {
   private final Cluster cluster;
   private final Map<StateRecord.Key, StateRecord> records = new LinkedHashMap<>();
   private final Set<SessionId> sessions = new HashSet<>();
-  private final Set<CompletableFuture<?>> calls = new LinkedHashSet<>();
+  private final Set<Runnable> calls = new LinkedHashSet<>();
   private CompletableFuture<Daemon> serving = new CompletableFuture<>();
   private Journal owner;
   private int incarnation;
@@ -159,7 +159,8 @@ final class LastingMount {
     }
     Daemon daemon = serving.join();
     CompletableFuture<T> result = new CompletableFuture<>();
-    calls.add(result);
+    Runnable abort = () -> result.completeExceptionally(new Died());
+    calls.add(abort);
     var _ =
         Cluster.inThread(
             daemon.journal.process,
@@ -176,7 +177,7 @@ final class LastingMount {
     } catch (CompletionException e) {
       throw (RuntimeException) Objects.requireNonNull(e.getCause());
     } finally {
-      calls.remove(result);
+      calls.remove(abort);
     }
   }
 
@@ -275,7 +276,7 @@ final class LastingMount {
     if (serving.isDone()) {
       serving = new CompletableFuture<>();
     }
-    List.copyOf(calls).forEach(call -> call.completeExceptionally(new Died()));
+    List.copyOf(calls).forEach(Runnable::run);
   }
 
   private void succeed(int writesMax) {

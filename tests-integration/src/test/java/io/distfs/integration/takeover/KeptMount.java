@@ -17,20 +17,6 @@ import java.util.stream.Collectors;
 record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements AutoCloseable {
   static final String ANY_DEATHS = "-Ddistfs.deathWindowSeconds=0";
 
-  /** A line with a bare {@code !} could not fail the script. */
-  private static final String PRELUDE =
-      """
-    set -x
-    PATH=%s:$PATH M=%s D=%s servers=%s tools=%s
-    fails() { local out; if out=$("${@:2}" 2>&1); then return 1; fi; [[ $out == *"$1"* ]]; }
-    refused() { local out status=0; out=$("${@:2}" 2>&1) || status=$?; [[ $status == 36 && $out == *"$1"* ]]; }
-    await() { local -; set +x; local end=$((SECONDS + 90)); until "$@"; do ((SECONDS < end)); sleep 0.05; done; }
-    replaced() { [[ -s $D/mount.pid && $(<$D/mount.pid) != "$1" ]]; }
-    crash() { local pid=$(<$D/mount.pid); kill -KILL $pid; await replaced $pid; }
-    signal_servers() { kill -$1 %s; }
-    trap 'signal_servers CONT' EXIT
-    """;
-
   static KeptMount of(TestCluster cluster, Path folder, String javaOptions) throws IOException {
     Path config = Files.writeString(folder.resolve("mount.yaml"), "");
     return new KeptMount(
@@ -48,14 +34,26 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
         cluster.servers().stream()
             .map(server -> Long.toString(server.pid()))
             .collect(Collectors.joining(" "));
+    // A line with a bare '!' could not fail the script.
     String prelude =
-        PRELUDE.formatted(
-            Checkout.file("bin"),
-            mount.point(),
-            folder,
-            cluster.addresses(),
-            Checkout.file("tests-integration/src/test/resources/tools"),
-            servers);
+        """
+    set -x
+    PATH=%s:$PATH M=%s D=%s servers=%s tools=%s
+    fails() { local out; if out=$("${@:2}" 2>&1); then return 1; fi; [[ $out == *"$1"* ]]; }
+    refused() { local out status=0; out=$("${@:2}" 2>&1) || status=$?; [[ $status == 36 && $out == *"$1"* ]]; }
+    await() { local -; set +x; local end=$((SECONDS + 90)); until "$@"; do ((SECONDS < end)); sleep 0.05; done; }
+    replaced() { [[ -s $D/mount.pid && $(<$D/mount.pid) != "$1" ]]; }
+    crash() { local pid=$(<$D/mount.pid); kill -KILL $pid; await replaced $pid; }
+    signal_servers() { kill -$1 %s; }
+    trap 'signal_servers CONT' EXIT
+    """
+            .formatted(
+                Checkout.file("bin"),
+                mount.point(),
+                folder,
+                cluster.addresses(),
+                Checkout.file("tests-integration/src/test/resources/tools"),
+                servers);
     Shell.Output output =
         Shell.run(limit, List.of("bash", "-euo", "pipefail", "-c", prelude + script));
     String text = output.text();
