@@ -16,6 +16,9 @@
 # FUSE adapter: direct, or jnr, which needs libfuse 2 and supports fewer calls.
 #adapter: direct
 
+# What keeps the mount for a new daemon if this one dies: auto, off, or the socket of a separate keeper.
+#keeper: auto
+
 # FUSE worker threads; more help only when many calls wait for servers.
 #threads: 16
 

@@ -156,6 +156,11 @@ final class MountCommand implements Callable<Integer> {
 
   private final Invocation invocation;
 
+  /** For picocli, when it only describes the command. */
+  MountCommand() {
+    this(new Invocation(List.of()));
+  }
+
   MountCommand(Invocation invocation) {
     this.invocation = invocation;
   }
