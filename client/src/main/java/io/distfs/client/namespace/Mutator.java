@@ -93,8 +93,10 @@ final class Mutator {
 
   /** Makes a change synchronously. */
   Effect send(Mutation mutation) {
+    // Without a write lease, only a report keeps an unlinked file for a session that goes stale.
+    boolean isUnleased = behind.leases().areRequired() && behind.leases().areSuspended();
     Effect effect = commit(mutation, () -> metadata.mutate(mutation, () -> admit(mutation)));
-    if (behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)) {
+    if (isUnleased || behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)) {
       effect.updates().forEach(this::reportIfOpen);
     }
     return effect;

@@ -129,6 +129,11 @@ final class LastingMount {
     return sessions.size() > 1 || !records.containsKey(StateRecord.Session.KEY);
   }
 
+  /** Whether or not the mount has noticed. */
+  boolean hasSessionEnded() {
+    return hasLostSession() || !sessions.stream().allMatch(cluster.witness.facts()::hasSession);
+  }
+
   List<StateRecord> records() {
     return List.copyOf(records.values());
   }

@@ -90,7 +90,7 @@ final class Successions {
                 .findFirst()
                 .map(record -> "the removal of " + record)
                 .orElse(null));
-    if (isCalm && mount.hasLostSession()) {
+    if (isCalm && mount.hasSessionEnded()) {
       throw new Violation(
           Invariant.DURABILITY, "no fault explains the end of the lasting mount's session");
     }
@@ -167,9 +167,11 @@ final class Successions {
         switch (error.errno()) {
           case EIO -> mount.wasKilled() || !isCalm;
           case ETIMEDOUT, EHOSTDOWN -> !isCalm;
+
+          case EDQUOT -> mount.hasSessionEnded(); // an unlinked file has moved to the trash
           case ENOSPC -> cluster.troubles.mayLackSpace();
           case ESTALE, ENOENT ->
-              mount.hasLostSession() || (file != null && file.mayLackItsCreation());
+              mount.hasSessionEnded() || (file != null && file.mayLackItsCreation());
           default -> false;
         };
     if (!isExcused) {
