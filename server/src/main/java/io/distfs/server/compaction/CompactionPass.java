@@ -160,7 +160,7 @@ final class CompactionPass {
    * What is left of a moved block lands replicated, which can take more local space than all of it
    * does now.
    */
-  static boolean wouldGrow(BlockInfo row, long liveBytes, int replicas) {
+  private static boolean wouldGrow(BlockInfo row, long liveBytes, int replicas) {
     return row.location().storageClass() instanceof StorageClass.Coded code
         ? liveBytes * replicas * code.data() >= (long) row.logicalLength() * code.shards()
         : row.location().isMoved();

@@ -10,6 +10,7 @@ import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
+import io.distfs.integration.harness.TestMount;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -53,6 +54,7 @@ final class DashboardIT {
       browser.open(url);
       checkHealthy(browser, cluster, url);
       checkKeyboardAndPhone(browser);
+      checkClasses(browser, cluster);
 
       leader.configure(
           List.of(
@@ -193,5 +195,15 @@ final class DashboardIT {
 
   private static void screenshot(Browser browser, String name) throws IOException {
     browser.screenshot(Checkout.file("tests-integration/target/dashboard/" + name + ".png"));
+  }
+
+  private void checkClasses(Browser browser, TestCluster cluster) {
+    try (TestMount mount = TestMount.of(cluster, folder.resolve("coded"))) {
+      Shell.bash(
+          "cd %s; mkdir cold; head -c 4M /dev/urandom >cold/f; %2$s set cold class=ec:2+1; %2$s migrate --now --wait"
+              .formatted(mount.point(), Checkout.bin("distfs")));
+      awaitText(browser, "body", "4.0 MiB in ec:2+1");
+      Shell.bash("rm -r " + mount.path("cold"));
+    }
   }
 }

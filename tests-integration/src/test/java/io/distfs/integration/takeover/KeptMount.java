@@ -21,7 +21,8 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
     Path config = Files.writeString(folder.resolve("mount.yaml"), "");
     return new KeptMount(
         cluster,
-        TestMount.kept(cluster, folder, javaOptions, "--config", config.toString()),
+        TestMount.kept(
+            cluster, folder, javaOptions, "--config", config.toString(), "-o", "local-reads=false"),
         folder);
   }
 
@@ -44,8 +45,26 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
     await() { local -; set +x; local end=$((SECONDS + 90)); until "$@"; do ((SECONDS < end)); sleep 0.05; done; }
     replaced() { [[ -s $D/mount.pid && $(<$D/mount.pid) != "$1" ]]; }
     crash() { local pid=$(<$D/mount.pid); kill -KILL $pid; await replaced $pid; }
-    signal_servers() { kill -$1 %s; }
-    trap 'signal_servers CONT' EXIT
+    server_pids='%s'
+        signal_servers() { kill -$1 $server_pids; }
+    has_stuck_thread() { grep -qs 'fuse-recall) D' /proc/$(<$D/mount.pid)/task/*/stat; }
+        # A read keeps a page locked, which the daemon tries to invalidate when its leases expire.
+        kill_stuck_daemon() {
+          local pid=$(<$D/mount.pid) reader
+          python3 -c 'if 1:
+            import os, sys
+            file = os.open(sys.argv[1], os.O_RDONLY)
+            os.system("kill -STOP " + sys.argv[2])
+            assert os.pread(file, 5, 9 << 20) == bytes(5)' $1 "$server_pids" &
+          reader=$!
+          await has_stuck_thread
+          crash
+          signal_servers CONT
+          wait $reader
+          await fails '' has_threads $pid
+        }
+        has_threads() { (($(ls /proc/$1/task | wc -l) > 1)); }
+        trap 'signal_servers CONT' EXIT
     """
             .formatted(
                 Checkout.file("bin"),

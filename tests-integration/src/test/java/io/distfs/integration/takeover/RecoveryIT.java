@@ -130,4 +130,17 @@ final class RecoveryIT {
                   cluster.servers().getFirst().pid()));
     }
   }
+
+  @Tag("full")
+  @Test
+  void aSuccessorFreesADaemonThatIsStuckInTheKernel() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.run(
+          """
+          head -c 10M /dev/zero | dd of=%s conv=fsync iflag=fullblock bs=1M
+          kill_stuck_daemon $M/paged
+          """
+              .formatted(other.path("paged")));
+    }
+  }
 }

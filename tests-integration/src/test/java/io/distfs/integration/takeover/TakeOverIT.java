@@ -108,11 +108,11 @@ final class TakeOverIT {
           held() { (($(grep -c 'holds the mount' $D/mount.log) >= $1)); }
           daemon() {
             local before=$(<$D/mount.pid)
-            distfs-mount $M -f --take-over --servers $servers -o keeper=$D/keeper --pid-file $D/mount.pid --log-file $D/mount.log &>/dev/null &
+            distfs-mount $M -f --take-over --servers $servers -o keeper=$D/keeper,local-reads=false --pid-file $D/mount.pid --log-file $D/mount.log &>/dev/null &
             daemon=$!
             await replaced $before
           }
-          trap 'kill -KILL $(jobs -p)' EXIT
+          trap 'signal_servers CONT; kill -KILL $(jobs -p)' EXIT
           keeper
           mkfifo $D/lines
           cat $D/lines >$M/bridged &
@@ -137,6 +137,9 @@ final class TakeOverIT {
           sync $M
           kill -KILL $daemon
           daemon 7>&-
+          head -c 10M /dev/zero | dd of=%s conv=fsync iflag=fullblock bs=1M
+          kill_stuck_daemon $M/paged 7>&-
+          daemon 7>&-
           echo 3 >&7
           exec 7>&-
           wait $writer
@@ -148,7 +151,8 @@ final class TakeOverIT {
               .formatted(
                   System.getProperty("java.home"),
                   System.getProperty("java.class.path"),
-                  KeeperMain.class.getName()));
+                  KeeperMain.class.getName(),
+                  other.path("paged")));
     }
   }
 }
