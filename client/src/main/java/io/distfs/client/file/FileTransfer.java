@@ -76,4 +76,9 @@ public final class FileTransfer {
     files.buffered().flushSoon();
     var _ = files.parts().behind().push();
   }
+
+  /** Whether nothing is uncommitted, and no relocation is about to queue a change. */
+  public boolean isSettled() {
+    return files.relocator().isIdle() && files.parts().metadata().marks().isEmpty();
+  }
 }

@@ -214,6 +214,10 @@ final class InlineRelocator {
         : null;
   }
 
+  boolean isIdle() {
+    return running.isEmpty();
+  }
+
   /** Forgets a write-behind change that has its outcome; returns whether it was a relocation. */
   boolean ended(Mutation change) {
     return change instanceof Mutation.WriteData && queued.remove(change);

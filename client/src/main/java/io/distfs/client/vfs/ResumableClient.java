@@ -246,7 +246,7 @@ public final class ResumableClient {
         "the servers have not confirmed all changes",
         () -> {
           files.flushSoon();
-          return metadata.marks().isEmpty();
+          return files.isSettled();
         });
     await(deadline, "undeliverable data is still being saved", parts.files().rescue()::isIdle);
     await(deadline, "the servers have not taken back the locks", parts.locks()::returnDelegations);
