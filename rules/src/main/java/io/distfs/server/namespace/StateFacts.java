@@ -286,6 +286,11 @@ public final class StateFacts {
     return RepackGrant.ofMoves(records.reader()).end();
   }
 
+  /** As {@link #moveGrantEnd}, for compaction and packing. */
+  public long repackGrantEnd() {
+    return RepackGrant.read(records.reader()).end();
+  }
+
   /** The live session whose open grant contains the block, or null. */
   public @Nullable SessionIdentity grantee(BlockId block) {
     return sessions().stream()

@@ -193,6 +193,7 @@ public final class Compactor implements Task {
   /** Task: scans all extents when that is due, for sparse blocks and idle, fragmented files. */
   @Override
   public Step step() {
+    repacker.closeAbandonedIds();
     if (context.board().isComplete(context.state().clusterMap())) {
       survey();
     }

@@ -272,14 +272,35 @@ final class Repacker {
 
   @GuardedBy("turn")
   private BlockId drawId() {
-    long term = context.raft().term();
-    if (nextBlock == grantEnd || grantTerm != term) {
-      Result.Granted grant = (Result.Granted) commit(new Mutation.GrantRepack());
-      nextBlock = grant.first();
-      grantEnd = grant.first() + grant.count();
-      grantTerm = term;
+    if (nextBlock == grantEnd || grantTerm != context.raft().term()) {
+      renewGrant();
     }
     return new BlockId(nextBlock++);
+  }
+
+  /**
+   * Replaces an earlier leader's grant. A block that was being built would otherwise never be
+   * swept, and hold up a drain.
+   */
+  void closeAbandonedIds() {
+    if (turn.tryLock()) { // else a block is being written, under a new grant
+      try {
+        if (grantTerm != context.raft().term() && context.facts(StateFacts::repackGrantEnd) > 0) {
+          renewGrant();
+        }
+      } finally {
+        turn.unlock();
+      }
+    }
+  }
+
+  @GuardedBy("turn")
+  private void renewGrant() {
+    long term = context.raft().term();
+    Result.Granted grant = (Result.Granted) commit(new Mutation.GrantRepack());
+    nextBlock = grant.first();
+    grantEnd = grant.first() + grant.count();
+    grantTerm = term;
   }
 
   @GuardedBy("turn")
