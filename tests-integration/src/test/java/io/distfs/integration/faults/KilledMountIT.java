@@ -37,9 +37,9 @@ final class KilledMountIT {
         ProcessHandle.of(mount.pid())
             .orElseThrow()
             .children()
-            .filter(child -> child.info().commandLine().orElse("").endsWith("/abort"))
+            .filter(child -> child.info().commandLine().orElse("").endsWith("-s " + mount.pid()))
             .findAny()
             .orElseThrow();
-    return Path.of("/proc/" + watch.pid() + "/fd/3");
+    return Path.of("/proc/" + watch.pid() + "/fd/6");
   }
 }
