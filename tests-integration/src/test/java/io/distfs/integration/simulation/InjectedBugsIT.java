@@ -25,10 +25,13 @@ final class InjectedBugsIT {
 
   @TempDir private Path directory;
 
-  private String search(InjectedBug bug, String seeds, String... options) throws IOException {
+  private void inject(InjectedBug bug) throws IOException {
     if (!bug.edits().isEmpty()) {
       SourceEdit.compile(bug.edits(), directory);
     }
+  }
+
+  private String search(InjectedBug bug, String seeds, String... options) {
     List<String> arguments =
         Stream.concat(Stream.of("--bug", bug.name(), seeds), Stream.of(options)).toList();
     String text =
@@ -42,12 +45,13 @@ final class InjectedBugsIT {
   @Test
   void aSimpleBugIsFoundAndShrunk() throws IOException {
     InjectedBug bug = InjectedBug.named("NOREAD");
+    inject(bug);
 
     assertThat(shrunk(bug, firstStaleRead(bug))).hasSizeBetween(2, 10);
   }
 
   /** A stale cache can also end in a wrong file, but only through a long chain of steps. */
-  private String firstStaleRead(InjectedBug bug) throws IOException {
+  private String firstStaleRead(InjectedBug bug) {
     for (long from = 1; ; ) {
       MatchResult failure =
           FAILURE.matcher(search(bug, from + "..500")).results().findFirst().orElseThrow();
@@ -62,6 +66,7 @@ final class InjectedBugsIT {
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#all")
   void eachBugIsFound(InjectedBug bug) throws IOException {
+    inject(bug);
     assertThat(search(bug, bug.seeds())).contains("To repeat it");
   }
 
@@ -77,10 +82,11 @@ final class InjectedBugsIT {
   @ParameterizedTest
   @MethodSource("io.distfs.integration.simulation.InjectedBug#released")
   void aFaultOfAReleaseShrinksToThirtySteps(InjectedBug bug) throws IOException {
+    inject(bug);
     assertThat(shrunk(bug, bug.seeds())).hasSizeLessThanOrEqualTo(30);
   }
 
-  private List<Step> shrunk(InjectedBug bug, String seeds) throws IOException {
+  private List<Step> shrunk(InjectedBug bug, String seeds) {
     String text = search(bug, seeds, "--shrink");
     return Scenario.parse(text.substring(text.lastIndexOf("\n# "))).steps();
   }
