@@ -202,7 +202,7 @@ final class DashboardIT {
       Shell.bash(
           "cd %s; mkdir cold; head -c 4M /dev/urandom >cold/f; %2$s set cold class=ec:2+1; %2$s migrate --now --wait"
               .formatted(mount.point(), Checkout.bin("distfs")));
-      awaitText(browser, "body", "4.0 MiB in ec:2+1");
+      awaitText(browser, "body", "4\u00a0MiB in ec:2+1");
       Shell.bash("rm -r " + mount.path("cold"));
     }
   }
