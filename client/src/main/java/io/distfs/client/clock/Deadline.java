@@ -32,6 +32,11 @@ public final class Deadline {
     return endNanos - clock.runningNanos();
   }
 
+  /** The time left, zero when passed. */
+  public Duration left() {
+    return Duration.ofNanos(Math.max(0, leftNanos()));
+  }
+
   /** The time left but at most {@code limit}, at least a millisecond. */
   public Duration leftAtMost(Duration limit) {
     long left = Math.max(1_000_000L, leftNanos());

@@ -138,7 +138,7 @@ final class SessionKeeper {
     if (alive != null) {
       return alive;
     }
-    Duration left = Duration.ofNanos(Math.max(0, deadline.leftNanos()));
+    Duration left = deadline.left();
     if (!Waiting.toLock(opening, left)) {
       throw new FsException(Errno.ETIMEDOUT, "timed out opening a session");
     }

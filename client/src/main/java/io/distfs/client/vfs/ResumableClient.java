@@ -221,7 +221,7 @@ public final class ResumableClient {
    * Commits the changes made so far, while calls go on. Losses are left to their files. ETIMEDOUT.
    */
   public void drain(Deadline deadline) {
-    Duration limit = Duration.ofNanos(Math.max(0, deadline.leftNanos()));
+    Duration limit = deadline.left();
     Void _ =
         Waiting.on(
             CompletableFuture.runAsync(

@@ -40,10 +40,10 @@ record LivePredecessor(MessageChannel daemon, int device, MountState state, Dead
 
   @Override
   public ResumableClient.Reopened succeed(TransferableMount mount) {
-    mount.client().awaitLeader(left());
+    mount.client().awaitLeader(deadline.left());
     ProcessIdentity self = ProcessIdentity.own();
     daemon.send(new Message(Message.Kind.PREPARED, self.word(), ""));
-    var _ = daemon.expect(Message.Kind.QUIESCED, left().plus(MessageChannel.STEP_MAX));
+    var _ = daemon.expect(Message.Kind.QUIESCED, deadline.left().plus(MessageChannel.STEP_MAX));
     long incarnation = state.nextIncarnation();
     ResumableClient.Reopened reopened = mount.inherit(incarnation);
     daemon.send(new Message(Message.Kind.READY));
@@ -57,10 +57,6 @@ record LivePredecessor(MessageChannel daemon, int device, MountState state, Dead
     }
     state.begin(incarnation);
     return reopened;
-  }
-
-  private Duration left() {
-    return Duration.ofNanos(Math.max(0, deadline.leftNanos()));
   }
 
   @Override

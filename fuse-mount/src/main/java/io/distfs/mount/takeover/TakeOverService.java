@@ -92,7 +92,7 @@ public final class TakeOverService implements AutoCloseable {
         successor =
             handOver(
                 channel,
-                channel.expect(Message.Kind.HELLO, left(deadline)),
+                channel.expect(Message.Kind.HELLO, deadline.left()),
                 deadline,
                 tenure.supervision()::replacedBy);
       } catch (FsException e) {
@@ -123,12 +123,12 @@ public final class TakeOverService implements AutoCloseable {
     channel.send(
         new Message(
             Message.Kind.OFFER,
-            left(deadline).toMillis(),
+            deadline.left().toMillis(),
             "",
             tenure.transferable().descriptors()));
     var identity =
         new ProcessIdentity(
-            channel.expect(Message.Kind.PREPARED, left(deadline).plus(EXIT_MAX)).number());
+            channel.expect(Message.Kind.PREPARED, deadline.left().plus(EXIT_MAX)).number());
     tenure.handOver(channel, identity, deadline, () -> onCommit.accept(identity));
     return new Successor(identity, hello.text());
   }
@@ -162,10 +162,6 @@ public final class TakeOverService implements AutoCloseable {
       LOG.error("the mount is handed over, but {}", e.detail());
       return new Message(Message.Kind.DONE, 0, e.detail());
     }
-  }
-
-  private static Duration left(Deadline deadline) {
-    return Duration.ofNanos(Math.max(0, deadline.leftNanos()));
   }
 
   @Override
