@@ -34,7 +34,7 @@ public final class StripeReader {
   @FunctionalInterface
   public interface Shards {
     /** A range of one. */
-    ByteBuffer read(BlockInfo shard, int offset, int length);
+    ShardRange read(BlockInfo shard, int offset, int length);
   }
 
   /** Over a way to the shards. */
@@ -44,7 +44,14 @@ public final class StripeReader {
 
   /** A range of the parent, or of the padding behind it. */
   public ByteBuffer read(Stripe stripe, int offset, int length) {
-    return readAll(stripe, stripe.parts(offset, length), new TreeMap<>());
+    List<Stripe.Part> parts = stripe.parts(offset, length);
+    Map<Integer, FsException> away = new TreeMap<>();
+    if (parts.size() == 1) {
+      return read(stripe, parts.getFirst(), away);
+    }
+    ByteBuffer all = ByteBuffer.allocate(length);
+    parts.forEach(part -> all.put(read(stripe, part, away)));
+    return all.flip();
   }
 
   /** A range of any shard. */
@@ -54,42 +61,42 @@ public final class StripeReader {
 
   /** Shards that are away are not asked again during one call. */
   private ByteBuffer read(Stripe stripe, Stripe.Part part, Map<Integer, FsException> away) {
-    Map<Integer, ByteBuffer> known = new HashMap<>();
+    Map<Integer, ShardRange> known = new TreeMap<>();
 
     for (int index : order(stripe, part.index())) {
       if (away.containsKey(index)) {
         continue;
       }
       try {
-        ByteBuffer bytes = shards.read(stripe.shard(index), part.offset(), part.length());
-        if (index == part.index()) {
-          return bytes;
+        ShardRange range = shards.read(stripe.shard(index), part.offset(), part.length());
+        if (index == part.index() && range.damaged().isEmpty()) {
+          return range.bytes();
         }
-        known.put(index, bytes);
+        known.put(index, range);
       } catch (FsException e) {
         if (e.errno() != Errno.EIO) {
           failedNanos.put(stripe.members().get(index).server(), Scheduler.current().nanos());
           away.put(index, e);
         }
       }
-      if (known.size() == stripe.code().data()) {
-        return new ErasureCoder(stripe.code()).decode(known, part.index());
+      List<List<Integer>> sources = sources(known, part);
+      if (sources.stream()
+          .allMatch(unit -> unit.contains(part.index()) || unit.size() >= stripe.code().data())) {
+        return decode(stripe, part, known, sources);
       }
-    }
-    // The shards that respond may be damaged in different places.
-    if (away.size() <= stripe.code().parity() && part.length() > UNIT) {
-      int half = part.length() / UNIT / 2 * UNIT;
-      return readAll(
-          stripe,
-          List.of(
-              new Stripe.Part(part.index(), part.offset(), half),
-              new Stripe.Part(part.index(), part.offset() + half, part.length() - half)),
-          away);
     }
     FsException outage = away.values().stream().findFirst().orElse(null);
     String shortage =
         "block %s needs %d shards, and %d on servers %s are readable"
-            .formatted(stripe.parent(), stripe.code().data(), known.size(), stripe.servers());
+            .formatted(
+                stripe.parent(),
+                stripe.code().data(),
+                sources(known, part).stream()
+                    .filter(unit -> !unit.contains(part.index()))
+                    .mapToInt(List::size)
+                    .min()
+                    .orElse(0),
+                stripe.servers());
     throw outage == null
         ? new FsException(Errno.EIO, shortage)
         : new FsException(Errno.EAGAIN, shortage + ": " + outage.detail(), outage);
@@ -98,18 +105,46 @@ public final class StripeReader {
   /** Fails unless every shard is intact. */
   public void verify(Stripe stripe) {
     for (BlockInfo shard : stripe.shards()) {
-      ByteBuffer _ = shards.read(shard, 0, shard.length());
+      if (!shards.read(shard, 0, shard.length()).damaged().isEmpty()) {
+        throw new FsException(
+            Errno.EIO,
+            "shard %s is damaged on server %s".formatted(shard.block(), shard.servers()));
+      }
     }
   }
 
-  private ByteBuffer readAll(
-      Stripe stripe, List<Stripe.Part> parts, Map<Integer, FsException> away) {
-    if (parts.size() == 1) {
-      return read(stripe, parts.getFirst(), away);
+  /** For each unit, the shards in which it is intact: they may be damaged in different places. */
+  private static List<List<Integer>> sources(Map<Integer, ShardRange> known, Stripe.Part part) {
+    return IntStream.range(0, part.length() / UNIT)
+        .mapToObj(
+            unit ->
+                known.entrySet().stream()
+                    .filter(shard -> !shard.getValue().damaged().get(unit))
+                    .map(Map.Entry::getKey)
+                    .toList())
+        .toList();
+  }
+
+  /** Decodes each run of units that have the same sources in one step. */
+  private static ByteBuffer decode(
+      Stripe stripe,
+      Stripe.Part part,
+      Map<Integer, ShardRange> known,
+      List<List<Integer>> sources) {
+    ByteBuffer result = ByteBuffer.allocate(part.length());
+    while (result.hasRemaining()) {
+      int first = result.position() / UNIT;
+      List<Integer> intact = sources.get(first);
+      int units =
+          (int) sources.subList(first, sources.size()).stream().takeWhile(intact::equals).count();
+      Map<Integer, ByteBuffer> run = new HashMap<>();
+      known.forEach(
+          (index, range) -> run.put(index, range.bytes().slice(first * UNIT, units * UNIT)));
+      run.keySet().retainAll(intact);
+      ByteBuffer own = run.get(part.index());
+      result.put(own == null ? new ErasureCoder(stripe.code()).decode(run, part.index()) : own);
     }
-    ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(Stripe.Part::length).sum());
-    parts.forEach(part -> all.put(read(stripe, part, away)));
-    return all.flip();
+    return result.flip();
   }
 
   private List<Integer> order(Stripe stripe, int wanted) {

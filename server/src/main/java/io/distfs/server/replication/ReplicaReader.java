@@ -1,6 +1,7 @@
 package io.distfs.server.replication;
 
 import io.distfs.server.block.RawReplica;
+import io.distfs.server.coding.ShardRange;
 import io.distfs.server.coding.StripeReader;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.PooledHandler;
@@ -24,11 +25,13 @@ import io.distfs.shared.wire.BlockCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Reads blocks for a server's own use, each 4 KiB from any replica where it is intact, or from its
@@ -85,7 +88,7 @@ public final class ReplicaReader {
     int span = Math.ceilDiv(offset + length, UNIT) * UNIT - from;
     ByteBuffer data =
         switch (row.location()) {
-          case Location.Replicated _ -> readReplicas(row, offset, length, CHUNK_LIMIT);
+          case Location.Replicated _ -> readReplicas(row, offset, length, CHUNK_LIMIT, _ -> {});
           case Location.Stored stored -> objects.read(stored, row.length(), offset, length);
           case Location.Coded(Stripe stripe) ->
               stripes.read(stripe, from, span).slice(offset - from, length);
@@ -116,9 +119,11 @@ public final class ReplicaReader {
    * Decoding hides damage from the reader, so the holder is made to find and report it by a read of
    * its own.
    */
-  private ByteBuffer readShard(BlockInfo shard, int offset, int length) {
+  private ShardRange readShard(BlockInfo shard, int offset, int length) {
+    List<RawReplica> fetched = new ArrayList<>();
     try {
-      return readReplicas(shard, offset, length, SHARD_LIMIT);
+      return new ShardRange(
+          readReplicas(shard, offset, length, SHARD_LIMIT, fetched::add), new BitSet());
     } catch (FsException e) {
       HostPort holder = peers.address(shard.servers().getFirst());
       if (e.errno() == Errno.EIO && holder != null) {
@@ -129,11 +134,15 @@ public final class ReplicaReader {
                 BlockCodec.encodeRead(new BlockRead(shard.block(), offset, length)),
                 SHARD_LIMIT);
       }
-      throw e;
+      if (e.errno() != Errno.EIO || fetched.isEmpty()) {
+        throw e;
+      }
+      return Salvage.intactUnits(shard, offset, fetched);
     }
   }
 
-  private ByteBuffer readReplicas(BlockInfo row, int offset, int length, Duration limit) {
+  private ByteBuffer readReplicas(
+      BlockInfo row, int offset, int length, Duration limit, Consumer<RawReplica> onFetch) {
     int from = offset / UNIT * UNIT;
     int to = Math.min(row.length(), Math.ceilDiv(offset + length, UNIT) * UNIT);
     Set<ServerId> holders = new LinkedHashSet<>(List.of(self));
@@ -149,6 +158,7 @@ public final class ReplicaReader {
         RawReplica replica = fetch(holder, new BlockRead(row.block(), from, to - from), limit);
         if (replica.checksums().count() == Crc32c.unitsOf(row.length())) {
           replicas.add(replica);
+          onFetch.accept(replica);
           ByteBuffer data = Salvage.combine(row, from, replicas);
           if (data != null) {
             return data.slice(offset - from, length);

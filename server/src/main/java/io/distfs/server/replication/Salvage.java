@@ -1,11 +1,13 @@
 package io.distfs.server.replication;
 
 import io.distfs.server.block.RawReplica;
+import io.distfs.server.coding.ShardRange;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,30 @@ final class Salvage {
             || (length == row.length()
                 && crc.ofChecksums(Checksums.wrap(crc.units(result))) == row.checksum());
     return verified ? result : null;
+  }
+
+  /** As {@link #combine} for whole units, but names those for which the replicas do not suffice. */
+  static ShardRange intactUnits(BlockInfo row, int offset, List<RawReplica> replicas) {
+    ByteBuffer result = ByteBuffer.allocate(replicas.getFirst().data().remaining());
+    BitSet damaged = new BitSet();
+    for (int unit = 0; unit < result.limit() / UNIT; unit++) {
+      int at = unit * UNIT;
+      ByteBuffer bytes =
+          combine(
+              row,
+              offset + at,
+              replicas.stream()
+                  .map(
+                      replica ->
+                          new RawReplica(replica.checksums(), replica.data().slice(at, UNIT)))
+                  .toList());
+      if (bytes == null) {
+        damaged.set(unit);
+      } else {
+        result.put(at, bytes, 0, UNIT);
+      }
+    }
+    return new ShardRange(result, damaged);
   }
 
   /** Each byte as most replicas have it (Boyer-Moore vote): for a unit that is damaged in all. */

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -89,6 +92,26 @@ class ErasureCoderTest {
   }
 
   @Test
+  void scatteredDamageCostsOneReadPerShard() {
+    Coded coded = Coded.random(new StorageClass.Coded(3, 2), 300 * UNIT);
+    StripeReader.Shards damaged =
+        coded.source(
+            Errno.EIO, (index, unit) -> unit % 7 < 4 ? (index + unit) % 5 < 2 : index == 0);
+    List<BlockInfo> reads = new ArrayList<>();
+    var reader =
+        new StripeReader(
+            (shard, offset, length) -> {
+              reads.add(shard);
+              return damaged.read(shard, offset, length);
+            });
+
+    assertThat(reader.read(coded.stripe, new Stripe.Part(0, 0, 100 * UNIT)))
+        .isEqualTo(coded.shards.getFirst());
+    assertThat(reads).hasSize(5);
+    assertThatThrownBy(() -> reader.verify(coded.stripe)).hasMessageContaining("is damaged");
+  }
+
+  @Test
   void aWrongByteInAnyShardIsNoticed() {
     var code = new StorageClass.Coded(2, 3);
     for (int index = 0; index < code.shards(); index++) {
@@ -122,11 +145,16 @@ class ErasureCoderTest {
     StripeReader.Shards source(Errno error, BiPredicate<Integer, Integer> fails) {
       return (shard, offset, length) -> {
         int index = stripe.indexOf(shard.block());
-        if (IntStream.range(offset / UNIT, (offset + length) / UNIT)
-            .anyMatch(unit -> fails.test(index, unit))) {
+        ByteBuffer bytes = ByteBuffer.allocate(length).put(0, shards.get(index), offset, length);
+        BitSet damaged = new BitSet();
+        IntStream.range(0, length / UNIT)
+            .filter(unit -> fails.test(index, offset / UNIT + unit))
+            .forEach(damaged::set);
+        damaged.stream().forEach(unit -> bytes.put(unit * UNIT, (byte) ~bytes.get(unit * UNIT)));
+        if (damaged.cardinality() == length / UNIT) {
           throw new FsException(error, "shard " + index);
         }
-        return shards.get(index).slice(offset, length);
+        return new ShardRange(bytes, damaged);
       };
     }
   }
