@@ -24,9 +24,6 @@ import java.util.function.Supplier;
 final class UsageRequests {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** Mounts learn that there are quotas with their next keep-alive, each second. */
-  private static final Duration HINT_TIME = Duration.ofMillis(1_200);
-
   private static final int POLLS_PER_MESSAGE = 25;
 
   private final AdminSession session;
@@ -76,7 +73,7 @@ final class UsageRequests {
       Answer.Usage _ = counted(InodeId.ROOT);
       long countedNanos = System.nanoTime();
       int _ = flushMounts(); // the limit is set all the same
-      Thread.sleep(HINT_TIME.minusNanos(System.nanoTime() - countedNanos));
+      Thread.sleep(Quota.HINT_TIME.minusNanos(System.nanoTime() - countedNanos));
     }
   }
 

@@ -47,6 +47,27 @@ public final class SnapshotClient {
    * @param onIndexing receives the percentage while an upgraded filesystem indexes its hard links
    */
   public Taken take(InodeId directory, @Nullable FileName name, IntConsumer onIndexing) {
+    List<AwaitedMount> unflushed = prepare(directory, onIndexing);
+    return new Taken(commit(directory, name), unflushed);
+  }
+
+  /** As {@link #take}, but takes none if a mount has not flushed (EAGAIN). Returns its root. */
+  public InodeId takeComplete(InodeId directory, @Nullable FileName name) {
+    List<AwaitedMount> unflushed = prepare(directory, _ -> {});
+    if (!unflushed.isEmpty()) {
+      throw new FsException(
+          Errno.EAGAIN,
+          "mount %s is unresponsive, so a snapshot might lack its changes; if it is gone for good, run 'distfs mounts evict'"
+              .formatted(FileName.printable(unflushed.getFirst().name().toByteArray())));
+    }
+    return commit(directory, name);
+  }
+
+  private InodeId commit(InodeId directory, @Nullable FileName name) {
+    return SnapshotIds.of(mutate(new Mutation.TakeSnapshot(directory, name)), directory);
+  }
+
+  private List<AwaitedMount> prepare(InodeId directory, IntConsumer onIndexing) {
     int reported = -1;
     for (int percent = indexedPercent(directory);
         percent < 100;
@@ -57,9 +78,7 @@ public final class SnapshotClient {
       }
       Waiting.pause(INDEX_POLL);
     }
-    List<AwaitedMount> unflushed = explained(session::flushMounts);
-    long number = mutate(new Mutation.TakeSnapshot(directory, name));
-    return new Taken(SnapshotIds.of(number, directory), unflushed);
+    return explained(session::flushMounts);
   }
 
   /** Deletes a snapshot; its space is freed in the background. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Difference {
   final @Nullable Node before;
   final @Nullable Node after;
-  private final @Nullable Difference parent;
+  final @Nullable Difference parent;
   private final @Nullable FileName name;
 
   /** Parent and name are null at the top. */

@@ -1,5 +1,6 @@
 package io.distfs.shared.setting;
 
+import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -10,6 +11,9 @@ import java.util.Map;
  * @param bytesLimit {@link Setting#OFF} if there is none, as {@code filesLimit}
  */
 public record Quota(SettingsOwner owner, long bytes, long files, long bytesLimit, long filesLimit) {
+  /** Mounts learn that there are quotas with their next keep-alive, each second. */
+  public static final Duration HINT_TIME = Duration.ofMillis(1_200);
+
   /** Negative if the limit is exceeded. */
   public long bytesLeft() {
     return bytesLimit == Setting.OFF ? Long.MAX_VALUE : bytesLimit - bytes;
