@@ -7,6 +7,7 @@ import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HoldsNothing;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -77,6 +78,16 @@ final class TestClient implements AutoCloseable {
   /** One that saves what it cannot deliver. */
   TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
     this(cluster, rescueDirectories, ClientClock.system());
+  }
+
+  TestClient(FakeCluster cluster, ClientClock clock, StateJournal journal) {
+    this.vfs =
+        ClientAssembly.assemble(
+                ClientSettings.defaults(cluster.addresses(), "test"),
+                new ClientAssembly.Outside(
+                    cluster, FakeCluster.placement(), clock, cluster.addresses()),
+                journal)
+            .connect(MetadataClient::connect);
   }
 
   TestClient(FakeCluster cluster, List<Path> rescueDirectories, ClientClock clock) {
