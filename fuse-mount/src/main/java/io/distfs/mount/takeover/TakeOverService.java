@@ -1,5 +1,6 @@
 package io.distfs.mount.takeover;
 
+import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.mount.point.ChildProcess;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class TakeOverService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TakeOverService.class);
   private static final Duration EXIT_MAX = Duration.ofSeconds(1);
+  private static final Duration IDLE_POLL = Duration.ofSeconds(1);
 
   private final Tenure tenure;
   private final MessageListener listener;
@@ -64,14 +66,17 @@ public final class TakeOverService implements AutoCloseable {
         case UPGRADE -> upgrade(caller, request.text(), deadline);
         case HELLO -> {
           caller.requireSameUser();
-          boolean serves =
-              finish(caller, handOver(caller, request, deadline, _ -> {})).kind()
-                  == Message.Kind.SERVING;
+          Successor successor = handOver(caller, request, deadline, _ -> {});
+          boolean serves = finish(caller, successor).kind() == Message.Kind.SERVING;
           if (serves && tenure.supervision().idlesAfterTakeOver()) {
             mount.device().leave();
-          } else {
-            exit.run();
+            // If the successor is withdrawn, as by a rollback, the supervisor has to restart this
+            // one.
+            while (successor.identity().isAlive()) {
+              Waiting.pause(IDLE_POLL);
+            }
           }
+          exit.run();
         }
         default -> throw caller.unexpected(request);
       }
