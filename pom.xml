@@ -24,6 +24,7 @@
     <module>client</module>
     <module>fuse-mount</module>
     <module>cli</module>
+    <module>csi</module>
     <module>packaging</module>
     <module>benchmarks</module>
     <module>tests-integration</module>
@@ -59,6 +60,7 @@
     <!-- Its erasure coder is no public API: ErasureCoderTest has the shards that must not change. -->
     <hadoop.version>3.5.0</hadoop.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <grpc.version>1.85.1</grpc.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.52.0</error-prone.version>
@@ -128,6 +130,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
@@ -187,6 +196,11 @@
       <dependency>
         <groupId>io.distfs</groupId>
         <artifactId>distfs-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distfs</groupId>
+        <artifactId>distfs-csi</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -465,7 +479,7 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.distfs -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.distfs -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/protobuf/.*</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -541,6 +555,11 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
           <version>2.7.1</version>
+        </plugin>
+        <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>3.10.3</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

@@ -14,6 +14,11 @@
   <packaging>pom</packaging>
   <name>DistFS packaging</name>
 
+  <properties>
+    <!-- gRPC and what it needs: kept off the class path of all programs but distfs-csi. -->
+    <distfs.grpcGroups>io.grpc,io.perfmark,com.google.guava,com.google.code,com.google.j2objc,org.codehaus.mojo</distfs.grpcGroups>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distfs</groupId>
@@ -26,6 +31,10 @@
     <dependency>
       <groupId>io.distfs</groupId>
       <artifactId>distfs-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distfs</groupId>
+      <artifactId>distfs-csi</artifactId>
     </dependency>
   </dependencies>
 
@@ -65,7 +74,20 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${distfs.grpcGroups}</excludeGroupIds>
               <outputDirectory>${distfs.root}/target/distfs/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>assemble-grpc</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${distfs.grpcGroups}</includeGroupIds>
+              <outputDirectory>${distfs.root}/target/distfs/lib/grpc</outputDirectory>
             </configuration>
           </execution>
           <!-- Mapped from here by the launchers; else each start unpacks it into /tmp. -->
@@ -106,7 +128,7 @@
               <!-- One name for the many spellings in the poms. -->
               <licenseMerges>
                 <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
-                <licenseMerge>MIT|MIT License|The MIT License (MIT)</licenseMerge>
+                <licenseMerge>MIT|MIT License|MIT license|The MIT License (MIT)</licenseMerge>
                 <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
               </licenseMerges>
               <!-- Of several licences of one library, one of these is enough. -->

@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>io.distfs</groupId>
+      <artifactId>distfs-csi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distfs</groupId>
       <artifactId>distfs-benchmarks</artifactId>
     </dependency>
     <!-- For the order of the build: the launchers under test run from the assembled jars. -->

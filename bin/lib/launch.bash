@@ -112,7 +112,7 @@ staying+=(
 # launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
 # `subcommands`, where set, has those with a class archive of their own, by blanks. Other runs use the
-# archive of the program called with `usual_argument`.
+# archive of the program called with `usual_argument`. `more_jars` names a further directory in lib/.
 launch() {
   local name=$1 main=$2 home release folder archive
   local -a options=()
@@ -197,6 +197,6 @@ launch() {
   # The options go through a pipe, as what bash makes of a text of up to 64 KiB: `ps` shows the
   # program's name and arguments, and nothing has to be written anywhere.
   local from
-  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "$folder/lib/*" "$main")"
+  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "$folder/lib/*${more_jars:+:$folder/lib/$more_jars/*}" "$main")"
   exec -a "$name" "$home/bin/java" "@/proc/self/fd/$from" "$@"
 }

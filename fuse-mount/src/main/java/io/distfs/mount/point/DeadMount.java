@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * statfs(2) for the first with ENOTCONN, at once; every other answer, or none, comes from a process
  * that lives. Java's own calls show an errno only as a sentence in the user's language.
  */
-final class DeadMount {
+public final class DeadMount {
   private static final int ENOTCONN = 107; // asm-generic/errno.h
   private static final int NO_ANSWER = -1;
 
@@ -32,7 +32,7 @@ final class DeadMount {
   private DeadMount() {}
 
   /** Whether what is mounted there has lost its process. Returns within about a second. */
-  static boolean isAt(Path point) {
+  public static boolean isAt(Path point) {
     return errnoSoon(point) == ENOTCONN;
   }
 

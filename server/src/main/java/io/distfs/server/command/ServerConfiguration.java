@@ -7,6 +7,7 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfigSchema;
 import io.distfs.shared.config.ConfiguredProgram;
 import io.distfs.shared.config.ConfiguredProgram.Resources;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Describes server.yaml to {@code distfs doctor} and the manual. Stateless. */
@@ -32,5 +33,10 @@ public final class ServerConfiguration implements ConfiguredProgram {
         new FolderLayout(settings.data()).key(),
         config.get(ServerKeys.LOG_FILE).orElse(null),
         config.get(ServerKeys.DISKS));
+  }
+
+  /** The settings in a configuration file. */
+  public static ServerSettings settings(Path file) {
+    return ServerKeys.settings(ServerKeys.load(file));
   }
 }

@@ -15,7 +15,9 @@ import com.tngtech.archunit.lang.ArchRule;
 class LibraryHomeTest {
   private static final String NETTY = "io.netty..";
   private static final String TLS = "javax.net.ssl..";
-  private static final String[] JRAFT = {"com.alipay..", "com.google.protobuf..", "com.lmax.."};
+  private static final String[] JRAFT = {"com.alipay..", "com.lmax.."};
+  private static final String PROTOBUF = "com.google.protobuf..";
+  private static final String[] GRPC = {"io.grpc..", "com.google.common.."};
   private static final String AWS_SDK = "software.amazon..";
   private static final String CODECS = "io.airlift.compress..";
   private static final String CODER = "org.apache.hadoop.io.erasurecode..";
@@ -35,7 +37,9 @@ class LibraryHomeTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "io.distfs.shared.[transport|http]..", "io.distfs.server.object..")
+              "io.distfs.shared.[transport|http]..",
+              "io.distfs.server.object..",
+              "io.distfs.csi.server..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage(TLS);
@@ -81,6 +85,13 @@ class LibraryHomeTest {
   static final ArchRule jraftLivesInTheRaftPackage = home("io.distfs.server.raft..", JRAFT);
 
   /** The Raft log lay in RocksDB too. */
+  @ArchTest
+  static final ArchRule protobufLivesWithJraftAndGrpc =
+      home("io.distfs.[server.raft|csi]..", PROTOBUF);
+
+  /** Only distfs-csi has these on its class path. */
+  @ArchTest static final ArchRule grpcLivesInTheDriver = home("io.distfs.csi..", GRPC);
+
   @ArchTest
   static final ArchRule rocksDbLivesInTheStore =
       noClasses()
@@ -136,7 +147,9 @@ class LibraryHomeTest {
                       CODER,
                       PROMETHEUS,
                       PICOCLI,
+                      PROTOBUF,
                       LOGBACK)
+                  .or(resideInAnyPackage(GRPC))
                   .or(resideInAnyPackage(JRAFT))
                   .or(resideInAnyPackage(JNR))
                   .or(arraysOfPrimitives()));

@@ -25,6 +25,7 @@ class PackageShapeTest {
   @ArchTest static final ArchRule packagesOfMountFormNoCircle = noCircle("mount");
 
   @ArchTest static final ArchRule packagesOfCliFormNoCircle = noCircle("cli");
+  @ArchTest static final ArchRule packagesOfCsiFormNoCircle = noCircle("csi");
 
   @ArchTest
   static final ArchRule noPackageIsACatchAll =

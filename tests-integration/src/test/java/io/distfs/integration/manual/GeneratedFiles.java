@@ -1,6 +1,7 @@
 package io.distfs.integration.manual;
 
 import io.distfs.cli.command.DistfsMain;
+import io.distfs.csi.command.CsiMain;
 import io.distfs.shared.config.ConfigKey;
 import io.distfs.shared.config.ConfigSchema;
 import io.distfs.shared.config.ConfiguredProgram;
@@ -42,6 +43,7 @@ final class GeneratedFiles {
       commands.append(
           CommandReference.render(new CommandLine(Class.forName(program)).getCommandSpec()));
     }
+    commands.append(CommandReference.render(CsiMain.commandLine().getCommandSpec()));
     List<Map.Entry<Path, String>> files = new ArrayList<>();
     StringBuilder keys = new StringBuilder();
     for (ConfiguredProgram program : ConfiguredProgram.all()) {

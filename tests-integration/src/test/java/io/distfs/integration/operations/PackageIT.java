@@ -154,8 +154,10 @@ class PackageIT {
             .flatMap(line -> Stream.of(line.substring("Files: ".length()).split(" ")))
             .map(glob -> glob.replaceFirst("\\*.*", ""))
             .toList();
-    try (Stream<Path> jars = Files.list(root.resolve("usr/lib/distfs/lib"))) {
-      assertThat(jars.map(jar -> "lib/" + jar.getFileName()))
+    try (Stream<Path> jars = Files.walk(root.resolve("usr/lib/distfs/lib"))) {
+      assertThat(
+              jars.filter(Files::isRegularFile)
+                  .map(jar -> root.resolve("usr/lib/distfs").relativize(jar).toString()))
           .filteredOn(jar -> !jar.startsWith("lib/distfs-"))
           .hasSizeGreaterThan(30)
           .allSatisfy(jar -> assertThat(known).anyMatch(jar::startsWith));

@@ -104,7 +104,7 @@ final class TakeOverIT {
     try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.run(
           """
-          keeper() { %s/bin/java -cp '%s' %s $D/keeper &>>$D/keeper.log & keeper=$!; }
+          keeper() { distfs-csi keeper --socket $D/keeper &>>$D/keeper.log & keeper=$!; }
           held() { (($(grep -c 'holds the mount' $D/mount.log) >= $1)); }
           daemon() {
             local before=$(<$D/mount.pid)
@@ -129,8 +129,11 @@ final class TakeOverIT {
           kill -KILL $keeper
           keeper 7>&-
           await held 3
+          old=$daemon
+          daemon 7>&-
           kill $daemon
           wait $daemon
+          await test ! -e /proc/$old/cwd # it idles only while its successor lives
           echo 2 >&7
           daemon 7>&-
           await grep -q 2 $M/bridged
@@ -148,11 +151,7 @@ final class TakeOverIT {
           rmdir $M # detaches the copies in other tests' namespaces
           wait $daemon
           """
-              .formatted(
-                  System.getProperty("java.home"),
-                  System.getProperty("java.class.path"),
-                  KeeperMain.class.getName(),
-                  other.path("paged")));
+              .formatted(other.path("paged")));
     }
   }
 }

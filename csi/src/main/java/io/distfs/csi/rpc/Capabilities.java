@@ -1,0 +1,88 @@
+package io.distfs.csi.rpc;
+
+import io.distfs.csi.proto.VolumeCapability;
+import io.distfs.csi.proto.VolumeCapability.AccessMode.Mode;
+import io.distfs.shared.mount.MountTable;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Which ways to use a volume the driver supports. Stateless. */
+public final class Capabilities {
+  /** The flags that a bind mount can have by itself, with their bits in mount_setattr(2). */
+  private static final Map<String, Long> ATTRIBUTES =
+      Map.of("rw", 0L, "ro", 1L, "nosuid", 2L, "nodev", 4L, "noexec", 8L);
+
+  private Capabilities() {}
+
+  /** INVALID_ARGUMENT unless there are some, and all are supported. */
+  public static void require(List<VolumeCapability> capabilities) {
+    requireAny(capabilities);
+    objection(capabilities)
+        .ifPresent(
+            cause -> {
+              throw Calls.error(Status.INVALID_ARGUMENT, "%s", cause);
+            });
+  }
+
+  /** INVALID_ARGUMENT if there are none. */
+  public static void requireAny(List<VolumeCapability> capabilities) {
+    if (capabilities.isEmpty()) {
+      throw Calls.error(Status.INVALID_ARGUMENT, "volume_capabilities is required");
+    }
+  }
+
+  /** Why one of them is not supported. */
+  public static Optional<String> objection(List<VolumeCapability> capabilities) {
+    return capabilities.stream().flatMap(capability -> objection(capability).stream()).findFirst();
+  }
+
+  private static Optional<String> objection(VolumeCapability capability) {
+    if (capability.hasBlock()) {
+      return Optional.of("block access is not supported; use volumeMode: Filesystem");
+    }
+    Mode mode = capability.getAccessMode().getMode();
+    if (!capability.hasMount() || mode == Mode.UNKNOWN || mode == Mode.UNRECOGNIZED) {
+      return Optional.of("a volume capability needs the access type mount and an access mode");
+    }
+    String type = capability.getMount().getFsType();
+    if (!Set.of("", "distfs", "fuse.distfs").contains(type)) {
+      return Optional.of("fsType '%s' is not supported; leave it out".formatted(type));
+    }
+    // Only the key is shown: the specification allows secrets among the flags.
+    return flags(capability)
+        .filter(flag -> !ATTRIBUTES.containsKey(flag))
+        .findFirst()
+        .map(
+            flag ->
+                "mount option '%s' is not supported; a volume takes ro, nosuid, nodev and noexec, and others belong to the node's mount"
+                    .formatted(flag.split("=", 2)[0]));
+  }
+
+  /** The attributes of a bind mount for a supported capability. */
+  public static long attributes(VolumeCapability capability, boolean readOnly) {
+    Mode mode = capability.getAccessMode().getMode();
+    boolean onlyReads =
+        readOnly || mode == Mode.SINGLE_NODE_READER_ONLY || mode == Mode.MULTI_NODE_READER_ONLY;
+    return attributes(Stream.concat(flags(capability), Stream.of(onlyReads ? "ro" : "rw")));
+  }
+
+  /** The attributes of an existing mount. */
+  public static long attributes(MountTable.Mounted mount) {
+    return attributes(Stream.of(mount.options().split(",", -1)));
+  }
+
+  private static long attributes(Stream<String> flags) {
+    return flags.distinct().mapToLong(flag -> ATTRIBUTES.getOrDefault(flag, 0L)).sum();
+  }
+
+  private static Stream<String> flags(VolumeCapability capability) {
+    return capability.getMount().getMountFlagsList().stream()
+        .flatMap(flags -> Stream.of(flags.split(",", -1)))
+        .map(String::strip)
+        .filter(flag -> !flag.isEmpty());
+  }
+}

@@ -1,0 +1,5 @@
+/** The CSI driver over gRPC, and the image and the chart under a real kubelet. */
+@NullMarked
+package io.distfs.integration.csi;
+
+import org.jspecify.annotations.NullMarked;
