@@ -2,7 +2,7 @@
 # The folder that packages hold, for one architecture. Sourced by ./package.
 #
 #   bin/ lib/ native/ runtime/   what runs; /usr/lib/distfs once installed
-#   etc/distfs/ systemd/ share/  configuration, units, man pages, completion, licences
+#   etc/distfs/ systemd/ share/  configuration, units, man pages, completion, the Helm chart, licences
 
 # What the jars use of Java; jdeps cannot tell, for it neither sees what is looked up by name nor takes
 # jars with and without module descriptions together. Without java.naming logback does not start.
@@ -10,7 +10,7 @@ readonly RUNTIME_MODULES=java.base,java.logging,java.management,java.naming,java
 
 assemble_tree() { # TREE ARCHITECTURE
   local tree=$1
-  mkdir -p "$tree"/{etc/distfs,systemd,share/doc/distfs}
+  mkdir -p "$tree"/{etc/distfs,systemd,share/doc/distfs,share/distfs}
   cp -r "$root/bin" "$root"/target/distfs/{lib,native} "$tree/"
   rm -r "$tree/bin/completion"
   keep_natives_of "$tree" "$2"
@@ -20,6 +20,7 @@ assemble_tree() { # TREE ARCHITECTURE
   sed 's|^#data:$|data: /var/lib/distfs/server|' "$root/conf/server.yaml" >"$tree/etc/distfs/server.yaml"
   cp "$root/conf/mount.yaml" "$tree/etc/distfs/"
   install -Dm 644 -t "$tree/share/doc/distfs/monitoring" "$root"/conf/monitoring/*
+  cp -r "$root/packaging/helm" "$tree/share/distfs/"
   cp "$root"/systemd/* "$tree/systemd/"
   install -Dm 644 "$root/packaging/needrestart.conf" "$tree/etc/needrestart/conf.d/distfs.conf"
   install -Dm 644 "$root/bin/completion/distfs.bash" "$tree/share/bash-completion/completions/distfs"
@@ -41,6 +42,7 @@ keep_natives_of() { # TREE ARCHITECTURE
   find "$tree/lib" \( -name 'netty-transport-native-epoll-*' -o -name 'netty-tcnative-boringssl-static-*' \) \
     ! -name "*-$netty.jar" -delete
   zip -qd "$tree"/lib/rocksdbjni-*.jar '*.so' '*.jnilib' '*.dll'
+  zip -qd "$tree"/lib/grpc/grpc-netty-shaded-*.jar 'META-INF/native/*' -x "*epoll_${netty#linux-}.so"
   zip -qd "$tree"/lib/jffi-*-native.jar 'jni/*' -x "jni/$jffi/*"
 }
 

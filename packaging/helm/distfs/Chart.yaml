@@ -1,0 +1,5 @@
+apiVersion: v2
+name: distfs
+description: DistFS servers and the CSI driver for ReadWriteMany volumes
+version: 0.3.0
+appVersion: 0.3.0

@@ -1,0 +1,56 @@
+{{/* These two take (list $ COMPONENT). */}}
+{{- define "distfs.labels" -}}
+{{ dict "app.kubernetes.io/name" "distfs" "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
+{{- end }}
+
+{{- define "distfs.metadata" -}}
+name: {{ (first .).Release.Name }}-{{ last . }}
+namespace: {{ (first .).Release.Namespace | quote }}
+labels: {{ include "distfs.labels" . }}
+{{- end }}
+
+{{- define "distfs.image" -}}
+{{- $repository := required "set image.repository to where you pushed the image of ./package --image" .Values.image.repository -}}
+image: {{ printf "%s:%v" $repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{/* Takes (list $ VALUES), the values with the pod's nodeSelector and tolerations. */}}
+{{- define "distfs.pod" -}}
+imagePullSecrets: {{ toJson (first .).Values.image.pullSecrets }}
+nodeSelector: {{ toJson (last .).nodeSelector }}
+tolerations: {{ toJson (last .).tolerations }}
+enableServiceLinks: false
+{{- end }}
+
+{{- define "distfs.nodePod" -}}
+{{ include "distfs.pod" (list . .Values.nodes) }}
+priorityClassName: {{ .Values.nodes.priorityClassName | quote }}
+automountServiceAccountToken: false
+{{- end }}
+
+{{/* A container that connects to the servers. It copies the keys, because a client updates its list of servers. */}}
+{{- define "distfs.client" -}}
+{{ include "distfs.image" . }}
+command: [bash, -ec, 'install -m 600 /keys/* /etc/distfs/; exec "$@"', --]
+env:
+  - name: SERVERS
+    {{- if .Values.external.servers }}
+    value: {{ .Values.external.servers | quote }}
+    {{- else }}
+    valueFrom:
+      secretKeyRef: {name: {{ .Release.Name }}-cluster, key: servers}
+    {{- end }}
+{{- end }}
+
+{{/* Only these two entries: the server token is not for clients. */}}
+{{- define "distfs.keys" -}}
+- name: keys
+  secret:
+    secretName: {{ .Values.external.keySecret | default (printf "%s-cluster" .Release.Name) | quote }}
+    defaultMode: 256
+    items:
+      - {key: key.p12, path: key.p12}
+      - {key: key-servers.json, path: key-servers.json}
+{{- end }}

@@ -1,0 +1,36 @@
+{{- if not .Values.external.servers }}
+# The servers fill it. It outlives the release, as their claims do.
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "distfs.metadata" (list . "cluster") | nindent 2 }}
+  annotations: {helm.sh/resource-policy: keep}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "distfs.metadata" (list . "http") | nindent 2 }}
+data:
+  {{- $present := lookup "v1" "Secret" .Release.Namespace (printf "%s-http" .Release.Name) }}
+  token: {{ dig "data" "token" (randAlphaNum 32 | b64enc) $present }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "distfs.metadata" (list . "server") | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- include "distfs.metadata" (list . "server") | nindent 2 }}
+rules:
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ .Release.Name }}-cluster], verbs: [get, update]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- include "distfs.metadata" (list . "server") | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}-server}
+subjects:
+  - {kind: ServiceAccount, name: {{ .Release.Name }}-server, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}
