@@ -59,6 +59,7 @@ without_reason() {
   while IFS=$'\t' read -r test reason; do
     if [[ $reason == 'needs root' ]] && ((EUID != 0)); then continue; fi
     if [[ $reason == *'needs an S3 server'* && -n ${s3_servers_missing-} ]]; then continue; fi
+    if [[ $reason == *'needs cgroup v1 and micromamba'* ]]; then continue; fi
     grep -v '^#' "$root/scripts/skipped-tests.txt" | grep -qF -- "$test " || printf '%s\n' "$test"
   done
 }

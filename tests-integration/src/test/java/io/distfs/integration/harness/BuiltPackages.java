@@ -4,18 +4,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.stream.Stream;
 
 /** What {@code ./package} builds from the checkout. Immutable. */
 public record BuiltPackages(Path debian, Path archive) {
   /** Most of it is linking a Java runtime and packing. */
-  private static final Duration BUILD_MAX = Duration.ofMinutes(10);
+  private static final Duration BUILD_MAX = Duration.ofMinutes(20);
 
   /** Builds both into a folder. */
-  public static BuiltPackages in(Path folder) throws IOException {
+  public static BuiltPackages in(Path folder, String... options) throws IOException {
     Shell.Output built =
         Shell.run(
-            BUILD_MAX, List.of(Checkout.file("package").toString(), "--output", folder.toString()));
+            BUILD_MAX,
+            Stream.concat(
+                    Stream.of(Checkout.file("package").toString(), "--output", folder.toString()),
+                    Stream.of(options))
+                .toList());
     if (built.status() != 0) {
       throw new AssertionError("./package failed:\n" + built.text());
     }
@@ -40,6 +44,11 @@ public record BuiltPackages(Path debian, Path archive) {
         """
             .formatted(folder, debian, target));
     return target;
+  }
+
+  /** The container image, after a build with {@code --image}. */
+  public Path image() throws IOException {
+    return only(archive.resolveSibling(""), "*-oci-*.tar");
   }
 
   private static Path only(Path folder, String pattern) throws IOException {

@@ -1,0 +1,170 @@
+package io.distfs.integration.csi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.csi.proto.Volume;
+import io.distfs.integration.harness.BuiltPackages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The image and the chart under a real kubelet. The tests share one release, so each leaves it
+ * working.
+ */
+@Tag("full")
+final class KubernetesIT {
+  @TempDir private static Path directory;
+  private static OneNodeKubernetes cluster;
+
+  @BeforeAll
+  static void install() throws IOException {
+    cluster = new OneNodeKubernetes(directory.resolve("k"));
+    Assumptions.assumeTrue(OneNodeKubernetes.isAvailable(), "needs cgroup v1 and micromamba");
+    Path image = BuiltPackages.in(directory.resolve("packages"), "--image").image();
+    cluster.start();
+    cluster.run("ctr images import '%s'; make_disks; release install; healthy".formatted(image));
+    try (CsiClient controller = cluster.controller()) {
+      Volume volume = controller.create(CsiClient.volume("pvc-1", CsiClient.GIB));
+      cluster.run(
+          """
+          persistent_volume %s %d
+          start_pod example
+          kubectl exec example -- df -h /data | grep ' 1.0G '
+          kubectl exec example -- sh -c 'seq 500000 >/data/kept; sync /data/kept'
+          """
+              .formatted(volume.getVolumeId(), volume.getCapacityBytes()));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void theChartPassesLintAndRefusesBadValues() {
+    assertThat(
+            cluster.run(
+                "helm lint --strict $CHART --set image.repository=r,snapshotClass.create=true"))
+        .contains("0 chart(s) failed");
+    assertThat(
+            cluster.run(
+                "helm template other $CHART --set image.repository=r -s templates/controller.yaml | kubectl create --dry-run=server -o yaml -f -"))
+        .contains("csi-provisioner", "csi-resizer");
+    for (String bad :
+        List.of(
+            "image.repository=",
+            "servers.replicas=2",
+            "servers.replica=3",
+            "external.servers=a",
+            "root=/a/../b",
+            "servers.config.disks=/tmp",
+            "mount.config.keeper=off")) {
+      assertThat(cluster.run("! helm template $CHART --set image.repository=r --set " + bad))
+          .contains(bad.replaceAll("=.*|\\w+\\.", ""));
+    }
+  }
+
+  @Test
+  void aWriterNoticesNoRestartOrUpgradeOfTheDriver() {
+    assertThat(
+            cluster.run(
+                """
+                start_writer
+                for round in 1 2 3; do
+                  for component in node mount keeper; do
+                    restart $component
+                    advances
+                  done
+                  old=$(pod mount name)
+                  ctr images tag "$(image)" localhost/distfs:$round
+                  release upgrade --set image.tag=$round
+                  kubectl wait --for=delete pod/$old --timeout=3m
+                  logs mount | grep 'is taken over'
+                  advances
+                done
+                finish_writer
+                healthy
+                """))
+        .contains("all lines are present");
+  }
+
+  @Test
+  void aFailedUpgradeAndAKilledDaemonLeaveVolumesUsable() {
+    assertThat(
+            cluster.run(
+                """
+                start_writer
+                release upgrade --set mount.config.blok-cache=1MiB --wait=hookOnly
+                await eval 'logs mount | grep blok-cache'
+                advances
+                release upgrade --set mount.config.blok-cache=null
+                finish_writer
+                await eval '(($(pod mount name | wc -w) == 1))'
+                kill -KILL "$(kubectl exec ds/distfs-mount -- cat /tmp/serving)"
+                intact example
+                kubectl rollout status ds/distfs-mount --timeout=3m
+                """))
+        .contains("all lines are present");
+  }
+
+  @Test
+  void anEmptiedFirstPodCreatesNoSecondFilesystem() {
+    assertThat(
+            cluster.run(
+                """
+                before=$(healthy | grep ^cluster)
+                scale_servers 0
+                empty_disk 0
+                scale_servers 1
+                await eval 'kubectl logs distfs-server-0 | grep "joining cluster"'
+                scale_servers 0
+                kubectl patch secret distfs-cluster -p '{"data": {"cluster": null, "server-token": null}}'
+                scale_servers 1
+                await eval 'kubectl logs distfs-server-0 | grep "waiting for the other server pods"'
+                scale_servers 3
+                [[ $(healthy | grep ^cluster) == "$before" ]]
+                intact example
+                kubectl exec distfs-server-0 -- distfs verify
+                kubectl logs distfs-server-0
+                """))
+        .contains("joining cluster")
+        .doesNotContain("creating a new filesystem");
+  }
+
+  @Test
+  void aReinstallFindsTheFiles() {
+    assertThat(
+            cluster.run("uninstall; release install; start_pod example; intact example; healthy"))
+        .contains("3 alive of 3");
+  }
+
+  @Test
+  void theLastServerRecoversTheClusterAsTheManualSays() {
+    assertThat(
+            cluster.run(
+                """
+                uninstall
+                empty_disk 0
+                empty_disk 1
+                release install --set servers.maintenance=true
+                id=$(kubectl exec distfs-server-2 -- distfs-server recover --config /etc/distfs/server.yaml --as-new-cluster --yes |
+                  grep -oP 'new cluster \\K[0-9a-f-]{36}' | tail -n 1)
+                kubectl patch secret distfs-cluster -p '{"stringData": {"cluster": "'$id'"}, "data": {"server-token": null}}'
+                uninstall
+                release install
+                start_pod example
+                intact example
+                healthy | grep "$id"
+                kubectl exec distfs-server-0 -- distfs verify
+                """))
+        .contains("clean");
+  }
+}
