@@ -69,7 +69,7 @@ final class SecretPublisher {
     }
     // No key or token appears without it, so a cluster is recorded before it can hold a file.
     secret.recordCluster(cluster);
-    if (state.hasLeader() && state.map().server(state.answering()) != null) {
+    if (state.leader() != null && state.map().server(state.answering()) != null) {
       secret.put(ClusterSecret.MEMBER_PREFIX + pod, state.answering().toString());
     }
     if (state.answering().equals(state.leader()) && !state.local().keyed().isEmpty()) {

@@ -121,6 +121,7 @@ final class KubernetesIT {
             cluster.run(
                 """
                 before=$(healthy | grep ^cluster)
+                await eval 'kubectl describe secret distfs-cluster | grep -c ^member | grep -x 3'
                 scale_servers 0
                 empty_disk 0
                 scale_servers 1
