@@ -164,13 +164,18 @@ public final class MountState {
 
   /** Counts an owner's death, once however many successors try; false if it is one too many. */
   public boolean admitsDeath(ProcessIdentity owner, long nowNanos) {
-    if ((long) WORD.getAndSet(memory, LAST_DEAD, owner.word()) == owner.word()) {
-      return true;
+    long oldest = (long) WORD.getVolatile(memory, DEATHS);
+    // A refused death is not recorded, so that a second successor comes to the same result.
+    if (oldest != 0 && nowNanos - oldest <= DEATH_WINDOW.toNanos()) {
+      return (long) WORD.getVolatile(memory, LAST_DEAD) == owner.word();
     }
-    MemorySegment earlier = memory.asSlice(DEATHS, (DEATHS_MAX - 1L) * Long.BYTES);
-    long oldest = earlier.get(JAVA_LONG, 0);
-    earlier.copyFrom(earlier.asSlice(Long.BYTES)).setAtIndex(JAVA_LONG, DEATHS_MAX - 2L, nowNanos);
-    return oldest == 0 || nowNanos - oldest > DEATH_WINDOW.toNanos();
+    if ((long) WORD.getAndSet(memory, LAST_DEAD, owner.word()) != owner.word()) {
+      MemorySegment earlier = memory.asSlice(DEATHS, (DEATHS_MAX - 1L) * Long.BYTES);
+      earlier
+          .copyFrom(earlier.asSlice(Long.BYTES))
+          .setAtIndex(JAVA_LONG, DEATHS_MAX - 2L, nowNanos);
+    }
+    return true;
   }
 
   /** The mount is ending: no daemon may continue it. */

@@ -174,11 +174,11 @@ class MountStateTest {
   void theFifthDeathInAMinuteIsOneTooMany() {
     MountState state = MountState.create();
     assertThat(
-            LongStream.of(1, 30, 30, 40, 50, 62, 63)
+            LongStream.of(1, 30, 30, 40, 50, 62, 63, 63)
                 .mapToObj(
                     second ->
                         state.admitsDeath(
                             new ProcessIdentity(second), TimeUnit.SECONDS.toNanos(second))))
-        .containsExactly(true, true, true, true, true, true, false);
+        .containsExactly(true, true, true, true, true, true, false, false);
   }
 }
