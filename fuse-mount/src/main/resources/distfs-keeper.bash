@@ -61,7 +61,14 @@ main() {
     [[ $restarts != ALWAYS ]] || restart
     exit
   fi
-  [[ $restarts == NEVER ]] || restart
+  if [[ $restarts != NEVER ]]; then
+    restart
+    # Its successor may have lost to a supervisor's, which then frees the daemon.
+    for _ in {1..10}; do
+      read -rt 1 || (($? > 128)) || exit
+      is_stuck || exit
+    done
+  fi
   echo 1 >&6
   exit
 }

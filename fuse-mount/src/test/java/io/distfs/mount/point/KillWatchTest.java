@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,26 @@ class KillWatchTest {
       assertThat(abort).hasContent("1");
     } finally {
       killed.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aSuccessorThatLosesToARivalDoesNotEndTheConnection() throws Exception {
+    Path abort = Files.createFile(folder.resolve("abort"));
+    Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
+    int descriptor = SystemCalls.open(Path.of("/dev/null"));
+    // The rival frees the stuck daemon, and this successor is refused.
+    List<String> loser = List.of("sh", "-c", "kill -KILL " + killed.pid() + "; exit 36");
+    var plan =
+        new KillWatch.Plan(
+            KillWatch.Restarts.IF_STUCK, loser, List.of(descriptor, descriptor), null, List.of());
+    try (KillWatch watch = KillWatch.watch(killed.pid(), abort, plan)) {
+      awaitEnd(watch);
+      assertThat(killed.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+      assertThat(abort).isEmptyFile();
+    } finally {
+      killed.destroyForcibly();
+      SystemCalls.close(descriptor);
     }
   }
 
