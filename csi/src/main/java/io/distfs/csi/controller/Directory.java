@@ -140,9 +140,7 @@ record Directory(MetadataClient metadata, InodeId inode) {
   }
 
   void set(Map<Setting, Long> values) {
-    if (!values.isEmpty()) {
-      change(new Mutation.ChangeSettings(SettingsOwner.of(inode), values));
-    }
+    change(new Mutation.ChangeSettings(SettingsOwner.of(inode), values));
   }
 
   Answer.Usage usage() {

@@ -40,10 +40,16 @@ record VolumeDirectory(String id, Directory directory, String request) {
         : new VolumeDirectory(id, directory, request);
   }
 
+  /** Null unless the volume is complete and not deleted. */
+  static @Nullable VolumeDirectory existing(Directory root, String id) {
+    VolumeDirectory volume = find(root, id);
+    return volume != null && volume.hasData() ? volume : null;
+  }
+
   /** An existing volume; NOT_FOUND. */
   static VolumeDirectory require(Directory root, String id) {
-    VolumeDirectory volume = find(root, id);
-    if (volume == null || !volume.hasData()) {
+    VolumeDirectory volume = existing(root, id);
+    if (volume == null) {
       throw Calls.error(
           Status.NOT_FOUND, "volume %s does not exist, or was not created by this driver", id);
     }

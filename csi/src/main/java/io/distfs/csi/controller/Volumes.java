@@ -27,8 +27,8 @@ record Volumes(Directory root, InFlight inFlight, Provisioner provisioner, Reape
   }
 
   private Volume findOrCreate(VolumeRequest request) {
-    VolumeDirectory volume = VolumeDirectory.find(root, request.id());
-    if (volume == null || !volume.hasData()) {
+    VolumeDirectory volume = VolumeDirectory.existing(root, request.id());
+    if (volume == null) {
       provisioner.create(request);
       LOG.info("created volume {}: {}", request.id(), request.text());
       volume = VolumeDirectory.require(root, request.id());
@@ -50,8 +50,8 @@ record Volumes(Directory root, InFlight inFlight, Provisioner provisioner, Reape
     inFlight.run(
         id,
         () -> {
-          VolumeDirectory volume = VolumeDirectory.find(root, id);
-          if (volume != null && volume.hasData()) {
+          VolumeDirectory volume = VolumeDirectory.existing(root, id);
+          if (volume != null) {
             volume.discard(Names.DATA);
             LOG.info("deleted volume {}", id);
           }
@@ -85,8 +85,8 @@ record Volumes(Directory root, InFlight inFlight, Provisioner provisioner, Reape
         candidates(page.after())
             .mapMulti(
                 (entry, found) -> {
-                  VolumeDirectory volume = VolumeDirectory.find(root, entry.name().toString());
-                  if (volume != null && volume.hasData()) {
+                  VolumeDirectory volume = VolumeDirectory.existing(root, entry.name().toString());
+                  if (volume != null) {
                     found.accept(Map.entry(entry.cookie(), describe(volume).build()));
                   }
                 }));
