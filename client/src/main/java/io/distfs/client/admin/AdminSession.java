@@ -58,12 +58,7 @@ public final class AdminSession implements AutoCloseable {
   }
 
   private AdminSession(List<HostPort> servers, String name, Machine machine) {
-    this(
-        new NettyRpcClient(
-            Identity.client(), ServerTrust.user(ClientSettings.SERVER_USER_DEFAULT), machine::tls),
-        servers,
-        name,
-        machine::heard);
+    this(transport(machine), machine.withLearned(servers), name, machine::heard);
   }
 
   /** Internal: over a given transport, which it takes over. */
@@ -80,6 +75,14 @@ public final class AdminSession implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  private static RpcClient transport(Machine machine) {
+    var rpc =
+        new NettyRpcClient(
+            Identity.client(), ServerTrust.user(ClientSettings.SERVER_USER_DEFAULT), machine::tls);
+    machine.meetGivenFirst(rpc);
+    return rpc;
   }
 
   /** A session for a command that changes the filesystem; EROFS with a read-only key. */

@@ -3,6 +3,7 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
 import io.distfs.integration.harness.ServerProcess;
@@ -91,6 +92,18 @@ final class ChangingHostsIT {
     awaitListed(first, "[fd77::51]");
     assertThat(cluster.mountOn(first, client, "--servers", "fd77::11").resolve("file"))
         .hasContent("kept");
+  }
+
+  @Test
+  @Tag("full")
+  void commandsOnAMountOutliveTheOnlyServerThatItNames() {
+    Server first = threeServers().getFirst();
+    Path mount = cluster.mount(first, CLIENT);
+    first.process().stop();
+
+    hosts.host(CLIENT).ok(Checkout.bin("distfs"), "snapshot", "create", mount.toString(), "taken");
+
+    assertThat(mount.resolve(".snapshots/taken")).isDirectory();
   }
 
   /** The original cannot know at its start that its clone has taken over. */
