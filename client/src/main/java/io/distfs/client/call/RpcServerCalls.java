@@ -268,6 +268,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   @Override
+  public boolean isConnecting(HostPort server) {
+    return rpc.link().isConnecting(server);
+  }
+
+  @Override
   public void resetBackoff() {
     rpc.resetBackoff();
   }

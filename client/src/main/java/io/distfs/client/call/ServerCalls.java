@@ -84,6 +84,11 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
     return false;
   }
 
+  /** Internal: whether the first attempt to connect to a server has no outcome yet. */
+  default boolean isConnecting(HostPort server) {
+    return false;
+  }
+
   /** Internal: makes the next calls connect, also to servers that were just unreachable. */
   default void resetBackoff() {}
 

@@ -160,7 +160,8 @@ final class LeaderFinder {
   /**
    * As {@link #await(Deadline, Deadline)}.
    *
-   * @param busy replaces {@code silence} once a server has accepted a connection
+   * @param busy replaces {@code silence} once a server has accepted a connection, and until each
+   *     has been tried
    */
   HostPort await(Deadline silence, Deadline busy, Deadline deadline) {
     long answersBefore = answers.get();
@@ -175,8 +176,9 @@ final class LeaderFinder {
       }
       requireSameCluster();
       boolean answered = answers.get() != answersBefore;
+      boolean isConnecting = seeds.stream().anyMatch(calls::isConnecting);
       isBusy |= seeds.stream().anyMatch(calls::acceptsConnections);
-      Deadline unanswered = isBusy ? busy : silence;
+      Deadline unanswered = isBusy || isConnecting ? busy : silence;
       Deadline end = answered ? deadline : unanswered;
       if (end.passed()) {
         throw new FsException(

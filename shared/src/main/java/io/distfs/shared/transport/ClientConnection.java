@@ -158,6 +158,9 @@ final class ClientConnection implements Greeter.Listener {
     waiting.add(call);
     if (!connecting) {
       connecting = true;
+      if (failure == null) {
+        link.connecting(to);
+      }
       connector.open(this);
     }
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LinkMonitor {
   private final Set<HostPort> localPeers = ConcurrentHashMap.newKeySet();
   private final Set<HostPort> acceptingPeers = ConcurrentHashMap.newKeySet();
+  private final Set<HostPort> connectingPeers = ConcurrentHashMap.newKeySet();
   private volatile boolean remote;
   private volatile long backlogNanos = Scheduler.current().nanos();
 
@@ -43,6 +44,20 @@ public final class LinkMonitor {
   /** Records what {@link #accepts} returns. */
   public void accepting(HostPort peer, boolean accepts) {
     boolean _ = accepts ? acceptingPeers.add(peer) : acceptingPeers.remove(peer);
+    connectingPeers.remove(peer);
+  }
+
+  /**
+   * Whether a first attempt to connect has no outcome yet. It resolves the name and loads the key,
+   * so the delay may be this machine's own.
+   */
+  public boolean isConnecting(HostPort peer) {
+    return connectingPeers.contains(peer);
+  }
+
+  /** Records such an attempt, which {@link #accepting} ends. */
+  void connecting(HostPort peer) {
+    connectingPeers.add(peer);
   }
 
   /** When outgoing bytes were last seen queued and moving, by {@link System#nanoTime}. */

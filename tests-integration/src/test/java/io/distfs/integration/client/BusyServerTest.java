@@ -8,6 +8,12 @@ import io.distfs.client.admin.AdminSession;
 import io.distfs.integration.harness.Ports;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.ServerTrust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +55,31 @@ final class BusyServerTest {
         .withMessageContaining("no server responds");
     try (var _ = EmbeddedServer.start(folder, address, _ -> {})) {
       assertThat(command).succeedsWithin(Duration.ofMinutes(1));
+    }
+  }
+
+  /** The address is never contacted, because the key never loads. */
+  @Test
+  void commandDoesNotBlameTheServerWhileItLoadsItsOwnKey() {
+    List<HostPort> remote = List.of(new HostPort("192.0.2.1", HostPort.DEFAULT_PORT));
+    var key = new CompletableFuture<ClientTls>();
+    try (var rpc = new NettyRpcClient(Identity.client(), ServerTrust.own(), key::join)) {
+      CompletableFuture<Void> command =
+          CompletableFuture.runAsync(
+              () -> new AdminSession(rpc, remote, "t", UnaryOperator.identity()).close(),
+              Thread::startVirtualThread);
+      try {
+        assertThatThrownBy(() -> command.get(8, TimeUnit.SECONDS))
+            .isInstanceOf(TimeoutException.class);
+      } finally {
+        key.completeExceptionally(new FsException(Errno.EACCES, "unreadable key"));
+      }
+
+      // Well before the operation deadline.
+      assertThat(command)
+          .failsWithin(Duration.ofSeconds(15))
+          .withThrowableThat()
+          .withMessageContaining("unreadable key");
     }
   }
 }
