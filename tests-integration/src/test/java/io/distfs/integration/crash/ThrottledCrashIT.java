@@ -38,7 +38,8 @@ final class ThrottledCrashIT {
       }
       List<Recorder> records = new ArrayList<>();
       for (int round = 0; round < MEGABITS.size(); round++) {
-        Path mount = cluster.mount(server, 1);
+        // A recovered mount would let the program go on past the moment of the crash.
+        Path mount = cluster.mount(server, 1, "-o", "keeper=off");
         try (Throttle _ = Throttle.of(hosts.host(1), MEGABITS.get(round))) {
           records.add(workAndCrash(mount, round));
         }

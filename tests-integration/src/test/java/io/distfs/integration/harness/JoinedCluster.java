@@ -169,18 +169,14 @@ public final class JoinedCluster implements AutoCloseable {
   }
 
   /** Mounts on a machine without a server, by the address of one; the first time with a token. */
-  public Path mount(Server server, int host) {
+  public Path mount(Server server, int host, String... options) {
     Host machine = hosts.host(host);
-    String address = server.host().address();
-    return Files.exists(key(machine))
-        ? mountOn(server, machine, "--servers", address)
-        : mountOn(
-            server,
-            machine,
-            "--servers",
-            address,
-            "--token-file",
-            token(server, "mount").toString());
+    List<String> words = new ArrayList<>(List.of("--servers", server.host().address()));
+    if (!Files.exists(key(machine))) {
+      words.addAll(List.of("--token-file", token(server, "mount").toString()));
+    }
+    words.addAll(List.of(options));
+    return mountOn(server, machine, words.toArray(String[]::new));
   }
 
   /** The key file of a machine's mounts. */
