@@ -3,6 +3,7 @@ package io.distfs.integration.harness;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.distfs.integration.harness.TestHosts.Host;
 import io.distfs.server.object.S3ObjectStore;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
@@ -20,7 +21,7 @@ import java.util.Map;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
-/** A real S3 server on loopback, with one empty bucket that requires credentials. */
+/** A real S3 server, with one empty bucket that requires credentials. */
 public final class S3Server implements AutoCloseable {
   /** The programs that ./run-tests installs. */
   public enum Kind {
@@ -38,23 +39,37 @@ public final class S3Server implements AutoCloseable {
 
   private final Path program;
   private final Path folder;
+  private final @Nullable Host host;
   private final int port = Ports.free(1).getFirst();
   private final List<Path> sockets = new ArrayList<>();
   private @Nullable Process process;
 
-  private S3Server(Path program, Path folder) {
+  private S3Server(Path program, Path folder, @Nullable Host host) {
     this.program = program;
     this.folder = folder;
+    this.host = host;
   }
 
-  /** Returns once the bucket takes writes. Aborts the test if the program is not installed. */
+  /**
+   * On loopback. Returns once the bucket takes writes. Aborts the test if the program is not
+   * installed.
+   */
   public static S3Server start(Kind kind, Path folder) {
+    return start(kind, folder, null);
+  }
+
+  /** Garage, for servers on the other machines of that host's network. The test cannot reach it. */
+  public static S3Server startOn(Host host, Path folder) {
+    return start(Kind.GARAGE, folder, host);
+  }
+
+  private static S3Server start(Kind kind, Path folder, @Nullable Host host) {
     Path program = programs().resolve(kind == Kind.GARAGE ? "garage" : "weed");
     // scripts/reports.bash knows these words.
     assumeTrue(
         Files.isExecutable(program),
         "needs an S3 server: ./run-tests installs " + program + " if micromamba is on PATH");
-    var server = new S3Server(program, folder.toAbsolutePath());
+    var server = new S3Server(program, folder.toAbsolutePath(), host);
     try {
       Files.createDirectories(folder);
       Files.writeString(
@@ -64,9 +79,11 @@ public final class S3Server implements AutoCloseable {
         case SEAWEEDFS -> server.startSeaweedFs();
         case GARAGE -> server.startGarage();
       }
-      try (var store = new S3ObjectStore(server.access())) {
-        server.repeatUntilDone(() -> store.put("ready", ByteBuffer.allocate(1)));
-        store.delete("ready");
+      if (host == null) {
+        try (var store = new S3ObjectStore(server.access())) {
+          server.repeatUntilDone(() -> store.put("ready", ByteBuffer.allocate(1)));
+          store.delete("ready");
+        }
       }
       return server;
     } catch (IOException | RuntimeException | AssertionError e) {
@@ -77,7 +94,13 @@ public final class S3Server implements AutoCloseable {
   }
 
   public StoreAccess access() {
-    return new StoreAccess("http://127.0.0.1:" + port, REGION, BUCKET, false, "", KEYS);
+    return new StoreAccess("http://" + endpoint(), REGION, BUCKET, false, "", KEYS);
+  }
+
+  /** The options of {@code distfs stores add} for its bucket, apart from the endpoint. */
+  public String bucketOptions() {
+    return "--region %s --bucket %s --credentials-file %s"
+        .formatted(REGION, BUCKET, credentialsFile());
   }
 
   public Path credentialsFile() {
@@ -90,6 +113,14 @@ public final class S3Server implements AutoCloseable {
       process.destroyForcibly().onExit().join();
       sockets.forEach(socket -> socket.toFile().delete());
     }
+  }
+
+  private String endpoint() {
+    return (host == null ? "127.0.0.1" : host.address()) + ":" + port;
+  }
+
+  private List<String> onHost(List<String> command) {
+    return host == null ? command : host.command(command);
   }
 
   /** As in scripts/setup.bash. */
@@ -156,9 +187,9 @@ public final class S3Server implements AutoCloseable {
         rpc_secret = "%3$s"
         [s3_api]
         s3_region = "%4$s"
-        api_bind_addr = "127.0.0.1:%5$d"
+        api_bind_addr = "%5$s"
         """
-            .formatted(folder, Ports.free(1).getFirst(), "7c".repeat(32), REGION, port));
+            .formatted(folder, Ports.free(1).getFirst(), "7c".repeat(32), REGION, endpoint()));
     launch("-c garage.toml server");
     repeatUntilDone(() -> garage("status"));
     garage("layout assign -z test -c 10G " + garage("node id -q").substring(0, 16));
@@ -169,13 +200,14 @@ public final class S3Server implements AutoCloseable {
   }
 
   private String garage(String arguments) {
-    return Shell.bash("env -i '%s' -c '%s/garage.toml' %s".formatted(program, folder, arguments));
+    String script = "env -i '%s' -c '%s/garage.toml' %s".formatted(program, folder, arguments);
+    return Shell.ok(onHost(List.of("bash", "-c", script)));
   }
 
   private void launch(String arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(arguments.split("\\s+", -1)));
     command.addFirst(program.toString());
-    var builder = new ProcessBuilder(command).directory(folder.toFile());
+    var builder = new ProcessBuilder(onHost(command)).directory(folder.toFile());
     builder.environment().clear(); // both programs take settings and credentials from it
     builder.environment().putAll(Map.of("HOME", folder.toString(), "TMPDIR", folder.toString()));
     process = builder.redirectErrorStream(true).redirectOutput(log().toFile()).start();

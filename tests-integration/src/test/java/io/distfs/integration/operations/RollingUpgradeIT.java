@@ -3,16 +3,22 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
 import io.distfs.integration.harness.ReleasedBuild;
+import io.distfs.integration.harness.S3Server;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
 import io.distfs.shared.message.FeatureLevel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,11 +31,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RollingUpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /** The settings under test, each with the class that its files end up in. */
+  private static final Map<String, String> CLASSES =
+      Map.of("pack=on", "replicas", "class=ec:2+1", "ec:2+1", "class=s3:cold", "s3:cold");
+
+  private final Path directory;
   private final TestHosts hosts = TestHosts.make(5);
   private final JoinedCluster cluster;
   private final List<Server> servers;
 
   RollingUpgradeIT(@TempDir Path directory) {
+    this.directory = directory;
     cluster = new JoinedCluster(directory, hosts);
     servers = List.of(cluster.install(0), cluster.install(1), cluster.install(2));
   }
@@ -49,6 +61,7 @@ class RollingUpgradeIT {
     servers.subList(1, 3).forEach(server -> cluster.join(first, server));
     cluster.awaitWhole(first, 3);
     Path oldMount = cluster.mount(first, 3);
+    writeArchive(oldMount);
     first.process().install(Checkout::bin);
     Path newMount = cluster.mount(first, 4);
 
@@ -78,6 +91,74 @@ class RollingUpgradeIT {
     if (released.level() < FeatureLevel.HIGHEST) {
       assertCannotRollBack(first);
     }
+    try (S3Server store = S3Server.startOn(hosts.host(4), directory.resolve("store"))) {
+      migrateArchive(store, newMount);
+      first.process().install(released::bin);
+      Path uncachedOldMount = cluster.mount(first, 3);
+      List<Path> mounts = List.of(uncachedOldMount, oldMount, newMount);
+      mounts.forEach(this::compareArchive);
+      changeArchive(directory);
+      changeArchive(oldMount);
+      mounts.forEach(this::compareArchive);
+      first.process().install(Checkout::bin);
+      cluster.distfs(first, "verify");
+    }
+  }
+
+  /** One directory per setting, with a local copy to compare it with. */
+  private void writeArchive(Path mount) {
+    Shell.bash(
+        """
+        cd '%s'
+        for setting in %s; do
+          mkdir -p archive/$setting
+          head -c 60000 /dev/urandom | split -d -b 3000 - archive/$setting/small
+          head -c 9000001 /dev/urandom > archive/$setting/large
+        done
+        cp -r archive '%s'
+        """
+            .formatted(directory, String.join(" ", CLASSES.keySet()), mount));
+  }
+
+  private void migrateArchive(S3Server store, Path mount) throws IOException {
+    Server first = servers.getFirst();
+    String add =
+        "stores add cold --endpoint " + store.access().endpoint() + " " + store.bucketOptions();
+    cluster.distfs(first, add.split(" "));
+    for (Map.Entry<String, String> setting : CLASSES.entrySet()) {
+      Path tree = mount.resolve("archive", setting.getKey());
+      cluster.distfs(first, "set", tree.toString(), setting.getKey());
+      cluster.distfs(first, "migrate", tree.toString(), "--now", "--wait");
+      for (Path file : List.of(tree.resolve("small00"), tree.resolve("large"))) {
+        JsonNode info =
+            new ObjectMapper().readTree(cluster.distfs(first, "info", file.toString(), "--json"));
+        assertThat(info.required("inlineBytes").asLong()).as("%s", info).isZero();
+        assertThat(info.path("classBytes").path(setting.getValue()).asLong())
+            .as("%s", info)
+            .isEqualTo(Files.size(file));
+      }
+    }
+  }
+
+  private static void changeArchive(Path parent) {
+    Shell.bash(
+        """
+        for tree in '%s'/archive/*; do
+          cd "$tree"
+          for file in small00 large; do
+            echo changed | dd of=$file bs=1 seek=99 conv=notrunc,fsync status=none
+            echo appended >> $file
+            cp $file $file.copy
+          done
+          truncate -s 1000 small01
+          mv small02 small03
+        done
+        """
+            .formatted(parent));
+  }
+
+  private void compareArchive(Path mount) {
+    Shell.bash("diff -r '%s/archive' '%s/archive'".formatted(directory, mount));
   }
 
   private void assertCannotRollBack(Server first) {

@@ -26,13 +26,8 @@ final class TestBucket implements AutoCloseable {
   }
 
   String addCommand(String name) {
-    return "distfs stores add %s --endpoint %s --region %s --bucket %s --credentials-file %s"
-        .formatted(
-            name,
-            proxy.endpoint(),
-            server.access().region(),
-            server.access().bucket(),
-            server.credentialsFile());
+    return "distfs stores add %s --endpoint %s %s"
+        .formatted(name, proxy.endpoint(), server.bucketOptions());
   }
 
   List<ObjectStore.Entry> objects() {
