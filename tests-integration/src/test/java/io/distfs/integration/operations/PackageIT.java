@@ -7,6 +7,7 @@ import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.MountProcesses;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.manual.Tutorial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,11 @@ class PackageIT {
   @AfterEach
   void awaitTheMounts() {
     MountProcesses.awaitEnd(folder);
+  }
+
+  @Test
+  void anOrdinaryUserFollowsTheTutorial(@TempDir Path home) throws IOException {
+    Tutorial.withPackage(root).follow("nobody", home);
   }
 
   @Test
