@@ -126,6 +126,7 @@ final class Round {
         Actor actor = new Actor(number, place, record, random.split());
         clients.add(over -> callAndEnd(actor, over));
       }
+      clients.add(new Prober(CLIENTS + 1, place, record)::probeUntil);
       harmBeside(clients, awaitRepair);
       ensemble.awaitLeader(); // the last fault may have left none, and to start takes time
       awaitRepair.run();

@@ -7,6 +7,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -61,6 +62,12 @@ final class Transcript {
             "client %d waited %d s for %s".formatted(client, took / 1_000_000_000, operation));
       }
     }
+  }
+
+  /** Records a read from one server, unless that server declines it. */
+  void probe(int client, Operation.Read read, Supplier<Optional<String>> call) {
+    long begun = now();
+    call.get().ifPresent(answer -> calls.add(new Call(client, read, answer, begun, now())));
   }
 
   /** An error that is no answer. */
