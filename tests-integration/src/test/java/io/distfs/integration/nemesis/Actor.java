@@ -1,6 +1,5 @@
 package io.distfs.integration.nemesis;
 
-import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.history.Operation;
 import io.distfs.shared.error.FsException;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One client of the cluster and its random calls. It believes nothing for longer than a call, so
@@ -46,21 +44,20 @@ final class Actor {
   private static final int LARGE_BYTES = 150_000;
   private static final int REST_NANOS_MAX = 60_000_000;
 
-  private static final Duration END_MAX = Duration.ofSeconds(5);
-
   private final int number;
   private final Place place;
   private final Transcript record;
+  private final LazySession session;
   private final SplittableRandom random;
   private final long beganNanos = System.nanoTime();
   private int made;
   private int kept;
-  private @Nullable Vfs session;
 
   Actor(int number, Place place, Transcript record, SplittableRandom random) {
     this.number = number;
     this.place = place;
     this.record = record;
+    this.session = new LazySession(place, "client " + number);
     this.random = random;
   }
 
@@ -187,20 +184,11 @@ final class Actor {
   }
 
   private Client client() {
-    Vfs open = session;
-    if (open == null) {
-      open = place.connect("client " + number);
-      session = open;
-    }
-    return new Client(open, place.folder());
+    return new Client(session.get(), place.folder());
   }
 
   /** Ends the session; the next call begins another. */
   void end() {
-    Vfs open = session;
-    if (open != null) {
-      session = null;
-      open.close(END_MAX);
-    }
+    session.end();
   }
 }

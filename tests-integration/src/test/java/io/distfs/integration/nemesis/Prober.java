@@ -1,7 +1,6 @@
 package io.distfs.integration.nemesis;
 
 import io.distfs.client.vfs.ClientSettings;
-import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.history.Operation;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes an extended attribute, then asks every server for it. Confined to a thread.
@@ -37,27 +35,28 @@ final class Prober {
   private static final ByteString ATTRIBUTE = ByteString.of("user.version");
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration RESPONSE_MAX = Duration.ofSeconds(1);
-  private static final Duration END_MAX = Duration.ofSeconds(5);
 
   private final int number;
   private final Place place;
   private final Transcript record;
+  private final LazySession session;
   private final InodeId file;
   private int version;
-  private @Nullable Vfs session;
 
   /** Creates its file, so the cluster must be healthy. */
   Prober(int number, Place place, Transcript record) {
     this.number = number;
     this.place = place;
     this.record = record;
+    this.session = new LazySession(place, "prober");
     try {
       file =
-          session()
+          session
+              .get()
               .makeNode(place.folder(), FileName.of(FILE), NewMode.of(0100644), 0, Client.ROOT)
               .inode();
     } finally {
-      endSession();
+      session.end();
     }
   }
 
@@ -76,7 +75,7 @@ final class Prober {
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     } finally {
-      endSession();
+      session.end();
     }
   }
 
@@ -86,12 +85,12 @@ final class Prober {
           number,
           new Operation.Put(FILE, value),
           () -> {
-            session().setXattr(file, ATTRIBUTE, ByteString.of(value), 0, Client.ROOT);
+            session.get().setXattr(file, ATTRIBUTE, ByteString.of(value), 0, Client.ROOT);
             return Operation.DONE;
           });
       return true;
     } catch (FsException _) { // the transcript has judged it
-      endSession();
+      session.end();
       return false;
     }
   }
@@ -107,22 +106,5 @@ final class Prober {
     return AnswerCodec.decode(response) instanceof Answer.Bytes(ByteString value)
         ? Optional.of(StandardCharsets.US_ASCII.decode(value.asBuffer()).toString())
         : Optional.empty();
-  }
-
-  private Vfs session() {
-    Vfs open = session;
-    if (open == null) {
-      open = place.connect("prober");
-      session = open;
-    }
-    return open;
-  }
-
-  private void endSession() {
-    Vfs open = session;
-    if (open != null) {
-      session = null;
-      open.close(END_MAX);
-    }
   }
 }
