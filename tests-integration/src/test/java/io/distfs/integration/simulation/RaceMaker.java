@@ -220,8 +220,33 @@ final class RaceMaker {
               FILL_DISK),
           Map.of(Knob.FSYNC_MICROS, 20_000, Knob.LAST_DRAIN, 0, Knob.LAST_LOSSES, 0));
 
+  /** Files are overwritten between the build of a compacted block and its commit. */
+  private static final Subject COMPACTIONS =
+      new Subject(8, List.of(0), List.of(PEEK), List.of(CHURN_FILE), List.of(COMPACT), SMALL);
+
+  /** Mounts vanish with write leases on directories whose removed files are due for the trash. */
+  private static final Subject LEASED_REMOVALS =
+      new Subject(
+          10,
+          List.of(0),
+          List.of(REMOVE_FILE),
+          List.of(REMOVE_FILE, REMOVE_FILE, FSYNC),
+          List.of(ABANDON_MOUNT, KILL_MOUNT),
+          Map.of(
+              Knob.MOUNTS,
+              4,
+              Knob.TRASH,
+              1,
+              Knob.SYNCHRONOUS,
+              0,
+              Knob.LAST_DRAIN,
+              0,
+              Knob.LAST_LOSSES,
+              0));
+
   /** These have few variations or cost more, and get fewer seeds than the other subjects. */
-  private static final List<Subject> RARE = List.of(BROKEN_UPLOADS, LARGE_DIRECTORY, DELIVERIES);
+  private static final List<Subject> RARE =
+      List.of(BROKEN_UPLOADS, LARGE_DIRECTORY, DELIVERIES, COMPACTIONS, LEASED_REMOVALS);
 
   private static final int SEEDS_PER_RARE = 20;
 
