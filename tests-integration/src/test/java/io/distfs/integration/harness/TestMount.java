@@ -146,7 +146,13 @@ public final class TestMount implements AutoCloseable {
     command.addAll(arguments);
     command.addAll(
         List.of("--pid-file", mount.pidFile.toString(), "--log-file", mount.logFile.toString()));
-    Shell.Output output = Shell.run(MOUNT_LIMIT, command);
+    Shell.Output output;
+    try {
+      output = Shell.run(MOUNT_LIMIT, command);
+    } catch (AssertionError timeout) {
+      // The log is deleted with the test's directory.
+      throw new AssertionError("mount timed out:\n" + mount.logTail(), timeout);
+    }
     if (output.status() != 0) {
       throw new AssertionError("mount failed: " + output.text() + "\n" + mount.logTail());
     }
