@@ -10,6 +10,7 @@ import io.distfs.shared.message.KeyedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,6 +32,8 @@ public final class KnownServers {
 
   /** For each cluster; those used longest ago go first. */
   private static final int ALIASES_MAX = 64;
+
+  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(5);
 
   private final Path file;
   private volatile Map<String, List<Server>> clusters;
@@ -94,11 +97,16 @@ public final class KnownServers {
       return;
     }
     Map<String, List<Server>> saved = new LinkedHashMap<>(clusters);
-    saved.putAll(read(file)); // other mounts of this machine write it too
-    Map<String, List<Server>> all = updated(saved, cluster, servers, seeds);
-    clusters = all;
+    clusters = updated(clusters, cluster, servers, seeds); // even if the file cannot be locked
     try {
-      JsonFile.write(file, new Content(all));
+      UpdateLock.run(
+          file,
+          LOCK_WAIT_MAX,
+          () -> {
+            saved.putAll(read(file)); // other mounts of this machine write it too
+            clusters = updated(saved, cluster, servers, seeds);
+            JsonFile.write(file, new Content(clusters));
+          });
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "cannot write " + file + ": " + e, e);
     }

@@ -1,6 +1,7 @@
 package io.distfs.client.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.ByteString;
@@ -10,8 +11,14 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.KeyedServer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +68,40 @@ class KnownServersTest {
     assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,b"));
     load().follow(OTHER, List.of(server(1, "a"), server(4, "d")));
     assertThat(load().addresses()).containsExactly(HostPort.parseAll("a,d"));
+  }
+
+  @Test
+  void mountsThatLearnAtOnceKeepEachOthersServers()
+      throws InterruptedException, ExecutionException {
+    int mounts = 8;
+    CyclicBarrier start = new CyclicBarrier(mounts);
+    List<Future<?>> updates = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(mounts)) {
+      for (int id = 1; id <= mounts; id++) {
+        KnownServers known = load();
+        ClusterId cluster = new ClusterId(new UUID(id, id));
+        List<KeyedServer> servers = List.of(server(id, "host" + id));
+        updates.add(
+            threads.submit(
+                () -> {
+                  start.await();
+                  known.learn(cluster, servers);
+                  return known;
+                }));
+      }
+    }
+    for (Future<?> update : updates) {
+      update.get();
+    }
+    assertThat(load().addresses()).hasSize(mounts);
+  }
+
+  @Test
+  void serversThatCannotBeSavedAreKnownAllTheSame() {
+    KnownServers known = KnownServers.load(folder.resolve("missing/key-servers.json"));
+    assertThatThrownBy(() -> known.learn(ONE, List.of(server(1, "a"))))
+        .hasMessageContaining("cannot write");
+    assertThat(known.isServer(server(1, "a").key())).isTrue();
   }
 
   @Test
