@@ -93,11 +93,12 @@ public final class KnownServers {
 
   private synchronized void learn(
       ClusterId cluster, List<KeyedServer> servers, List<HostPort> seeds) {
-    if (servers.isEmpty() || updated(clusters, cluster, servers, seeds).equals(clusters)) {
+    Map<String, List<Server>> learned = updated(clusters, cluster, servers, seeds);
+    if (servers.isEmpty() || learned.equals(clusters)) {
       return;
     }
     Map<String, List<Server>> saved = new LinkedHashMap<>(clusters);
-    clusters = updated(clusters, cluster, servers, seeds); // even if the file cannot be locked
+    clusters = learned; // even if the file cannot be locked
     try {
       UpdateLock.run(
           file,
@@ -114,7 +115,7 @@ public final class KnownServers {
 
   /**
    * As {@link #learn}, of a cluster that has let this machine in, where nobody waits for it: what
-   * cannot be written is tried again later.
+   * cannot be written is tried again at the next change or start.
    */
   public void follow(ClusterId cluster, List<KeyedServer> servers) {
     follow(cluster, servers, List.of());

@@ -3,6 +3,8 @@ package io.distfs.client.machine;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -36,9 +38,9 @@ final class UpdateLock {
     Path lock = file.resolveSibling(file.getFileName() + ".lock");
     create(lock);
     try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE, NOFOLLOW_LINKS)) {
-      long start = System.nanoTime();
+      Deadline deadline = Deadline.in(ClientClock.system(), waitMax);
       while (channel.tryLock() == null) {
-        if (System.nanoTime() - start > waitMax.toNanos()) {
+        if (deadline.passed()) {
           throw new IOException("another process holds " + lock + "; 'lslocks' names it");
         }
         Waiting.pause(POLL);
