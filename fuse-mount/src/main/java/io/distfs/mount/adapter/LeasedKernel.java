@@ -2,6 +2,7 @@ package io.distfs.mount.adapter;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
@@ -58,6 +59,7 @@ public final class LeasedKernel implements AutoCloseable {
   private final ToldNames told;
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
+  private final ShortReads shortReads = new ShortReads();
   private final ExecutorService threads = NotificationPool.create("fuse-recall");
   private final ConcurrentMap<InodeId, Recalls> recalls = new ConcurrentHashMap<>();
   private final ConcurrentMap<InodeId, Integer> openHandles = new ConcurrentHashMap<>();
@@ -107,7 +109,9 @@ public final class LeasedKernel implements AutoCloseable {
 
   /** The kernel has released a handle, with all its mappings, or never received it. */
   public void released(InodeId inode) {
-    openHandles.computeIfPresent(inode, (_, count) -> count == 1 ? null : count - 1);
+    if (openHandles.computeIfPresent(inode, (_, count) -> count == 1 ? null : count - 1) == null) {
+      shortReads.forget(inode);
+    }
   }
 
   /**
@@ -212,8 +216,22 @@ public final class LeasedKernel implements AutoCloseable {
    * change that the bytes are older than.
    *
    * @param reply sends so many bytes of the room
+   * @throws FsException ESTALE for readahead that {@link ShortReads} rejects
    */
   public void read(Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
+    InodeId inode = file.inode();
+    int length = room.remaining();
+    try {
+      readPages(file, offset, room, count -> shortReads.respond(inode, length, count, reply));
+    } catch (FsException e) {
+      if (e.errno() == Errno.ESTALE) {
+        awaitReads(inode); // the kernel's next request must not race with the rest of the readahead
+      }
+      throw e;
+    }
+  }
+
+  private void readPages(Vfs.OpenFile file, long offset, ByteBuffer room, IntConsumer reply) {
     InodeId inode = file.inode();
     int length = room.remaining();
     for (int tries = 0; tries < TRIES_MAX; tries++) {

@@ -36,7 +36,7 @@ final class FileInfoLayout {
     return Memory.getLong(address + HANDLE);
   }
 
-  /** Whose locks: of a flush and of locks. */
+  /** Whose locks: of a flush and of locks. A read has one only if it bypasses the page cache. */
   static long lockOwner(long address) {
     return Memory.getLong(address + LOCK_OWNER);
   }

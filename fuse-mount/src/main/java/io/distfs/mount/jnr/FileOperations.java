@@ -153,7 +153,7 @@ final class FileOperations {
           OpenFile file = files.get(handle);
           pageCache.used(handle);
           ByteBuffer room = Memory.buffer(address, bytes);
-          if (pageCache.bypassed()) {
+          if (pageCache.bypassed() || FileInfoLayout.lockOwner(fileInfo) != 0) {
             replies.data(request, address, UncachedReads.read(vfs, file, offset, room));
           } else {
             try {
