@@ -1,5 +1,5 @@
 apiVersion: v2
 name: distfs
 description: DistFS servers and the CSI driver for ReadWriteMany volumes
-version: 0.3.0
-appVersion: 0.3.0
+version: 0.4.0
+appVersion: 0.4.0
