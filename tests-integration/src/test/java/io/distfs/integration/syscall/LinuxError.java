@@ -54,7 +54,8 @@ public enum LinuxError {
   ECONNREFUSED(111),
   ENOTCONN(107),
   ETIMEDOUT(110),
-  ESTALE(116);
+  ESTALE(116),
+  EDQUOT(122);
 
   private final int number;
 
