@@ -1,0 +1,87 @@
+package io.distfs.integration.fsx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TestMount;
+import io.distfs.integration.harness.TwoMounts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Three real mounts beside a local file. docs/internals/testing.md lists the system properties that
+ * repeat a seed.
+ */
+final class FsxIT {
+  private static final long SEEDS = 12;
+  private static final Duration LONG_RUN =
+      Duration.ofSeconds(Long.getLong("distfs.fsx.seconds", 600));
+
+  @TempDir private Path directory;
+
+  static List<String> adapters() {
+    return List.of(System.getProperty("distfs.fsx.adapters", "direct,jnr").split(","));
+  }
+
+  @ParameterizedTest
+  @MethodSource("adapters")
+  void fixedSeedsAgreeWithALocalFile(String adapter) throws IOException {
+    assertAgreement(adapter, LongStream.rangeClosed(1, SEEDS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("adapters")
+  @Tag("full")
+  void furtherSeedsAgreeWithALocalFile(String adapter) throws IOException {
+    long first = Long.getLong("distfs.fsx.seed", SEEDS + 1);
+    long end = System.nanoTime() + LONG_RUN.toNanos();
+    assertAgreement(
+        adapter,
+        LongStream.iterate(
+            first, seed -> seed == first || System.nanoTime() - end < 0, seed -> seed + 1));
+  }
+
+  private void assertAgreement(String adapter, LongStream seeds) throws IOException {
+    String[] options = options(adapter);
+    try (TwoMounts mounts = TwoMounts.start(directory, options);
+        TestMount third = TestMount.of(mounts.cluster(), directory.resolve("third"), options)) {
+      Path limited = Files.createDirectory(FileKind.quotaDirectory(mounts.one().point()));
+      Shell.ok(
+          List.of(
+              Checkout.bin("distfs"),
+              "set",
+              limited.toString(),
+              "quota=" + Ballast.QUOTA_BYTES / 1024 + "KiB"));
+      List<Path> points = List.of(mounts.one().point(), mounts.other().point(), third.point());
+      if (Boolean.getBoolean("distfs.fsx.oneMount")) {
+        points = List.of(points.getFirst(), points.getFirst());
+      }
+
+      Series series = Series.play(seeds, points, directory);
+
+      assertThat(series.failures())
+          .withFailMessage(() -> adapter + " adapter:\n" + String.join("\n", series.failures()))
+          .isEmpty();
+      assertThat(series.omitted()).as("operations that never took effect").isEmpty();
+    }
+  }
+
+  private static String[] options(String adapter) {
+    List<String> options = new ArrayList<>(List.of("--adapter", adapter));
+    String more = System.getProperty("distfs.fsx.options");
+    if (more != null) {
+      options.addAll(List.of("-o", more));
+    }
+    return options.toArray(String[]::new);
+  }
+}
