@@ -130,13 +130,16 @@ record Changes(SharedFile file, FileView view, RandomGenerator random) {
     file.changed(view, oracle -> oracle.allocate(mode, range));
   }
 
-  /** Copies from this file to any, itself included; false if the ranges overlap. */
+  /**
+   * Copies from this file to any. False for a copy within the file that overlaps, or that reaches
+   * beyond the end, which it may itself move.
+   */
   boolean copyTo(SharedFile target) {
     Range wanted = file.ranges().toRead();
     long offset = target.ranges().toChange().offset();
     Range to = new Range(offset, (int) Math.min(wanted.length(), target.kind().sizeMax() - offset));
     Range from = new Range(wanted.offset(), to.length());
-    if (target.kind() == file.kind() && from.overlaps(to)) {
+    if (target.kind() == file.kind() && (from.overlaps(to) || from.end() > file.size())) {
       return false;
     }
     FileView targetView = target.openOn(view.mount());
@@ -147,7 +150,7 @@ record Changes(SharedFile file, FileView view, RandomGenerator random) {
     }
     byte[] bytes = file.expected(from);
     int targetFd = targetView.descriptor(O_RDWR).fd();
-    int copied = copy(from, targetFd, offset, bytes.length);
+    int copied = copy(from, targetFd, offset);
     if (copied < bytes.length && view.isExemptAfterGrowth(Exemption.SHORT_COPY)) {
       // Completing it keeps the rest of the round independent of the kernel's timing.
       byte[] rest = Arrays.copyOfRange(bytes, copied, bytes.length);
@@ -159,8 +162,7 @@ record Changes(SharedFile file, FileView view, RandomGenerator random) {
     return true;
   }
 
-  /** Does not go on past the expected count: within one file, the copy moves the source's end. */
-  private int copy(Range from, int targetFd, long targetOffset, int expectedCount) {
+  private int copy(Range from, int targetFd, long targetOffset) {
     int sourceFd = view.descriptor(O_RDWR, O_RDONLY).fd();
     long copied = 0;
     long count;
@@ -173,7 +175,7 @@ record Changes(SharedFile file, FileView view, RandomGenerator random) {
               targetOffset + copied,
               from.length() - copied);
       copied += count;
-    } while (count > 0 && copied < expectedCount);
+    } while (count > 0 && copied < from.length());
     return Math.toIntExact(copied);
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
-import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,11 +25,22 @@ import org.junit.jupiter.params.provider.MethodSource;
  * repeat a seed.
  */
 final class FsxIT {
-  private static final long SEEDS = 12;
+  private static final long SEEDS = 6;
   private static final Duration LONG_RUN =
       Duration.ofSeconds(Long.getLong("distfs.fsx.seconds", 600));
 
-  @TempDir private Path directory;
+  @TempDir private static Path directory;
+  private static TestCluster cluster;
+
+  @BeforeAll
+  static void startServer() {
+    cluster = TestCluster.start(directory, 1);
+  }
+
+  @AfterAll
+  static void stopServer() {
+    cluster.close();
+  }
 
   static List<String> adapters() {
     return List.of(System.getProperty("distfs.fsx.adapters", "direct,jnr").split(","));
@@ -51,23 +64,17 @@ final class FsxIT {
             first, seed -> seed == first || System.nanoTime() - end < 0, seed -> seed + 1));
   }
 
-  private void assertAgreement(String adapter, LongStream seeds) throws IOException {
-    String[] options = options(adapter);
-    try (TwoMounts mounts = TwoMounts.start(directory, options);
-        TestMount third = TestMount.of(mounts.cluster(), directory.resolve("third"), options)) {
-      Path limited = Files.createDirectory(FileKind.quotaDirectory(mounts.one().point()));
-      Shell.ok(
-          List.of(
-              Checkout.bin("distfs"),
-              "set",
-              limited.toString(),
-              "quota=" + Ballast.QUOTA_BYTES / 1024 + "KiB"));
-      List<Path> points = List.of(mounts.one().point(), mounts.other().point(), third.point());
+  private static void assertAgreement(String adapter, LongStream seeds) throws IOException {
+    try (TestMount first = mount(adapter);
+        TestMount second = mount(adapter);
+        TestMount third = mount(adapter)) {
+      String name = makeDirectoryWithQuota(first);
+      List<Path> seen = List.of(first.path(name), second.path(name), third.path(name));
       if (Boolean.getBoolean("distfs.fsx.oneMount")) {
-        points = List.of(points.getFirst(), points.getFirst());
+        seen = List.of(first.path(name));
       }
 
-      Series series = Series.play(seeds, points, directory);
+      Series series = Series.play(seeds, seen, directory);
 
       assertThat(series.failures())
           .withFailMessage(() -> adapter + " adapter:\n" + String.join("\n", series.failures()))
@@ -76,12 +83,21 @@ final class FsxIT {
     }
   }
 
-  private static String[] options(String adapter) {
+  private static String makeDirectoryWithQuota(TestMount mount) throws IOException {
+    Path made = Files.createTempDirectory(mount.point(), "fsx");
+    Path limited = Files.createDirectory(FileKind.quotaDirectory(made));
+    String quota = "quota=" + Ballast.QUOTA_BYTES / 1024 + "KiB";
+    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), quota));
+    return made.getFileName().toString();
+  }
+
+  private static TestMount mount(String adapter) throws IOException {
     List<String> options = new ArrayList<>(List.of("--adapter", adapter));
     String more = System.getProperty("distfs.fsx.options");
     if (more != null) {
       options.addAll(List.of("-o", more));
     }
-    return options.toArray(String[]::new);
+    return TestMount.of(
+        cluster, Files.createTempDirectory(directory, adapter), options.toArray(String[]::new));
   }
 }

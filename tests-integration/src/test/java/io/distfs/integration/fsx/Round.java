@@ -41,14 +41,14 @@ final class Round implements AutoCloseable {
   /**
    * Creates the files.
    *
-   * @param directories one directory as each of at least two mounts sees it, with a {@link
-   *     FileKind#quotaDirectory} in it; the seed decides how many of the mounts take part
+   * @param directories one directory as each mount sees it, with a {@link FileKind#quotaDirectory}
+   *     in it; the seed decides how many of the mounts take part
    * @param local a directory for the oracles
    */
   Round(long seed, List<Path> directories, Path local) {
     this.seed = seed;
     this.random = new SplittableRandom(seed);
-    this.mountCount = random.nextInt(2, directories.size() + 1);
+    this.mountCount = random.nextInt(Math.min(2, directories.size()), directories.size() + 1);
     this.fsyncsInTwoTurns = random.nextInt(3);
     this.ballast = new Ballast(FileKind.quotaDirectory(directories.getFirst()));
     this.sendfileTarget = new LocalFile(local);
