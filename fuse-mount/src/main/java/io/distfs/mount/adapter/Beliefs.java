@@ -18,16 +18,20 @@ public final class Beliefs {
   private final boolean unshared;
   private final BelievedNames names;
   private final ToldNames told;
+  private final CachedFiles files;
   private final DirectoryNodes directories;
 
   /** The node ID of an entry in a response, and how long its name and attributes stay valid. */
   public record Entry(long node, long entryNanos, long attributeNanos) {}
 
+  /** Where it notes the names and sizes that the kernel is told. */
+  record Ledgers(ToldNames names, CachedFiles files) {}
+
   Beliefs(
       Vfs vfs,
       FuseSettings settings,
       BelievedNames names,
-      ToldNames told,
+      Ledgers ledgers,
       DirectoryNodes directories) {
     this.directories = directories;
     this.vfs = vfs;
@@ -35,7 +39,8 @@ public final class Beliefs {
     this.entryNanos = settings.entryTimeout().toNanos();
     this.unshared = settings.unshared();
     this.names = names;
-    this.told = told;
+    this.told = ledgers.names;
+    this.files = ledgers.files;
   }
 
   /** Attributes. */
@@ -44,6 +49,7 @@ public final class Beliefs {
   }
 
   private long attributeNanos(Attributes attributes, long believedNanos) {
+    files.told(attributes);
     return !isDirectory(attributes) || directories.admitsCaching(attributes.inode())
         ? Math.min(attributeNanos, believedNanos)
         : 0;
@@ -56,6 +62,7 @@ public final class Beliefs {
 
   /** As {@link #lookedUp}, for what the kernel must not cache. */
   public Entry uncached(long parent, int thread, Attributes attributes) {
+    files.told(attributes);
     return new Entry(node(parent, thread, attributes), 0, 0);
   }
 

@@ -11,27 +11,26 @@ import org.slf4j.LoggerFactory;
  * Tells a page fault from read(2). FUSE sends the same request for both, but an error kills the
  * first caller with SIGBUS and is an ordinary result for the second. See proc_pid_syscall(5).
  */
-final class BlockedCaller {
+public final class BlockedCaller implements PageCallers {
   private static final Logger LOG = LoggerFactory.getLogger(BlockedCaller.class);
 
   /** Every system call that reads a file has its descriptor first, except sendfile(2): second. */
   private static final int DESCRIPTOR_ARGUMENTS = 2;
 
-  private BlockedCaller() {}
+  private final KilledCallers killed;
 
-  /**
-   * False only if the thread has ended, or is in a system call on a descriptor of that file.
-   *
-   * @param thread 0 if it is in another pid namespace
-   */
-  static boolean mayBeFaulting(int thread, InodeId inode) {
+  public BlockedCaller(KilledCallers killed) {
+    this.killed = killed;
+  }
+
+  @Override
+  public boolean mayBeFaulting(int thread, InodeId inode) {
     if (thread == 0) {
       return true;
     }
     Path task = Path.of("/proc", Integer.toString(thread));
     try {
-      // "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running"
-      String[] fields = Files.readString(task.resolve("syscall")).strip().split(" ", -1);
+      String[] fields = systemCall(thread);
       for (int i = 1; i <= DESCRIPTOR_ARGUMENTS && i < fields.length; i++) {
         long argument = Long.parseUnsignedLong(fields[i].substring("0x".length()), 16);
         Path descriptor = task.resolve("fdinfo/" + argument);
@@ -46,5 +45,39 @@ final class BlockedCaller {
       LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
       return Files.exists(task);
     }
+  }
+
+  @Override
+  public boolean isFaulting(int thread) {
+    try {
+      return thread != 0 && systemCall(thread)[0].equals("-1");
+    } catch (IOException e) {
+      LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
+      return false;
+    }
+  }
+
+  /** "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running". */
+  private static String[] systemCall(int thread) throws IOException {
+    return Files.readString(Path.of("/proc", Integer.toString(thread), "syscall"))
+        .strip()
+        .split(" ", -1);
+  }
+
+  @Override
+  public Watch watch(long unique, int thread) {
+    KilledCallers.Slot slot = killed.slot();
+    slot.begin(unique, thread, KilledCallers.Asks.FOR_A_PAGE);
+    return new Watch() {
+      @Override
+      public boolean isAbandoned() {
+        return slot.isAbandoned();
+      }
+
+      @Override
+      public void close() {
+        killed.remove(slot);
+      }
+    };
   }
 }

@@ -12,26 +12,21 @@ import java.util.OptionalLong;
  * one is granted, unless nobody else has changed the file since. Then its pages stay: others write
  * to them now. Thread-safe.
  */
-public final class LockedPages implements InvalidationListener {
+final class LockedPages implements InvalidationListener {
   private final Vfs vfs;
   private final PageCachePolicy policy;
-  private final KernelCache kernel;
+  private final KernelNotifier kernel;
   private final LeasedKernel leased;
-
-  /** How the kernel is told. */
-  public interface KernelCache {
-    /** Has the kernel drop attributes, and maybe pages; returns when it has. */
-    void drop(InodeId inode, boolean pagesToo);
-
-    /** Has the kernel look a name up before it believes it again, if it can be told so. */
-    default void expire(InodeId parent, FileName name) {}
-
-    /** Has the kernel ask for the attributes of an open file before it believes them again. */
-    void attributesChanged(InodeId inode);
-  }
+  private final PageReads reads;
 
   /** Of the files of a filesystem. */
-  public LockedPages(Vfs vfs, PageCachePolicy policy, KernelCache kernel, LeasedKernel leased) {
+  LockedPages(
+      Vfs vfs,
+      PageCachePolicy policy,
+      KernelNotifier kernel,
+      LeasedKernel leased,
+      PageReads reads) {
+    this.reads = reads;
     this.leased = leased;
     this.vfs = vfs;
     this.policy = policy;
@@ -57,7 +52,7 @@ public final class LockedPages implements InvalidationListener {
 
   @Override
   public void beforeRecall(InodeId inode) {
-    leased.awaitReads(inode);
+    reads.beforeRecall(inode);
   }
 
   @Override

@@ -7,14 +7,15 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.RawFile;
+import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +38,10 @@ public final class MappedIo implements AutoCloseable {
 
   private final Vfs vfs;
   private final LeasedKernel leased;
-  private final KilledCallers killed;
+  private final PageReads reads;
+  private final PageCallers callers;
   private final Semaphore deferred = new Semaphore(DEFERRED_MAX);
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService threads = Scheduler.current().newThreadPerTaskExecutor();
 
   /** Responds to one FUSE request, from any thread. */
   public interface Response {
@@ -60,31 +62,37 @@ public final class MappedIo implements AutoCloseable {
   public record Request(
       long unique, int thread, Vfs.OpenFile file, long offset, Response response) {}
 
-  public MappedIo(Vfs vfs, LeasedKernel leased, KilledCallers killed) {
+  MappedIo(Vfs vfs, LeasedKernel leased, PageReads reads, PageCallers callers) {
     this.vfs = vfs;
     this.leased = leased;
-    this.killed = killed;
+    this.reads = reads;
+    this.callers = callers;
   }
 
   /** Takes over a read of the page cache that has failed without a response, or rethrows. */
-  public void readFailed(Request request, int length, FsException failure) {
+  void readFailed(Request request, int length, FsException failure) {
     InodeId inode = request.file.inode();
-    BooleanSupplier isFault = () -> BlockedCaller.mayBeFaulting(request.thread, inode);
+    BooleanSupplier isFault = () -> callers.mayBeFaulting(request.thread, inode);
     // Readahead may fail: the kernel then requests the one page that it needs.
     if (length > RawFile.pageBytes() || !isOutage(failure) || !isFault.getAsBoolean()) {
       throw failure;
     }
     byte[] page = new byte[length];
+    IntPredicate success =
+        count -> {
+          request.response.data(Arrays.copyOf(page, count));
+          return true;
+        };
+    var response = new IoRequest.Response(success, request.response::error, () -> request);
+    var read =
+        new IoRequest(
+            request.file, request.thread, request.offset, ByteBuffer.wrap(page), response);
     defer(
         request,
         isFault,
         () -> {
-          leased.pauseRead(inode, request.offset, length, RETRY_INTERVAL);
-          leased.read(
-              request.file,
-              request.offset,
-              ByteBuffer.wrap(page),
-              count -> request.response.data(Arrays.copyOf(page, count)));
+          reads.pause(read, RETRY_INTERVAL);
+          reads.read(read);
         });
   }
 
@@ -93,14 +101,14 @@ public final class MappedIo implements AutoCloseable {
    *
    * @param write writes the same bytes as write(2) would, and responds unless it throws
    */
-  public void writeBack(Request request, ByteBuffer data, Runnable write) {
+  void writeBack(Request request, ByteBuffer data, Runnable write) {
     if (leased.isRecalling(request.file.inode()) || !writeAsUsual(write)) {
       writeBack(request, data);
     }
   }
 
   /** Only buffers the pages, and leaves the file's errors to its program. */
-  public void writeBack(Request request, ByteBuffer data) {
+  void writeBack(Request request, ByteBuffer data) {
     if (attempt(() -> buffer(request, data.duplicate()))) {
       return;
     }
@@ -136,17 +144,16 @@ public final class MappedIo implements AutoCloseable {
   }
 
   private void defer(Request request, BooleanSupplier mustSucceed, Runnable operation) {
-    KilledCallers.Slot slot = killed.slot();
-    slot.begin(request.unique, request.thread, KilledCallers.Asks.FOR_A_PAGE);
+    PageCallers.Watch watch = callers.watch(request.unique, request.thread);
     if (!deferred.tryAcquire()) {
-      retry(request, slot, mustSucceed, operation);
+      retry(request, watch, mustSucceed, operation);
       return;
     }
     threads.execute(
         CallTrace.handOff(
             () -> {
               try {
-                retry(request, slot, mustSucceed, operation);
+                retry(request, watch, mustSucceed, operation);
               } finally {
                 deferred.release();
               }
@@ -154,10 +161,10 @@ public final class MappedIo implements AutoCloseable {
   }
 
   private void retry(
-      Request request, KilledCallers.Slot slot, BooleanSupplier mustSucceed, Runnable operation) {
+      Request request, PageCallers.Watch watch, BooleanSupplier mustSucceed, Runnable operation) {
     try {
       while (!attempt(operation)) {
-        if (threads.isShutdown() || slot.isAbandoned() || !mustSucceed.getAsBoolean()) {
+        if (threads.isShutdown() || watch.isAbandoned() || !mustSucceed.getAsBoolean()) {
           request.response.error(Errno.ETIMEDOUT);
           return;
         }
@@ -166,7 +173,7 @@ public final class MappedIo implements AutoCloseable {
       LOG.warn("mapped pages of inode {} at {} failed", request.file.inode(), request.offset, e);
       request.response.error(e instanceof FsException known ? known.errno() : Errno.EIO);
     } finally {
-      killed.remove(slot);
+      watch.close();
     }
   }
 
@@ -194,7 +201,7 @@ public final class MappedIo implements AutoCloseable {
   }
 
   /** Whether no request waits here. */
-  public boolean isIdle() {
+  boolean isIdle() {
     return deferred.availablePermits() == DEFERRED_MAX;
   }
 

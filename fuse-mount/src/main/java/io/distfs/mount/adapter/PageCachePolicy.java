@@ -3,6 +3,7 @@ package io.distfs.mount.adapter;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,7 @@ public final class PageCachePolicy {
   /** Longer than a write takes from the page cache to this process. */
   private static final long LATELY_NANOS = 1_000_000_000;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /**
    * A file's content as seen by an open or with a lock.
@@ -137,7 +138,8 @@ public final class PageCachePolicy {
 
   private void put(Attributes attributes, boolean isClean, long handle) {
     Seen now =
-        new Seen(attributes.content().version(), isClean, new Drop(handle, System.nanoTime()));
+        new Seen(
+            attributes.content().version(), isClean, new Drop(handle, Scheduler.current().nanos()));
     lock.lock();
     try {
       files.put(attributes.inode(), now);
@@ -154,7 +156,7 @@ public final class PageCachePolicy {
     Seen now = seen(inode);
     return now != null
         && now.drop().handle() > handle
-        && System.nanoTime() - now.drop().nanos() < LATELY_NANOS;
+        && Scheduler.current().nanos() - now.drop().nanos() < LATELY_NANOS;
   }
 
   /** A request came through a handle: its open(2) has returned. Cheap. */

@@ -77,7 +77,12 @@ final class RecalledPages {
 
   /** As {@link #drop(InodeId)} of a range. */
   void drop(InodeId inode, long from, long to) {
-    Deadline end = Deadline.in(ClientClock.system(), DROPPED_MAX);
+    drop(inode, from, to, DROPPED_MAX);
+  }
+
+  /** As {@link #drop(InodeId)} of a range, with a limit. */
+  void drop(InodeId inode, long from, long to, Duration limit) {
+    Deadline end = Deadline.in(ClientClock.system(), limit);
     List<Locked> leftOut = List.of();
     CompletableFuture<?> dropped = dropAround(inode, from, to, leftOut);
     while (!isDoneSoon(dropped)) {

@@ -1,67 +1,287 @@
 package io.distfs.mount.adapter;
 
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.RawFile;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the kernel from padding a file that another mount has truncated with zeros. Thread-safe.
+ * Keeps the kernel from padding a truncated file with zeros. Pure: the time is a parameter.
+ * Confined to the lock of its {@link CachedFile}.
  *
- * <p>A read within the cached size does not revalidate it. The kernel then infers the new size from
- * a short response ({@code fuse_read_update_size}), but only from the first one among concurrent
- * requests. If that lies beyond the end, the gap reads as zeros. Such readahead therefore has to
- * fail: the kernel falls back to one page at a time, and finds the real end.
+ * <p>A read within the cached size does not revalidate it. The kernel learns of a truncation from a
+ * short response, and fills the rest of the pages with zeros. But it ignores the new size if the
+ * read is <i>overtaken</i>: if an invalidation, a write or other attributes reach the inode after
+ * it began the read ({@code fuse_read_update_size}). The zeros are then returned as data.
+ *
+ * <p>So a response that lowers the size needs a turn, during which all of those wait. A read that
+ * was overtaken before its turn is refused. The kernel repeats failed readahead once, page by page.
+ *
+ * <pre>
+ *   OPEN --short read--> RESPONDING --refused--> REFUSED --its repetition--> RESPONDING
+ *                            |                      |
+ *                          sent                   time
+ *                            v                      v
+ *                         LOWERING ----time-----> OPEN <--time, or a change-- TRUNCATED
+ * </pre>
+ *
+ * <p>FUSE does not tell when a caller has processed its response. The next request of the same
+ * thread proves it; otherwise {@link #SETTLE_NANOS} have to pass.
  */
 final class ShortReads {
-  /** Files whose last short response was empty, which gives only an upper bound for the size. */
-  private final Set<InodeId> overestimated = ConcurrentHashMap.newKeySet();
+  /** For a request to get from its caller to a worker, or for a woken caller to run. */
+  static final long SETTLE_NANOS = 100_000_000;
 
-  /** Exclusive for an empty response, which must not overtake one that has passed the check. */
-  private final ReadWriteLock order = new ReentrantReadWriteLock();
+  /** For a running thread of the daemon to get into the kernel. */
+  static final long ENTRY_NANOS = 10_000_000;
+
+  /** What to do with the result of a read. */
+  enum Verdict {
+    SEND,
+    /** Read again after a pause. */
+    WAIT,
+    /** Send it in its turn, which {@link #sent} ends. */
+    LOWER,
+    /** It has the turn, but is overtaken: {@link #refused} or {@link #endTurn} follows. */
+    OVERTAKEN
+  }
+
+  /** Who has sent a request, and when it was received. The thread is 0 if it is not known. */
+  record Origin(int thread, long receivedNanos) {
+    private static final Origin UNKNOWN = new Origin(0, 0);
+
+    /** Whether this request proves that its caller has processed the response to another. */
+    private boolean follows(Origin earlier) {
+      return thread != 0 && thread == earlier.thread && receivedNanos - earlier.receivedNanos > 0;
+    }
+  }
+
+  /** A read of the page cache. */
+  record Read(Origin origin, long offset, int length) {
+    /** Only readahead asks for several pages. The kernel processes its response at once. */
+    boolean isReadahead() {
+      return length > RawFile.pageBytes();
+    }
+  }
+
+  private record Event(Origin cause, long nanos) {}
+
+  private enum Phase {
+    OPEN,
+    RESPONDING,
+    REFUSED,
+    LOWERING,
+    TRUNCATED
+  }
+
+  /** The kernel's cached size is at most this. */
+  private long sizeMax;
+
+  /** Replaces {@link #sizeMax} at the end of LOWERING or TRUNCATED. */
+  private long loweredMax;
+
+  private Phase phase = Phase.OPEN;
+  private long phaseEndNanos;
+
+  /** The request whose response the phase waits for. */
+  private Origin pending = Origin.UNKNOWN;
+
+  private @Nullable Read refused;
+  private int changes;
+  private int invalidations;
+  private long invalidationBegunNanos;
+
+  // The latest events that may overtake a read.
+  private @Nullable Event invalidated;
+  private @Nullable Event changed;
+  private @Nullable Event told;
+  private long toldMax;
+
+  ShortReads(long sizeMax) {
+    this.sizeMax = sizeMax;
+  }
+
+  /** The kernel has no request in flight, and has processed all responses. */
+  long closed() {
+    open();
+    return sizeMax;
+  }
+
+  private void open() {
+    if (phase == Phase.LOWERING || phase == Phase.TRUNCATED) {
+      sizeMax = loweredMax;
+    }
+    phase = Phase.OPEN;
+  }
+
+  private void advance(Origin request, long nowNanos) {
+    boolean hasExpired = changes == 0 && nowNanos - phaseEndNanos >= 0;
+    if (phase != Phase.RESPONDING && (hasExpired || request.follows(pending))) {
+      open();
+    }
+  }
+
+  /** The kernel's size may grow to this. */
+  void raised(long size) {
+    sizeMax = Math.max(sizeMax, size);
+    loweredMax = Math.max(loweredMax, size);
+  }
+
+  /** A response carries attributes with this size. */
+  void told(long size, long nowNanos) {
+    raised(size);
+    toldMax = isRecent(told, nowNanos) ? Math.max(toldMax, size) : size;
+    told = new Event(Origin.UNKNOWN, nowNanos);
+  }
+
+  /** An open with O_TRUNC: whether that overtakes a read or not, the size is right. */
+  void emptied() {
+    sizeMax = 0;
+    loweredMax = 0;
+  }
+
+  /** False while a read has the turn. */
+  boolean tryBeginInvalidation(long nowNanos) {
+    advance(Origin.UNKNOWN, nowNanos);
+    if (phase != Phase.OPEN && phase != Phase.TRUNCATED) {
+      return false;
+    }
+    invalidations++;
+    invalidationBegunNanos = nowNanos;
+    return true;
+  }
 
   /**
-   * Responds to a read of the page cache.
-   *
-   * @throws FsException ESTALE instead; never for a single page, whose error could reach the
-   *     program
+   * An invalidation has returned. One of all pages has waited for every read that began before it,
+   * so neither it nor what came earlier overtakes any that is left.
    */
-  void respond(InodeId inode, int requested, int count, IntConsumer reply) {
-    if (count == requested) {
-      reply.accept(count);
-      return;
-    }
-    Lock lock = count == 0 ? order.writeLock() : order.readLock();
-    lock.lock();
-    try {
-      if (isMisleadingReadahead(inode, requested, count)) {
-        throw new FsException(Errno.ESTALE, "readahead beyond the end of inode " + inode);
-      }
-      if (count == 0) {
-        overestimated.add(inode);
-      } else {
-        overestimated.remove(inode);
-      }
-      reply.accept(count);
-    } finally {
-      lock.unlock();
+  void endInvalidation(boolean isOfAllPages, long begunNanos, long nowNanos) {
+    invalidations--;
+    if (isOfAllPages) {
+      invalidated = unlessBefore(invalidated, begunNanos);
+      told = unlessBefore(told, begunNanos);
+    } else {
+      invalidated = new Event(Origin.UNKNOWN, nowNanos);
     }
   }
 
-  /** Readahead ends with the page that has the cached size, so an empty page shows a stale size. */
-  private boolean isMisleadingReadahead(InodeId inode, int requested, int count) {
-    int page = RawFile.pageBytes();
-    return requested > page && (requested - count >= page || overestimated.contains(inode));
+  private static @Nullable Event unlessBefore(@Nullable Event event, long nanos) {
+    return event == null || event.nanos - nanos < 0 ? null : event;
   }
 
-  /** The file's last handle is released. */
-  void forget(InodeId inode) {
-    overestimated.remove(inode);
+  /** A write, truncation, allocation or copy. False while a read has the turn. */
+  boolean tryBeginChange(Origin request, long nowNanos) {
+    advance(request, nowNanos);
+    if (phase == Phase.TRUNCATED) {
+      open(); // the truncation has released the inode's lock
+    }
+    if (phase != Phase.OPEN) {
+      return false;
+    }
+    changes++;
+    return true;
+  }
+
+  /** The change in flight is a truncation, whose response sets the size unconditionally. */
+  void truncated(Origin request, long size, long nowNanos) {
+    raised(size);
+    loweredMax = size;
+    begin(Phase.TRUNCATED, request, nowNanos);
+  }
+
+  /** A change has got its response. */
+  void endChange(Origin request, long nowNanos) {
+    changes--;
+    changed = new Event(request, nowNanos);
+    if (phase == Phase.TRUNCATED) {
+      phaseEndNanos = nowNanos + SETTLE_NANOS;
+    }
+  }
+
+  /**
+   * Decides on a read that has found so many bytes.
+   *
+   * @param isLeased whether a recall will follow before they change
+   */
+  Verdict decide(Read read, int count, boolean isLeased, long nowNanos) {
+    advance(read.origin, nowNanos);
+    // The refused read had a lease, and no recall can end before the turn does.
+    boolean isRepetition = phase == Phase.REFUSED && repeats(read);
+    long end = read.offset + count;
+    if (count == read.length || end >= sizeMax) {
+      return isLeased || isRepetition ? Verdict.SEND : Verdict.WAIT;
+    }
+    boolean hasTurn =
+        isRepetition
+            ? count > 0 || !mayFollowAnother(read, nowNanos)
+            : isLeased && phase == Phase.OPEN && changes == 0;
+    if (!hasTurn) {
+      return Verdict.WAIT;
+    }
+    loweredMax = end;
+    begin(Phase.RESPONDING, Origin.UNKNOWN, nowNanos);
+    return !isRepetition && isOvertaken(read.origin, end) ? Verdict.OVERTAKEN : Verdict.LOWER;
+  }
+
+  private boolean repeats(Read read) {
+    return refused != null
+        && read.offset >= refused.offset
+        && read.offset - refused.offset < refused.length;
+  }
+
+  /** An empty page gives only an upper bound, and would overtake the read of an earlier one. */
+  private boolean mayFollowAnother(Read read, long nowNanos) {
+    return refused != null
+        && read.offset > refused.offset
+        && phaseEndNanos - nowNanos > SETTLE_NANOS / 2;
+  }
+
+  private boolean isOvertaken(Origin read, long end) {
+    long received = read.receivedNanos;
+    return invalidations > 0
+        || isRecent(invalidated, received)
+        || (isRecent(told, received) && toldMax > end)
+        || (changed != null && isRecent(changed, received) && !read.follows(changed.cause));
+  }
+
+  private static boolean isRecent(@Nullable Event event, long nanos) {
+    return event != null && nanos - event.nanos < SETTLE_NANOS;
+  }
+
+  /** How long to wait before a refusal, so that nothing in flight overtakes the repetition too. */
+  long nanosUntilCalm(long nowNanos) {
+    long wait = invalidations > 0 ? invalidationBegunNanos + ENTRY_NANOS - nowNanos : 0;
+    if (changed != null) {
+      wait = Math.max(wait, changed.nanos + SETTLE_NANOS - nowNanos);
+    }
+    if (told != null && toldMax > loweredMax) {
+      wait = Math.max(wait, told.nanos + SETTLE_NANOS - nowNanos);
+    }
+    return Math.max(0, wait);
+  }
+
+  /** The read that has the turn has got an error. */
+  void refused(Read read, long nowNanos) {
+    refused = read;
+    begin(Phase.REFUSED, Origin.UNKNOWN, nowNanos);
+  }
+
+  /** The read that has the turn has got its short response. */
+  void sent(Read read, long nowNanos) {
+    // An empty response leaves the size too large, and overtakes the reads of earlier pages.
+    changed = new Event(read.isReadahead() ? Origin.UNKNOWN : read.origin, nowNanos);
+    begin(Phase.LOWERING, read.origin, nowNanos);
+    if (read.isReadahead()) {
+      open();
+    }
+  }
+
+  /** Ends a turn that neither {@link #sent} nor {@link #refused} has ended; the size stays. */
+  void endTurn() {
+    phase = Phase.OPEN;
+  }
+
+  private void begin(Phase next, Origin request, long nowNanos) {
+    phase = next;
+    phaseEndNanos = nowNanos + SETTLE_NANOS;
+    pending = request;
   }
 }

@@ -3,6 +3,7 @@ package io.distfs.mount.adapter;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,7 +20,7 @@ final class ToldNames {
 
   private final long believedNanos;
   private final LongSupplier nanoClock;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** The one told longest ago comes first, and goes when nothing of it can be believed any more. */
   @GuardedBy("lock")

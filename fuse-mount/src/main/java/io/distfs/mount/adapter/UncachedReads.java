@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
  * attributes before it reads behind the end it knows; of these it does not, and who follows a file
  * that another mount appends to would never see it grow. Stateless.
  */
-public final class UncachedReads {
+final class UncachedReads {
   private UncachedReads() {}
 
   /** As {@link Vfs#read}; what comes short is read again if the file is longer than was known. */
-  public static int read(Vfs vfs, OpenFile file, long offset, ByteBuffer destination) {
+  static int read(Vfs vfs, OpenFile file, long offset, ByteBuffer destination) {
     int begin = destination.position();
     int wanted = destination.remaining();
     int count = vfs.read(file, offset, destination);

@@ -5,8 +5,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
-import io.distfs.mount.adapter.LeasedKernel;
-import io.distfs.mount.adapter.MappedIo;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.mount.state.MountState;
@@ -34,8 +33,7 @@ public final class DeviceTransfer {
       RequestGate gate,
       Dispatcher dispatcher,
       LockWaits waits,
-      MappedIo mapped,
-      LeasedKernel leased,
+      KernelFiles kernel,
       Notifications notifications,
       Runnable stop) {}
 
@@ -57,7 +55,7 @@ public final class DeviceTransfer {
    */
   public void pause(Deadline deadline) {
     parts.gate.shut();
-    await(deadline, () -> parts.gate.drain() && parts.mapped.isIdle() && parts.waits.withdraw());
+    await(deadline, () -> parts.gate.drain() && parts.kernel.isIdle() && parts.waits.withdraw());
   }
 
   /**
@@ -108,7 +106,7 @@ public final class DeviceTransfer {
   /** Registers a predecessor's handles, in memory only. */
   public void inherit(ResumableClient.Reopened reopened) {
     parts.dispatcher.inherit(reopened);
-    parts.leased.inheritEntries();
+    parts.kernel.inheritEntries();
   }
 
   /**

@@ -4,15 +4,13 @@ import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.BlockedCaller;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.KilledCallers;
-import io.distfs.mount.adapter.LeasedKernel;
-import io.distfs.mount.adapter.LockedPages;
-import io.distfs.mount.adapter.MappedIo;
-import io.distfs.mount.adapter.PageCachePolicy;
-import io.distfs.mount.adapter.RacingOpens;
+import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountState;
@@ -38,8 +36,7 @@ public final class DirectMount implements FuseAdapter {
   private final LockWaits waits;
   private final HeldLookups lookups = new HeldLookups();
   private final Notifications notifications;
-  private final LeasedKernel leased;
-  private final MappedIo mapped;
+  private final KernelFiles kernel;
 
   private final DeviceTransfer transfer;
 
@@ -76,10 +73,16 @@ public final class DirectMount implements FuseAdapter {
     DirectoryNodes directories = new DirectoryNodes(settings, journal);
     this.notifications =
         new Notifications(device, directories, negotiation.has(Feature.HAS_EXPIRE_ONLY));
-    this.leased = new LeasedKernel(vfs, settings, notifications::send);
-    this.mapped = new MappedIo(vfs, leased, killed);
-    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
-    vfs.onInvalidate(new LockedPages(vfs, pageCache, notifications, leased));
+    this.kernel =
+        new KernelFiles(
+            vfs,
+            settings,
+            new KernelFiles.Kernel(
+                notifications,
+                new BlockedCaller(killed),
+                NotificationPool.create("fuse-recall"),
+                negotiation.has(Feature.DIRECT_IO_ALLOW_MMAP)));
+    vfs.onInvalidate(kernel.listener());
     UserFilter users = new UserFilter(settings.options().contains("allow_root"), Accounts.own());
     Dispatcher dispatcher =
         new Dispatcher(
@@ -92,10 +95,7 @@ public final class DirectMount implements FuseAdapter {
                 killed,
                 users,
                 notifications,
-                leased,
-                pageCache,
-                mapped,
-                new RacingOpens(vfs, settings),
+                kernel,
                 new RefusedCreates(),
                 directories,
                 new Handles(journal, recording == null ? null : recording.client)));
@@ -115,8 +115,7 @@ public final class DirectMount implements FuseAdapter {
                 workers.gate(),
                 dispatcher,
                 waits,
-                mapped,
-                leased,
+                kernel,
                 notifications,
                 this::stop));
     workers.start();
@@ -243,9 +242,8 @@ public final class DirectMount implements FuseAdapter {
   }
 
   private void stop() {
-    mapped.close();
+    kernel.close();
     notifications.close();
-    leased.close();
     killed.close();
     device.close();
   }

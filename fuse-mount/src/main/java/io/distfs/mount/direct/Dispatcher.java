@@ -12,11 +12,8 @@ import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.KilledCallers;
-import io.distfs.mount.adapter.LeasedKernel;
-import io.distfs.mount.adapter.MappedIo;
-import io.distfs.mount.adapter.PageCachePolicy;
-import io.distfs.mount.adapter.RacingOpens;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
@@ -31,6 +28,7 @@ final class Dispatcher implements Workers.Dispatch {
 
   private final HandleTable<OpenFile> open;
   private final Handles handles;
+  private final KernelFiles kernel;
   private final NodeOperations nodes;
   private final NameOperations names;
   private final FileOperations files;
@@ -50,8 +48,7 @@ final class Dispatcher implements Workers.Dispatch {
    * @param waits callers waiting for locks
    * @param users who may use the mount
    * @param notifications what the kernel is told unasked
-   * @param leased what it has cached under leases
-   * @param pageCache when it may keep the pages of files
+   * @param kernel what it caches of files
    */
   record Parts(
       Negotiation negotiation,
@@ -60,22 +57,20 @@ final class Dispatcher implements Workers.Dispatch {
       KilledCallers killed,
       UserFilter users,
       Notifications notifications,
-      LeasedKernel leased,
-      PageCachePolicy pageCache,
-      MappedIo mapped,
-      RacingOpens opens,
+      KernelFiles kernel,
       RefusedCreates refusedCreates,
       DirectoryNodes directories,
       Handles handles) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
     this.handles = parts.handles();
+    this.kernel = parts.kernel();
     this.open = handles.files();
     BelievedNames names = new BelievedNames(settings.entryTimeout());
-    Beliefs beliefs = parts.leased().beliefs(names, parts.directories());
+    Beliefs beliefs = parts.kernel().beliefs(names, parts.directories());
     Replies replies = new Replies(beliefs, parts.lookups(), parts.directories(), vfs::inodeNumber);
     NamelessInodes nameless =
-        new NamelessInodes(vfs, parts.opens(), parts.notifications(), System::nanoTime);
+        new NamelessInodes(vfs, parts.kernel(), parts.notifications(), System::nanoTime);
     vfs.onNameless(nameless);
     this.nodes = new NodeOperations(vfs, replies, parts, open, nameless);
     this.names =
@@ -84,7 +79,7 @@ final class Dispatcher implements Workers.Dispatch {
     this.files = new FileOperations(vfs, replies, parts, nameless);
     this.directories = new DirectoryOperations(vfs, replies, parts.lookups(), handles);
     this.xattrs = new XattrOperations(vfs, parts.negotiation());
-    this.ioctls = new IoctlOperations(vfs, parts.notifications());
+    this.ioctls = new IoctlOperations(vfs, parts.kernel());
     this.waits = parts.waits();
     this.locks = new LockOperations(vfs, open, waits, names);
     this.killed = parts.killed();
@@ -114,7 +109,7 @@ final class Dispatcher implements Workers.Dispatch {
   /** Continues with a predecessor's handles. */
   void inherit(ResumableClient.Reopened reopened) {
     handles.inherit(reopened);
-    reopened.files().values().forEach(files::inherit);
+    reopened.files().values().forEach(kernel::inherit);
     reopened.left().all(StateRecord.DirectoryNode.class).forEach(directoryNodes::inherit);
   }
 

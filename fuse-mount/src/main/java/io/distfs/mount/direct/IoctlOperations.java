@@ -6,6 +6,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FlagIoctls;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.shared.id.InodeId;
 
 /** ioctl(2): those for inode flags. Thread-safe. */
@@ -13,11 +14,11 @@ final class IoctlOperations {
   private static final long COMMAND = at(IOCTL_IN, "cmd");
 
   private final Vfs vfs;
-  private final Notifications notifications;
+  private final KernelFiles kernel;
 
-  IoctlOperations(Vfs vfs, Notifications notifications) {
+  IoctlOperations(Vfs vfs, KernelFiles kernel) {
     this.vfs = vfs;
-    this.notifications = notifications;
+    this.kernel = kernel;
   }
 
   void carryOut(Exchange exchange) {
@@ -30,7 +31,7 @@ final class IoctlOperations {
             word -> exchange.intAt(IOCTL_IN.byteSize() + (long) word * Integer.BYTES),
             exchange.caller());
     if (answer.length == 0) {
-      notifications.attributesChanged(inode); // ctime, of which the kernel does not think
+      kernel.attributesChanged(inode); // ctime, of which the kernel does not think
     }
     long bytes = IOCTL_OUT.byteSize();
     exchange.body().clear(0, bytes);

@@ -3,7 +3,7 @@ package io.distfs.mount.direct;
 import io.distfs.client.vfs.NamelessReferences;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.RacingOpens;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -31,7 +31,7 @@ final class NamelessInodes implements NamelessReferences {
   private static final long RECENT_NANOS = 1_000_000_000;
 
   private final Vfs vfs;
-  private final RacingOpens opens;
+  private final KernelFiles files;
   private final Notifications notifications;
   private final LongSupplier nanoClock;
 
@@ -43,9 +43,9 @@ final class NamelessInodes implements NamelessReferences {
 
   private record Caller(InodeId inode, int thread) {}
 
-  NamelessInodes(Vfs vfs, RacingOpens opens, Notifications notifications, LongSupplier nanoClock) {
+  NamelessInodes(Vfs vfs, KernelFiles files, Notifications notifications, LongSupplier nanoClock) {
     this.vfs = vfs;
-    this.opens = opens;
+    this.files = files;
     this.notifications = notifications;
     this.nanoClock = nanoClock;
   }
@@ -79,7 +79,7 @@ final class NamelessInodes implements NamelessReferences {
     InodeId inode = exchange.node();
     return change(
         exchange,
-        () -> opens.open(inode, flags, exchange.caller()),
+        () -> files.open(inode, flags, exchange.caller()),
         () -> vfs.openNameless(inode, flags, exchange.caller()));
   }
 

@@ -11,6 +11,8 @@ import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.adapter.SetattrRequest;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -21,6 +23,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,20 +32,10 @@ import org.slf4j.LoggerFactory;
 final class NodeOperations {
   private static final Logger LOG = LoggerFactory.getLogger(NodeOperations.class);
 
-  /** The FATTR_ bits of linux/fuse.h. */
-  private static final int SET_MODE = 1;
-
-  private static final int SET_UID = 1 << 1;
-  private static final int SET_GID = 1 << 2;
-  private static final int SET_SIZE = 1 << 3;
-  private static final int SET_ATIME = 1 << 4;
-  private static final int SET_MTIME = 1 << 5;
-  private static final int SET_ATIME_NOW = 1 << 7;
-  private static final int SET_MTIME_NOW = 1 << 8;
+  // The FATTR_ bits of linux/fuse.h that libfuse does not pass on.
   private static final int OPEN_FILE = 1 << 6;
   private static final int KILL_SUIDGID = 1 << 11;
 
-  private static final int PERMISSIONS = 07777;
   private static final int MODE_SETGID = 02000;
 
   private static final long FORGET_COUNT = at(FORGET_IN, "nlookup");
@@ -62,6 +55,7 @@ final class NodeOperations {
 
   private final Vfs vfs;
   private final Replies replies;
+  private final KernelFiles kernel;
   private final HeldLookups lookups;
   private final DirectoryNodes directories;
   private final HandleTable<OpenFile> files;
@@ -86,6 +80,7 @@ final class NodeOperations {
     this.vfs = vfs;
     this.refusedCreates = parts.refusedCreates();
     this.replies = replies;
+    this.kernel = parts.kernel();
     this.lookups = parts.lookups();
     this.directories = parts.directories();
   }
@@ -191,7 +186,7 @@ final class NodeOperations {
 
   void setAttributes(Exchange exchange) {
     int valid = exchange.intAt(SETATTR_VALID);
-    AttributeChange change = change(exchange, valid);
+    AttributeChange change = request(exchange, valid).change();
     OpenFile through = has(valid, OPEN_FILE) ? files.get(exchange.longAt(SETATTR_HANDLE)) : null;
     if (has(valid, KILL_SUIDGID)) {
       dropPrivileges(exchange);
@@ -221,17 +216,19 @@ final class NodeOperations {
     InodeId inode = exchange.node();
     boolean owns = change.uid() != null || change.gid() != null;
     boolean sets = change.mode() != null || change.atime() != null || change.mtime() != null;
-    replies.attributes(
-        exchange,
-        CapableCaller.change(
-            exchange,
-            judged(exchange, change),
-            (owns ? CapableCaller.CHOWN : 0) | (sets ? CapableCaller.FOWNER : 0),
-            () -> List.of(vfs.getAttributes(inode)),
-            who ->
-                through == null && change.size() != null
-                    ? nameless.truncate(exchange, change, who)
-                    : vfs.setAttributes(inode, through, change, who)));
+    Supplier<Attributes> call =
+        () ->
+            CapableCaller.change(
+                exchange,
+                judged(exchange, change),
+                (owns ? CapableCaller.CHOWN : 0) | (sets ? CapableCaller.FOWNER : 0),
+                () -> List.of(vfs.getAttributes(inode)),
+                who ->
+                    through == null && change.size() != null
+                        ? nameless.truncate(exchange, change, who)
+                        : vfs.setAttributes(inode, through, change, who));
+    kernel.setAttributes(
+        inode, exchange.pid(), change, call, after -> replies.attributes(exchange, after));
   }
 
   /**
@@ -273,25 +270,19 @@ final class NodeOperations {
     replies.statistics(exchange, vfs.statistics(exchange.node()));
   }
 
-  private static AttributeChange change(Exchange exchange, int valid) {
-    return new AttributeChange(
-        has(valid, SET_MODE) ? exchange.intAt(SETATTR_MODE) & PERMISSIONS : null,
-        has(valid, SET_UID) ? exchange.intAt(SETATTR_UID) : null,
-        has(valid, SET_GID) ? exchange.intAt(SETATTR_GID) : null,
-        has(valid, SET_SIZE) ? exchange.longAt(SETATTR_SIZE) : null,
-        time(exchange, valid, SET_ATIME_NOW, SET_ATIME, SETATTR_ATIME, SETATTR_ATIME_NANOS),
-        time(exchange, valid, SET_MTIME_NOW, SET_MTIME, SETATTR_MTIME, SETATTR_MTIME_NANOS));
+  private static SetattrRequest request(Exchange exchange, int valid) {
+    return new SetattrRequest(
+        valid,
+        exchange.intAt(SETATTR_MODE),
+        exchange.intAt(SETATTR_UID),
+        exchange.intAt(SETATTR_GID),
+        exchange.longAt(SETATTR_SIZE),
+        time(exchange, SETATTR_ATIME, SETATTR_ATIME_NANOS),
+        time(exchange, SETATTR_MTIME, SETATTR_MTIME_NANOS));
   }
 
-  /** The kernel sets the "given" bit together with "now": "now" is looked at first. */
-  private static @Nullable TimeChange time(
-      Exchange exchange, int valid, int now, int given, long seconds, long nanos) {
-    if (has(valid, now)) {
-      return new TimeChange.Now();
-    }
-    return has(valid, given)
-        ? new TimeChange.At(new Timestamp(exchange.longAt(seconds), exchange.intAt(nanos)))
-        : null;
+  private static TimeChange time(Exchange exchange, long seconds, long nanos) {
+    return new TimeChange.At(new Timestamp(exchange.longAt(seconds), exchange.intAt(nanos)));
   }
 
   private static boolean has(int valid, int bit) {

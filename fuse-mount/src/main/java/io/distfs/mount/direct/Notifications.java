@@ -1,6 +1,5 @@
 package io.distfs.mount.direct;
 
-import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_ENTRY_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_INVAL_INODE_OUT;
 import static io.distfs.mount.direct.KernelStructs.NOTIFY_PRUNE_OUT;
@@ -12,8 +11,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.DirectoryNodes;
-import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.KernelCache;
 import io.distfs.mount.adapter.NotificationPool;
+import io.distfs.mount.adapter.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -26,34 +26,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the kernel to drop what it has cached of an inode. Thread-safe.
+ * Encodes the notifications to the kernel. Thread-safe.
  *
- * <p>Sent by a thread of its own: dropping a page waits for whoever has it locked, which may be a
- * read that a worker is to answer; a worker that sent it itself would wait for itself, and not even
- * kill -9 would end that. Who asks waits for the thread, and has another worker take the requests
- * meanwhile. Each has its own: a file whose blocks do not come holds up no other.
+ * <p>Those about names are sent by a thread of their own, since they wait for a directory's lock,
+ * whose holder may wait for the caller. Another worker takes the requests meanwhile.
  */
-final class Notifications implements LockedPages.KernelCache, AutoCloseable {
+final class Notifications implements KernelCache, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
 
   /** Longer than a read usually takes that holds a page. */
   private static final Duration SENT_MAX = Duration.ofSeconds(60);
 
-  /** Far longer than a read of what was just written takes. */
-  private static final long WRITTEN_MILLIS_MAX = 1000;
-
-  /** From where on pages are dropped; a negative offset keeps them all. */
-  private static final long CONTENT_TOO = 0;
-
-  private static final long TO_THE_END = 0;
   private static final long LENGTH = at(OUT_HEADER, "len");
   private static final long ERROR = at(OUT_HEADER, "error");
   private static final long INODE = at(NOTIFY_INVAL_INODE_OUT, "ino");
@@ -99,7 +89,7 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
               boolean prunes = prune(inodes);
               return inodes.stream()
                   .filter(inode -> prunes || unremembered.contains(inode))
-                  .filter(inode -> send(inode, ATTRIBUTES_ONLY, TO_THE_END))
+                  .filter(inode -> invalidate(inode, ATTRIBUTES_ONLY, TO_THE_END))
                   .collect(Collectors.toSet());
             },
             threads),
@@ -126,34 +116,6 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
     }
   }
 
-  /** {@inheritDoc} ETIMEDOUT if the kernel may still have old pages. */
-  @Override
-  public void drop(InodeId inode, boolean pagesToo) {
-    drop(inode, pagesToo ? CONTENT_TOO : ATTRIBUTES_ONLY, TO_THE_END);
-  }
-
-  /**
-   * Drops the pages that a write has gone past, before it is answered. Not waited for to the end:
-   * one may be locked for a read that the kernel holds back until writes are answered. That one
-   * will get the new bytes.
-   */
-  void dropWritten(InodeId inode, long offset, long length) {
-    await(
-        () ->
-            CompletableFuture.supplyAsync(() -> send(inode, offset, length), threads)
-                .completeOnTimeout(false, WRITTEN_MILLIS_MAX, TimeUnit.MILLISECONDS),
-        "invalidating written pages of inode " + inode);
-  }
-
-  /** As {@link #drop(InodeId, boolean)} with the pages of a range only. */
-  private void drop(InodeId inode, long offset, long length) {
-    sendAndWait(
-        () -> {
-          boolean _ = send(inode, offset, length);
-        },
-        "invalidating the kernel's pages of inode " + inode);
-  }
-
   /**
    * {@inheritDoc} It waits for every change under way in the folder. Older kernels would drop the
    * name instead, and unmount what is mounted below.
@@ -168,24 +130,11 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
   }
 
   private void sendAndWait(Runnable message, String what) {
-    await(() -> CompletableFuture.runAsync(message, threads), what);
-  }
-
-  private void await(Supplier<CompletableFuture<?>> sent, String what) {
     try {
-      var _ = Waiting.on(sent.get(), SENT_MAX, what);
+      var _ = Waiting.on(CompletableFuture.runAsync(message, threads), SENT_MAX, what);
     } catch (RejectedExecutionException e) {
       LOG.debug("the mount is ending", e);
     }
-  }
-
-  /**
-   * {@inheritDoc} Or of one that is being opened. May be called by a worker: no page is waited for,
-   * and an inode that somebody opens or has open is not on its way out.
-   */
-  @Override
-  public void attributesChanged(InodeId inode) {
-    boolean _ = send(inode, ATTRIBUTES_ONLY, TO_THE_END);
   }
 
   @Override
@@ -215,11 +164,20 @@ final class Notifications implements LockedPages.KernelCache, AutoCloseable {
     }
   }
 
-  /** False if the kernel does not know the inode. */
-  boolean send(InodeId inode, long offset, long length) {
+  @Override
+  public boolean invalidate(InodeId inode, long offset, long length) {
+    return notifyEach(inode, node -> invalidate(node, offset, length));
+  }
+
+  @Override
+  public boolean raiseSize(InodeId inode, long size) {
+    return notifyEach(inode, node -> SizeNotification.send(device.descriptor(), node, size));
+  }
+
+  private boolean notifyEach(InodeId inode, LongPredicate notification) {
     invalidations.incrementAndGet();
     try {
-      return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+      return nodes.notifyEach(inode, notification);
     } finally {
       invalidations.decrementAndGet();
     }

@@ -6,6 +6,7 @@ import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.mount.adapter.FailedLookups;
+import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
@@ -60,8 +61,7 @@ final class ResentRequests {
           Opcodes.INTERRUPT ->
           true;
       case Opcodes.WRITE ->
-          (request.intAt(WRITE_OPEN_FLAGS) & (FileOperations.O_APPEND | FileOperations.O_DSYNC))
-              == 0;
+          (request.intAt(WRITE_OPEN_FLAGS) & (OpenFlags.O_APPEND | OpenFlags.O_DSYNC)) == 0;
       default -> false;
     };
   }

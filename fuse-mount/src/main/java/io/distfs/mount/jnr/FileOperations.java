@@ -1,21 +1,17 @@
 package io.distfs.mount.jnr;
 
-import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
-import io.distfs.mount.adapter.LeasedKernel;
+import io.distfs.mount.adapter.IoRequest;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.MappedIo;
-import io.distfs.mount.adapter.PageCachePolicy;
-import io.distfs.mount.adapter.RacingOpens;
-import io.distfs.mount.adapter.UncachedReads;
-import io.distfs.mount.adapter.WritesUnderWay;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /**
  * open, create, read, write, flush, release, fsync and fallocate. Data passes as buffers over
@@ -24,42 +20,17 @@ import java.nio.ByteBuffer;
 final class FileOperations {
   private static final int SETGID = 02000;
 
-  /** Of open(2), as the request that writes carries it. */
-  private static final int O_APPEND = 02000;
-
-  /** O_SYNC has this bit too. */
-  private static final int O_DSYNC = 010000;
-
-  private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
   private final HandleTable<OpenFile> files;
-  private final PageCachePolicy pageCache;
-  private final KernelPages kernel;
-  private final LeasedKernel leased;
-  private final MappedIo mapped;
-  private final RacingOpens opens;
-  private final WritesUnderWay writes = new WritesUnderWay();
-
-  /** What the kernel has cached of files: when it may stay, and how it is told to go. */
-  record Pages(PageCachePolicy policy, KernelPages kernel, LeasedKernel leased, MappedIo mapped) {}
+  private final KernelFiles kernel;
 
   FileOperations(
-      Vfs vfs,
-      Replies replies,
-      Callers callers,
-      HandleTable<OpenFile> files,
-      Pages pages,
-      RacingOpens opens) {
-    this.vfs = vfs;
+      Replies replies, Callers callers, HandleTable<OpenFile> files, KernelFiles kernel) {
     this.replies = replies;
     this.callers = callers;
     this.files = files;
-    this.pageCache = pages.policy();
-    this.kernel = pages.kernel();
-    this.leased = pages.leased();
-    this.mapped = pages.mapped();
-    this.opens = opens;
+    this.kernel = kernel;
   }
 
   void register(OperationTable table) {
@@ -79,18 +50,15 @@ final class FileOperations {
         "open",
         () -> {
           int flags = FileInfoLayout.openFlags(fileInfo);
-          OpenFile file = opens.open(new InodeId(inode), flags, callers.of(request));
+          OpenFile file = kernel.open(new InodeId(inode), flags, callers.of(request));
+          long handle = files.add(file);
           handOut(
-              file,
-              fileInfo,
-              (attributes, sameContent) -> {
-                if (!sameContent) {
-                  // With the pages goes the size: a file that another mount has let grow would be
-                  // cut where it ended before.
-                  kernel.attributesChanged(file.inode());
-                }
-                return replies.opened(request, fileInfo);
-              });
+              handle,
+              () ->
+                  kernel.opened(
+                      handle,
+                      file,
+                      opened -> replies.opened(request, encode(fileInfo, handle, opened))));
         });
   }
 
@@ -104,42 +72,37 @@ final class FileOperations {
           Credentials caller =
               (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);
           NewMode masked = NewMode.of((int) mode);
-          var call = new RacingOpens.Create(new InodeId(parent), fileName, masked, flags, caller);
-          OpenFile file = opens.create(call, _ -> {}, () -> false);
+          var call = new KernelFiles.Create(new InodeId(parent), fileName, masked, flags, caller);
+          OpenFile file = kernel.create(call, _ -> {}, () -> false);
+          long handle = files.add(file);
           handOut(
-              file, fileInfo, (attributes, _) -> replies.created(request, attributes, fileInfo));
+              handle,
+              () ->
+                  kernel.created(
+                      handle,
+                      file,
+                      opened ->
+                          replies.created(
+                              request, opened.attributes(), encode(fileInfo, handle, opened))));
         });
   }
 
-  /** Answers an open or create; false if the caller is gone. */
-  private interface OpenAnswer {
-    boolean send(Attributes attributes, boolean sameContent);
+  /** Returns the same {@code struct fuse_file_info}. */
+  private static long encode(long fileInfo, long handle, KernelFiles.Opened opened) {
+    FileInfoLayout.write(fileInfo, handle, opened.bypassesCache(), opened.keepsPages());
+    return fileInfo;
   }
 
-  /** Gives the kernel a handle of an open file; what it does not take is released at once. */
-  private void handOut(OpenFile file, long fileInfo, OpenAnswer answer) {
-    long handle = files.add(file);
-    leased.opened(file.inode());
+  /** What the kernel does not take is released at once. */
+  private void handOut(long handle, BooleanSupplier response) {
     boolean taken = false;
-    long begun = System.nanoTime();
     try {
-      Attributes attributes = vfs.getAttributes(file.inode());
-      boolean sameContent = pageCache.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
-      boolean keep = sameContent && leased.keepPages(file, attributes.size(), begun);
-      FileInfoLayout.write(fileInfo, handle, pageCache.bypassed(), keep);
-      taken = answer.send(attributes, sameContent);
+      taken = response.getAsBoolean();
     } finally {
       if (!taken) {
-        pageCache.notOpened(handle, file.inode());
-        releaseHandle(handle);
+        kernel.release(handle, files.remove(handle));
       }
     }
-  }
-
-  private void releaseHandle(long handle) {
-    OpenFile file = files.remove(handle);
-    leased.released(file.inode());
-    vfs.release(file);
   }
 
   private void read(long request, long inode, long size, long offset, long fileInfo) {
@@ -148,20 +111,14 @@ final class FileOperations {
         "read",
         () -> {
           long address = Scratch.address();
-          long bytes = Math.min(size, Scratch.BYTES);
           long handle = FileInfoLayout.handle(fileInfo);
-          OpenFile file = files.get(handle);
-          pageCache.used(handle);
-          ByteBuffer room = Memory.buffer(address, bytes);
-          if (pageCache.bypassed() || FileInfoLayout.lockOwner(fileInfo) != 0) {
-            replies.data(request, address, UncachedReads.read(vfs, file, offset, room));
+          ByteBuffer room = Memory.buffer(address, Math.min(size, Scratch.BYTES));
+          IoRequest read =
+              decode(request, handle, offset, room, count -> replies.data(request, address, count));
+          if (FileInfoLayout.lockOwner(fileInfo) != 0) {
+            kernel.readUncached(handle, read);
           } else {
-            try {
-              writes.await(file.inode(), offset, bytes);
-              leased.read(file, offset, room, count -> replies.data(request, address, count));
-            } catch (FsException e) {
-              mapped.readFailed(detach(request, file, offset), (int) bytes, e);
-            }
+            kernel.readPages(handle, read);
           }
         });
   }
@@ -172,44 +129,40 @@ final class FileOperations {
         "write",
         () -> {
           long handle = FileInfoLayout.handle(fileInfo);
-          OpenFile file = files.get(handle);
-          pageCache.used(handle);
-          int flags = FileInfoLayout.openFlags(fileInfo);
           ByteBuffer bytes = Memory.buffer(data, size);
-          Runnable write =
-              () ->
-                  leased.write(
-                      file.inode(),
-                      offset,
-                      (int) size,
-                      () -> replies.written(request, written(file, flags, offset, bytes)),
-                      () -> false);
+          var write =
+              new KernelFiles.Write(
+                  handle,
+                  decode(request, handle, offset, bytes, count -> replies.written(request, count)),
+                  FileInfoLayout.openFlags(fileInfo),
+                  () -> {});
           if (FileInfoLayout.isWriteBack(fileInfo)) {
-            mapped.writeBack(detach(request, file, offset), bytes.slice(), write);
+            kernel.writeBack(write, false);
           } else {
-            write.run();
+            kernel.write(write);
           }
         });
   }
 
-  private MappedIo.Request detach(long request, OpenFile file, long offset) {
-    return new MappedIo.Request(
-        CurrentRequest.unique(),
-        callers.thread(request),
+  private IoRequest decode(
+      long request, long handle, long offset, ByteBuffer buffer, IntPredicate reply) {
+    OpenFile file = files.get(handle);
+    int thread = callers.thread(request);
+    return new IoRequest(
         file,
+        thread,
         offset,
-        new DetachedResponse(replies, request));
-  }
-
-  private int written(OpenFile file, int flags, long offset, ByteBuffer bytes) {
-    int count;
-    try (WritesUnderWay.Write write = writes.begin(file.inode(), offset, bytes.remaining())) {
-      count = vfs.write(file, (flags & O_APPEND) != 0 ? Vfs.AT_END : offset, bytes, write::close);
-    }
-    if ((flags & O_DSYNC) != 0) {
-      vfs.sync(file, false);
-    }
-    return count;
+        buffer,
+        new IoRequest.Response(
+            reply,
+            errno -> replies.error(request, errno),
+            () ->
+                new MappedIo.Request(
+                    CurrentRequest.unique(),
+                    thread,
+                    file,
+                    offset,
+                    new DetachedResponse(replies, request))));
   }
 
   private void flush(long request, long inode, long fileInfo) {
@@ -218,9 +171,7 @@ final class FileOperations {
         "flush",
         () -> {
           long handle = FileInfoLayout.handle(fileInfo);
-          OpenFile file = files.get(handle);
-          pageCache.used(handle);
-          vfs.closeDescriptor(file, FileInfoLayout.lockOwner(fileInfo));
+          kernel.flush(handle, files.get(handle), FileInfoLayout.lockOwner(fileInfo));
           replies.ok(request);
         });
   }
@@ -231,8 +182,7 @@ final class FileOperations {
         "release",
         () -> {
           long handle = FileInfoLayout.handle(fileInfo);
-          pageCache.used(handle);
-          releaseHandle(handle);
+          kernel.release(handle, files.remove(handle));
           replies.ok(request);
         });
   }
@@ -242,7 +192,7 @@ final class FileOperations {
         request,
         "fsync",
         () -> {
-          vfs.sync(files.get(FileInfoLayout.handle(fileInfo)), (int) dataOnly != 0);
+          kernel.sync(files.get(FileInfoLayout.handle(fileInfo)), (int) dataOnly != 0);
           replies.ok(request);
         });
   }
@@ -252,9 +202,11 @@ final class FileOperations {
     replies.answering(
         request,
         "fallocate",
-        () -> {
-          vfs.allocate(files.get(FileInfoLayout.handle(fileInfo)), (int) mode, offset, length);
-          replies.ok(request);
-        });
+        () ->
+            kernel.allocate(
+                files.get(FileInfoLayout.handle(fileInfo)),
+                callers.thread(request),
+                new KernelFiles.Allocation((int) mode, offset, length),
+                () -> replies.ok(request)));
   }
 }

@@ -4,16 +4,14 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.mount.adapter.BelievedNames;
+import io.distfs.mount.adapter.BlockedCaller;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.KilledCallers;
-import io.distfs.mount.adapter.LeasedKernel;
-import io.distfs.mount.adapter.LockedPages;
-import io.distfs.mount.adapter.MappedIo;
-import io.distfs.mount.adapter.PageCachePolicy;
-import io.distfs.mount.adapter.RacingOpens;
+import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -43,8 +41,7 @@ public final class FuseMount implements FuseAdapter {
   private final LockThreads locks = new LockThreads();
   private final SessionLoop loop;
   private final KernelPages kernel;
-  private final LeasedKernel leased;
-  private final MappedIo mapped;
+  private final KernelFiles kernelFiles;
 
   private FuseMount(FuseSettings settings, Vfs vfs, CallMonitor calls) {
     fuse = FuseLibrary.load();
@@ -54,12 +51,14 @@ public final class FuseMount implements FuseAdapter {
     channel = mounted(fuse.fuse_mount(mountPoint, arguments), settings);
     DirectoryNodes directories = new DirectoryNodes(settings);
     kernel = new KernelPages(fuse, channel, directories);
-    leased = new LeasedKernel(vfs, settings, kernel::send);
     KilledCallers killed = new KilledCallers(new InterruptedAnswer(fuse, channel)::send);
-    mapped = new MappedIo(vfs, leased, killed);
-    PageCachePolicy pageCache = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
-    FileOperations.Pages pages = new FileOperations.Pages(pageCache, kernel, leased, mapped);
-    OperationTable operations = operations(pages, runtime, settings, vfs, locks);
+    kernelFiles =
+        new KernelFiles(
+            vfs,
+            settings,
+            new KernelFiles.Kernel(
+                kernel, new BlockedCaller(killed), NotificationPool.create("fuse-recall"), false));
+    OperationTable operations = operations(runtime, settings, vfs);
     session = fuse.fuse_lowlevel_new(arguments, operations.address(), Operation.TABLE_BYTES, 0);
     fuse.fuse_opt_free_args(arguments);
     if (session == 0) {
@@ -77,7 +76,7 @@ public final class FuseMount implements FuseAdapter {
             killed,
             calls,
             settings.threads());
-    vfs.onInvalidate(new LockedPages(vfs, pageCache, kernel, leased));
+    vfs.onInvalidate(kernelFiles.listener());
   }
 
   /**
@@ -122,8 +121,7 @@ public final class FuseMount implements FuseAdapter {
       LOG.error("a lock request is still pending; libfuse's resources are freed at exit");
       return;
     }
-    mapped.close();
-    leased.close();
+    kernelFiles.close();
     kernel.close();
     fuse.fuse_session_remove_chan(channel);
     fuse.fuse_session_destroy(session);
@@ -163,28 +161,20 @@ public final class FuseMount implements FuseAdapter {
     return channel;
   }
 
-  private static OperationTable operations(
-      FileOperations.Pages pages,
-      Runtime runtime,
-      FuseSettings settings,
-      Vfs vfs,
-      LockThreads locks) {
-    LibFuse fuse = pages.kernel().fuse();
-    DirectoryNodes directories = pages.kernel().nodes();
-    Beliefs beliefs =
-        pages.leased().beliefs(new BelievedNames(settings.entryTimeout()), directories);
+  private OperationTable operations(Runtime runtime, FuseSettings settings, Vfs vfs) {
+    DirectoryNodes directories = kernel.nodes();
+    Beliefs beliefs = kernelFiles.beliefs(new BelievedNames(settings.entryTimeout()), directories);
     Replies replies = new Replies(fuse, runtime, beliefs, vfs::inodeNumber);
     Callers callers = new Callers(fuse);
     HandleTable<OpenFile> files = new HandleTable<>();
     OperationTable table = new OperationTable(runtime);
-    new InodeOperations(vfs, replies, callers, files).register(table);
+    new InodeOperations(vfs, replies, callers, files, kernelFiles).register(table);
     new NamespaceOperations(vfs, replies, callers, directories).register(table);
-    new FileOperations(vfs, replies, callers, files, pages, new RacingOpens(vfs, settings))
-        .register(table);
+    new FileOperations(replies, callers, files, kernelFiles).register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
     new DirectoryOperations(vfs, replies, callers).register(table);
     new XattrOperations(vfs, replies, callers).register(table);
-    new IoctlOperations(vfs, replies, callers, pages.kernel()).register(table);
+    new IoctlOperations(vfs, replies, callers, kernelFiles).register(table);
     return table;
   }
 }

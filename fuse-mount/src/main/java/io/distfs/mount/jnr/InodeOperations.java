@@ -4,35 +4,26 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.adapter.SetattrRequest;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
-import io.distfs.shared.fs.AttributeChange.TimeChange;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import org.jspecify.annotations.Nullable;
 
 /** lookup, getattr, setattr, readlink and statfs. Thread-safe. */
 final class InodeOperations {
-  /** The FUSE_SET_ATTR_ bits of fuse_lowlevel.h. */
-  private static final int SET_MODE = 1;
-
-  private static final int SET_UID = 1 << 1;
-  private static final int SET_GID = 1 << 2;
-  private static final int SET_SIZE = 1 << 3;
-  private static final int SET_ATIME = 1 << 4;
-  private static final int SET_MTIME = 1 << 5;
-  private static final int SET_ATIME_NOW = 1 << 7;
-  private static final int SET_MTIME_NOW = 1 << 8;
-
-  private static final int PERMISSIONS = 07777;
-
   private final Vfs vfs;
   private final Replies replies;
+  private final KernelFiles kernel;
   private final Callers callers;
   private final HandleTable<OpenFile> files;
 
-  InodeOperations(Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files) {
+  InodeOperations(
+      Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, KernelFiles kernel) {
+    this.kernel = kernel;
     this.files = files;
     this.vfs = vfs;
     this.replies = replies;
@@ -76,13 +67,14 @@ final class InodeOperations {
               fileInfo == 0 ? null : files.get(FileInfoLayout.handle(fileInfo));
           AttributeChange change = change(stat, (int) toSet);
           boolean judgedByGroups = change.mode() != null || change.gid() != null;
-          replies.attributes(
-              request,
-              vfs.setAttributes(
-                  new InodeId(inode),
-                  through,
-                  change,
-                  judgedByGroups ? callers.withGroups(request) : callers.of(request)));
+          Credentials caller = judgedByGroups ? callers.withGroups(request) : callers.of(request);
+          InodeId id = new InodeId(inode);
+          kernel.setAttributes(
+              id,
+              callers.thread(request),
+              change,
+              () -> vfs.setAttributes(id, through, change, caller),
+              after -> replies.attributes(request, after));
         });
   }
 
@@ -100,25 +92,15 @@ final class InodeOperations {
 
   private AttributeChange change(long stat, int toSet) {
     StatLayout layout = replies.stat();
-    return new AttributeChange(
-        has(toSet, SET_MODE) ? layout.mode(stat) & PERMISSIONS : null,
-        has(toSet, SET_UID) ? layout.uid(stat) : null,
-        has(toSet, SET_GID) ? layout.gid(stat) : null,
-        has(toSet, SET_SIZE) ? layout.size(stat) : null,
-        time(toSet, SET_ATIME_NOW, SET_ATIME, layout.atime(stat)),
-        time(toSet, SET_MTIME_NOW, SET_MTIME, layout.mtime(stat)));
-  }
-
-  /** The kernel sets the "given" bit together with "now": "now" is looked at first. */
-  private static @Nullable TimeChange time(int toSet, int now, int given, TimeChange time) {
-    if (has(toSet, now)) {
-      return new TimeChange.Now();
-    }
-    return has(toSet, given) ? time : null;
-  }
-
-  private static boolean has(int toSet, int bit) {
-    return (toSet & bit) != 0;
+    return new SetattrRequest(
+            toSet,
+            layout.mode(stat),
+            layout.uid(stat),
+            layout.gid(stat),
+            layout.size(stat),
+            layout.atime(stat),
+            layout.mtime(stat))
+        .change();
   }
 
   private static FileName name(long address) {

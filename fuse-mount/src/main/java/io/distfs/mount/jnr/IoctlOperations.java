@@ -2,6 +2,7 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FlagIoctls;
+import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.shared.id.InodeId;
 
 /** ioctl(2): those for inode flags. Thread-safe. */
@@ -9,9 +10,9 @@ final class IoctlOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
-  private final KernelPages kernel;
+  private final KernelFiles kernel;
 
-  IoctlOperations(Vfs vfs, Replies replies, Callers callers, KernelPages kernel) {
+  IoctlOperations(Vfs vfs, Replies replies, Callers callers, KernelFiles kernel) {
     this.vfs = vfs;
     this.replies = replies;
     this.callers = callers;

@@ -1,20 +1,16 @@
 package io.distfs.mount.jnr;
 
-import static io.distfs.mount.adapter.LeasedKernel.Invalidation.ATTRIBUTES_ONLY;
-
 import io.distfs.mount.adapter.DirectoryNodes;
-import io.distfs.mount.adapter.LockedPages;
+import io.distfs.mount.adapter.KernelCache;
+import io.distfs.mount.adapter.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has the kernel drop a file's attributes and pages. Pages never from a worker thread: the kernel
- * may wait for the answer to a read of such a page first. Thread-safe.
- */
-final class KernelPages implements LockedPages.KernelCache {
+/** Sends notifications through libfuse, until its channel is freed. Thread-safe. */
+final class KernelPages implements KernelCache {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPages.class);
 
   private final LibFuse fuse;
@@ -29,28 +25,25 @@ final class KernelPages implements LockedPages.KernelCache {
     this.channel = channel;
   }
 
-  LibFuse fuse() {
-    return fuse;
-  }
-
   DirectoryNodes nodes() {
     return nodes;
   }
 
   @Override
-  public void drop(InodeId inode, boolean pagesToo) {
-    boolean _ = send(inode, pagesToo ? 0 : ATTRIBUTES_ONLY, 0);
-  }
-
-  /** {@inheritDoc} May be called by a worker: no page is waited for. */
-  @Override
-  public void attributesChanged(InodeId inode) {
-    boolean _ = send(inode, ATTRIBUTES_ONLY, 0);
-  }
-
-  /** See {@link io.distfs.mount.adapter.LeasedKernel.Invalidation}. */
-  boolean send(InodeId inode, long offset, long length) {
+  public boolean invalidate(InodeId inode, long offset, long length) {
     return nodes.notifyEach(inode, node -> invalidate(node, offset, length));
+  }
+
+  @Override
+  public boolean raiseSize(InodeId inode, long size) {
+    open.readLock().lock();
+    try {
+      return !closed
+          && nodes.notifyEach(
+              inode, node -> SizeNotification.send(fuse.fuse_chan_fd(channel), node, size));
+    } finally {
+      open.readLock().unlock();
+    }
   }
 
   private boolean invalidate(long node, long offset, long length) {

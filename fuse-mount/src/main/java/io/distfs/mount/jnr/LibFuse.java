@@ -33,6 +33,8 @@ public interface LibFuse {
 
   int fuse_chan_send(long channel, long vectors, long count);
 
+  int fuse_chan_fd(long channel);
+
   long fuse_chan_bufsize(long channel);
 
   long fuse_req_ctx(long request);

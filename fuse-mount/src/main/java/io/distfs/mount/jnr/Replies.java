@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.error.Errno;
@@ -108,13 +109,15 @@ final class Replies {
     sent(fuse.fuse_reply_readlink(request, address));
   }
 
-  void written(long request, long bytes) {
-    sent(fuse.fuse_reply_write(request, bytes));
+  @CanIgnoreReturnValue
+  boolean written(long request, long bytes) {
+    return sent(fuse.fuse_reply_write(request, bytes));
   }
 
   /** Answers with bytes that lie in native memory already. */
-  void data(long request, long address, long bytes) {
-    sent(fuse.fuse_reply_buf(request, address, bytes));
+  @CanIgnoreReturnValue
+  boolean data(long request, long address, long bytes) {
+    return sent(fuse.fuse_reply_buf(request, address, bytes));
   }
 
   /** Answers a question for an xattr: the length only when asked with no room, else the bytes. */

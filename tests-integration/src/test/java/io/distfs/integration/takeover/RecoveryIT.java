@@ -110,8 +110,7 @@ final class RecoveryIT {
     Path classes = Files.createDirectory(folder.resolve("classes"));
     SourceEdit.compile(
         List.of(
-            new SourceEdit(
-                "fuse-mount", "mount/direct/ResentRequests", "FileOperations.O_APPEND", "0")),
+            new SourceEdit("fuse-mount", "mount/direct/ResentRequests", "OpenFlags.O_APPEND", "0")),
         classes);
     try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.run(

@@ -1,4 +1,4 @@
-package io.distfs.mount.direct;
+package io.distfs.mount.adapter;
 
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.ConcurrentHashMap;

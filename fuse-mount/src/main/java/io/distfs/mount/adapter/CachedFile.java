@@ -1,0 +1,117 @@
+package io.distfs.mount.adapter;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.mount.adapter.ShortReads.Origin;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** What the kernel may have cached of one open file: its pages and its size. Thread-safe. */
+final class CachedFile {
+  /** Turns are rare and short, so waiting for one polls. */
+  private static final Duration TURN_PAUSE = Duration.ofMillis(1);
+
+  final CachedPages pages;
+
+  private final ReentrantLock lock = Scheduler.current().newLock();
+  private final ShortReads shortReads;
+
+  private final AtomicInteger readers = new AtomicInteger();
+  private final AtomicInteger writers = new AtomicInteger();
+
+  /** The kernel's cached size lies within these bounds. */
+  CachedFile(long sizeMin, long sizeMax) {
+    this.pages = new CachedPages(sizeMin);
+    this.shortReads = new ShortReads(sizeMax);
+  }
+
+  static long now() {
+    return Scheduler.current().nanos();
+  }
+
+  /** Counts a handle in or out; returns whether any is left. */
+  boolean count(int openFlags, int difference) {
+    readers.addAndGet(OpenFlags.isWriteOnly(openFlags) ? 0 : difference);
+    writers.addAndGet(OpenFlags.isReadOnly(openFlags) ? 0 : difference);
+    return hasReaders() || hasWriters();
+  }
+
+  boolean hasReaders() {
+    return readers.get() > 0;
+  }
+
+  boolean hasWriters() {
+    return writers.get() > 0;
+  }
+
+  /** Calls the rules of short reads under their lock; the call must not block. */
+  <T> T ask(Function<ShortReads, T> call) {
+    lock.lock();
+    try {
+      return call.apply(shortReads);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #ask}, without a result. */
+  void tell(Consumer<ShortReads> call) {
+    lock.lock();
+    try {
+      call.accept(shortReads);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** A response carries attributes with this size. */
+  void told(long size) {
+    pages.told(size, now());
+    tell(reads -> reads.told(size, now()));
+  }
+
+  /** A write that ends here is about to be acknowledged. */
+  void extended(long end) {
+    pages.extended(end);
+    mayGrow(end);
+  }
+
+  void mayGrow(long size) {
+    tell(reads -> reads.raised(size));
+  }
+
+  /** Runs a change with its response, between the turns of short reads. */
+  void change(Origin request, Runnable change) {
+    awaitTurn(() -> ask(reads -> reads.tryBeginChange(request, now())));
+    try {
+      change.run();
+    } finally {
+      tell(reads -> reads.endChange(request, now()));
+    }
+  }
+
+  /** Runs an invalidation between the turns of short reads; an empty range has only attributes. */
+  boolean invalidate(long from, long to, BooleanSupplier invalidation) {
+    CachedPages.Before before = pages.beginInvalidation();
+    awaitTurn(() -> ask(reads -> reads.tryBeginInvalidation(now())));
+    long begun = now();
+    try {
+      boolean isKnown = invalidation.getAsBoolean();
+      pages.invalidated(from, to, before);
+      return isKnown;
+    } finally {
+      tell(reads -> reads.endInvalidation(from == 0 && to == PageSet.END, begun, now()));
+    }
+  }
+
+  /** A turn ends by itself, after at most three times {@link ShortReads#SETTLE_NANOS}. */
+  private static void awaitTurn(BooleanSupplier tryBegin) {
+    while (!tryBegin.getAsBoolean()) {
+      Waiting.pause(TURN_PAUSE);
+    }
+  }
+}

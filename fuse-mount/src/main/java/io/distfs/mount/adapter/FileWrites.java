@@ -1,0 +1,225 @@
+package io.distfs.mount.adapter;
+
+import static io.distfs.mount.adapter.OpenFlags.O_APPEND;
+import static io.distfs.mount.adapter.OpenFlags.O_DIRECT;
+import static io.distfs.mount.adapter.OpenFlags.O_DSYNC;
+import static io.distfs.mount.adapter.OpenFlags.O_SYNC_ONLY;
+
+import io.distfs.client.content.Ranges.Range;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out writes, and leaves only the file's bytes in the kernel's pages. Those that differ are
+ * invalidated before the response: afterwards the writer could already have read them. Thread-safe.
+ */
+final class FileWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(FileWrites.class);
+
+  private final Vfs vfs;
+  private final KernelNotifier kernel;
+  private final CachedFiles files;
+  private final PageCachePolicy policy;
+  private final WritesUnderWay writes;
+
+  FileWrites(
+      Vfs vfs,
+      KernelNotifier kernel,
+      CachedFiles files,
+      PageCachePolicy policy,
+      WritesUnderWay writes) {
+    this.vfs = vfs;
+    this.kernel = kernel;
+    this.files = files;
+    this.policy = policy;
+    this.writes = writes;
+  }
+
+  /** A write(2) that the kernel has copied into its pages; it may have the last one locked. */
+  void throughPages(KernelFiles.Write write) {
+    IoRequest request = write.request();
+    CachedFile file = files.get(request.inode());
+    var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
+    file.pages.written(request.offset(), request.end());
+    file.change(
+        origin,
+        () -> {
+          int count;
+          boolean isStale = true;
+          try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+            count = store(write);
+            isStale = isMisplaced(write, origin);
+          } catch (FsException e) {
+            afterFailure(write, file);
+            throw e;
+          } finally {
+            dropExposed(file, request);
+            if (isStale || mayBeStale(write, origin)) {
+              dropAround(request, file, request.offset(), request.end());
+            }
+          }
+          acknowledge(request, file, count);
+        });
+  }
+
+  /**
+   * A write that has bypassed the page cache.
+   *
+   * @param isPaged asked afterwards: whether pages may have been read beside it
+   */
+  void pastPages(KernelFiles.Write write, BooleanSupplier isPaged) {
+    IoRequest request = write.request();
+    CachedFile file = files.get(request.inode());
+    file.change(
+        new ShortReads.Origin(request.thread(), CachedFile.now()),
+        () -> {
+          int count;
+          try {
+            count = store(write);
+          } catch (FsException e) {
+            afterFailure(write, file);
+            throw e;
+          } finally {
+            policy.mayBeStale(request.inode());
+          }
+          dropExposed(request.inode(), file);
+          if (isPaged.getAsBoolean()) {
+            kernel.dropOverwritten(request.inode(), request.offset(), count);
+          }
+          acknowledge(request, file, count);
+        });
+  }
+
+  /** Dirty pages of a mapping. Invalidating them waits for the response, so it has to follow. */
+  void ofMapping(KernelFiles.Write write) {
+    IoRequest request = write.request();
+    var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
+    try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+      boolean _ = request.response().transferred(store(write));
+    }
+    if (policy.wasDroppedLately(write.handle(), request.inode())
+        || !vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
+      kernel.dropBriefly(request.inode(), request.offset(), request.end());
+    }
+  }
+
+  private int store(KernelFiles.Write write) {
+    IoRequest request = write.request();
+    write.preparation().run();
+    // The kernel's idea of where the file ends is not asked: another mount may have appended.
+    long offset = OpenFlags.has(write.flags(), O_APPEND) ? Vfs.AT_END : request.offset();
+    int count;
+    try (var underWay = writes.begin(request.inode(), request.offset(), request.length())) {
+      count = vfs.write(request.file(), offset, request.buffer().duplicate(), underWay::close);
+    }
+    if (OpenFlags.has(write.flags(), O_DSYNC)) {
+      vfs.sync(request.file(), !OpenFlags.has(write.flags(), O_SYNC_ONLY));
+    }
+    return count;
+  }
+
+  private static void acknowledge(IoRequest request, CachedFile file, int count) {
+    file.extended(request.offset() + count);
+    if (!request.response().transferred(count)) {
+      file.pages.resized(0); // the kernel has not raised its size
+    }
+  }
+
+  /** Whether an append lies elsewhere in the file than in the pages. */
+  private boolean isMisplaced(KernelFiles.Write write, ShortReads.Origin origin) {
+    IoRequest request = write.request();
+    if (!OpenFlags.has(write.flags(), O_APPEND)) {
+      return false;
+    }
+    try {
+      // Without a lease the size would cost a query, and the pages go anyway.
+      return mayBeStale(write, origin)
+          || vfs.getAttributes(request.inode()).size() != request.end();
+    } catch (FsException e) {
+      LOG.debug("the place of an append is not known: {}", e.getMessage());
+      return true;
+    }
+  }
+
+  /**
+   * Whether no lease covers the written pages, or they may have been invalidated and read again
+   * while the request was on its way here.
+   */
+  private boolean mayBeStale(KernelFiles.Write write, ShortReads.Origin origin) {
+    InodeId inode = write.request().inode();
+    return policy.wasDroppedLately(write.handle(), inode)
+        || !vfs.mayKeepContent(inode, origin.receivedNanos() - ShortReads.SETTLE_NANOS);
+  }
+
+  private void afterFailure(KernelFiles.Write write, CachedFile file) {
+    IoRequest request = write.request();
+    if (takeLostPages(request.file())) {
+      dropAround(request, file, 0, PageSet.END);
+    }
+    if (OpenFlags.has(write.flags(), O_DIRECT) && file.pages.mayExceedSize(request.end())) {
+      keepEnd(request.inode(), file);
+    }
+  }
+
+  /** After a failed O_DIRECT write beyond its cached size, the kernel truncates to that size. */
+  private void keepEnd(InodeId inode, CachedFile file) {
+    try {
+      long size = vfs.getAttributes(inode).size();
+      if (file.pages.mayExceedSize(size)) {
+        kernel.raiseSize(inode, size, ShortReads.ENTRY_NANOS);
+      }
+    } catch (FsException e) {
+      LOG.warn("the kernel may truncate inode {} to a stale size: {}", inode, e.getMessage());
+    }
+  }
+
+  /** Runs a call that reports lost writes, whose bytes the pages must then not show. */
+  void reportLosses(Vfs.OpenFile handle, Runnable call) {
+    try {
+      call.run();
+    } catch (FsException e) {
+      if (takeLostPages(handle)) {
+        kernel.dropBriefly(handle.inode(), 0, PageSet.END);
+      }
+      throw e;
+    }
+  }
+
+  /** The next open invalidates them too, in case the caller's invalidation does not end. */
+  private boolean takeLostPages(Vfs.OpenFile handle) {
+    boolean areLost = vfs.takeLostPages(handle);
+    if (areLost) {
+      policy.mayBeStale(handle.inode());
+    }
+    return areLost;
+  }
+
+  /** Before the response to a change that has no page locked. */
+  void dropExposed(InodeId inode, CachedFile file) {
+    for (Range range : file.pages.exposedRanges()) {
+      kernel.dropBriefly(inode, range.from(), range.to());
+    }
+  }
+
+  private void dropExposed(CachedFile file, IoRequest write) {
+    for (Range range : file.pages.exposedRanges()) {
+      dropAround(write, file, range.from(), range.to());
+    }
+  }
+
+  /** Invalidates a range without waiting for the lock that the write may hold on its last page. */
+  private void dropAround(IoRequest write, CachedFile file, long from, long to) {
+    InodeId inode = write.inode();
+    long last = PageSet.floor(write.end() - 1);
+    long next = PageSet.ceiling(write.end());
+    kernel.dropBriefly(inode, from, Math.min(to, last));
+    kernel.dropBriefly(inode, Math.max(from, next), to);
+    if (from < next && last < to && file.pages.mayBeFilled(last)) {
+      kernel.dropOwnPage(inode, last);
+    }
+  }
+}

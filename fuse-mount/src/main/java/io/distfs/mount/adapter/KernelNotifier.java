@@ -1,0 +1,189 @@
+package io.distfs.mount.adapter;
+
+import static io.distfs.mount.adapter.KernelCache.ATTRIBUTES_ONLY;
+import static io.distfs.mount.adapter.KernelCache.TO_THE_END;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends all notifications about files, and keeps their {@link CachedFile} in step. Thread-safe.
+ *
+ * <p>Those that concern pages are sent by threads of their own. They wait for whoever has a page
+ * locked, which may be the very request whose worker asks for them.
+ */
+final class KernelNotifier implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelNotifier.class);
+
+  /** Between two tries where an inode is on its way into the kernel. */
+  private static final Duration ARRIVAL_PAUSE = Duration.ofMillis(1);
+
+  /** Longer than a read usually takes that holds a page. */
+  private static final Duration INVALIDATION_MAX = Duration.ofSeconds(60);
+
+  /**
+   * So long a response waits for a notification. A page may be locked for a read that the kernel
+   * holds back until writes have their responses; that read gets the new bytes.
+   */
+  private static final Duration RESPONSE_DELAY_MAX = Duration.ofSeconds(1);
+
+  private final KernelCache kernel;
+  private final ToldNames told;
+  private final CachedFiles files;
+  private final ExecutorService threads;
+  private final RecalledPages pages = new RecalledPages(this::dropSoon);
+
+  KernelNotifier(KernelCache kernel, ToldNames told, CachedFiles files, ExecutorService threads) {
+    this.kernel = kernel;
+    this.told = told;
+    this.files = files;
+    this.threads = threads;
+  }
+
+  /** Invalidates pages around those that waiting requests have locked. */
+  RecalledPages pages() {
+    return pages;
+  }
+
+  /** Invalidates the attributes of an inode that is in use. No page is waited for. */
+  void attributesChanged(InodeId inode) {
+    boolean _ = invalidate(inode, ATTRIBUTES_ONLY, TO_THE_END, () -> {});
+  }
+
+  /** As {@link #attributesChanged} for a file's only open, beside which no read is in flight. */
+  void attributesChangedBeforeUse(InodeId inode) {
+    boolean _ = kernel.invalidate(inode, ATTRIBUTES_ONLY, TO_THE_END);
+  }
+
+  /** Invalidates attributes, and maybe all pages. ETIMEDOUT if the kernel may still have them. */
+  void drop(InodeId inode, boolean pagesToo) {
+    Void _ =
+        Waiting.on(
+            dropSoon(inode, pagesToo ? 0 : ATTRIBUTES_ONLY, TO_THE_END),
+            INVALIDATION_MAX,
+            "invalidating inode " + inode);
+  }
+
+  /** As {@link RecalledPages#drop} for a request, which must not fail or hang because of it. */
+  void dropBriefly(InodeId inode, long from, long to) {
+    try {
+      if (from < to) {
+        pages.drop(inode, from, to, RESPONSE_DELAY_MAX);
+      }
+    } catch (FsException e) {
+      LOG.warn("stale pages of inode {} may be cached for a moment: {}", inode, e.getMessage());
+    }
+  }
+
+  /** As {@link #dropBriefly}, and also waits for the reads in flight, whose bytes may be older. */
+  void dropOverwritten(InodeId inode, long offset, long length) {
+    awaitUpTo(dropSoon(inode, offset, length), RESPONSE_DELAY_MAX);
+  }
+
+  /**
+   * Invalidates a page that the caller's own request may have locked. If it has, the page has no
+   * content, and the notification ends after the response.
+   */
+  void dropOwnPage(InodeId inode, long offset) {
+    sendAndLinger(
+        ShortReads.ENTRY_NANOS,
+        entering -> {
+          boolean _ = invalidate(inode, offset, 1, entering);
+        });
+  }
+
+  /**
+   * Raises the kernel's cached size of an open file. {@link CachedPages#mayExceedSize} tells
+   * whether that is certain to have happened.
+   *
+   * @param lingerNanos how long to wait if the file's last page is locked
+   */
+  void raiseSize(InodeId inode, long size, long lingerNanos) {
+    CachedFile file = files.get(inode);
+    file.mayGrow(size);
+    file.pages.leftUnfilled(size - 1, size);
+    sendAndLinger(
+        lingerNanos,
+        entering -> {
+          entering.run();
+          if (kernel.raiseSize(inode, size)) {
+            file.pages.raised(size, CachedFile.now());
+          }
+          file.mayGrow(size); // a truncation may have come in between
+        });
+  }
+
+  /** Waits until a notification has returned, or has been in the kernel for so long. */
+  private void sendAndLinger(long nanos, Consumer<Runnable> notification) {
+    CompletableFuture<Void> entered = new CompletableFuture<>();
+    try {
+      CompletableFuture<Void> done =
+          submit(() -> notification.accept(() -> entered.complete(null)));
+      awaitUpTo(CompletableFuture.anyOf(entered, done).thenRun(() -> {}), RESPONSE_DELAY_MAX);
+      awaitUpTo(done, Duration.ofNanos(nanos));
+    } catch (FsException e) {
+      LOG.warn("the kernel was not notified: {}", e.getMessage());
+    }
+  }
+
+  private static void awaitUpTo(CompletableFuture<Void> end, Duration limit) {
+    Waiting.until(Scheduler.current().completeOnTimeout(end.copy(), null, limit));
+  }
+
+  void expire(InodeId parent, FileName name) {
+    kernel.expire(parent, name);
+  }
+
+  /** One that the kernel does not know may be about to get there, by a response not read yet. */
+  private CompletableFuture<Void> dropSoon(InodeId inode, long offset, long length) {
+    return submit(
+        () -> {
+          while (!invalidate(inode, offset, length, () -> {})
+              && told.isFresh(inode)
+              && !threads.isShutdown()) {
+            Waiting.pause(ARRIVAL_PAUSE);
+          }
+        });
+  }
+
+  private boolean invalidate(InodeId inode, long offset, long length, Runnable entering) {
+    BooleanSupplier send =
+        () -> {
+          entering.run();
+          return kernel.invalidate(inode, offset, length);
+        };
+    CachedFile file = files.invalidating(inode);
+    if (file == null) {
+      return send.getAsBoolean();
+    }
+    return offset == ATTRIBUTES_ONLY
+        ? file.invalidate(0, 0, send)
+        : file.invalidate(offset, length == TO_THE_END ? PageSet.END : offset + length, send);
+  }
+
+  private CompletableFuture<Void> submit(Runnable notification) {
+    try {
+      return CompletableFuture.runAsync(notification, threads);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the mount is ending", e);
+      return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  /** After the unmount: returns when the kernel is told nothing any more. */
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

@@ -1,0 +1,215 @@
+package io.distfs.mount.adapter;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.distfs.client.call.Waiting;
+import io.distfs.client.content.Ranges.Range;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.ShortReads.Read;
+import io.distfs.mount.adapter.ShortReads.Verdict;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Fills the kernel's pages, under a lease: other callers that wait for the same pages may have come
+ * after a change that the bytes are older than. Thread-safe.
+ */
+final class PageReads {
+  /** So often a read asks for a lease and its turn; the pauses between add up to two seconds. */
+  private static final int TRIES_MAX = 64;
+
+  /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
+  private static final Duration READ_MAX = Duration.ofMillis(30);
+
+  /** Raising the size blocks on the read's own page, so its end cannot be waited for. */
+  private static final long OWN_PAGE_NANOS = 200_000;
+
+  private final Vfs vfs;
+  private final KernelNotifier kernel;
+  private final CachedFiles files;
+  private final WritesUnderWay writes;
+  private final PageCallers callers;
+  private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
+
+  private record Attempt(InodeId inode, CompletableFuture<Void> over) {}
+
+  PageReads(
+      Vfs vfs,
+      KernelNotifier kernel,
+      CachedFiles files,
+      WritesUnderWay writes,
+      PageCallers callers) {
+    this.vfs = vfs;
+    this.kernel = kernel;
+    this.files = files;
+    this.writes = writes;
+    this.callers = callers;
+  }
+
+  /** Responds to a read of pages, unless it throws. */
+  void read(IoRequest request) {
+    CachedFile file = files.get(request.inode());
+    try {
+      new Filling(request, file).run();
+    } catch (RuntimeException | Error e) {
+      file.pages.leftUnfilled(request.offset(), request.end());
+      throw e;
+    }
+  }
+
+  /** Waits between two attempts to read pages, without holding up a recall. */
+  void pause(IoRequest request, Duration time) {
+    try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+      Waiting.pause(time);
+    }
+  }
+
+  /**
+   * Prepares for a recall, while the lease still counts. The recall may overtake a read, which can
+   * be refused only if its page is new: so pages without content go first. Then the reads in flight
+   * get a moment to end.
+   */
+  void beforeRecall(InodeId inode) {
+    CachedFile file = files.find(inode);
+    if (file == null) {
+      return;
+    }
+    for (Range range : file.pages.unfilledRanges()) {
+      // An open end stands for "not known"; those pages must survive a recall of attributes.
+      if (file.hasReaders() && range.to() != PageSet.END) {
+        kernel.dropBriefly(inode, range.from(), range.to());
+      }
+    }
+    CompletableFuture<?>[] ends =
+        attempts.stream()
+            .filter(attempt -> attempt.inode.equals(inode))
+            .map(Attempt::over)
+            .toArray(CompletableFuture<?>[]::new);
+    Waiting.until(
+        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, READ_MAX));
+  }
+
+  /** One request. Confined to its worker. */
+  private final class Filling {
+    private final IoRequest request;
+    private final InodeId inode;
+    private final CachedFile file;
+    private final Read read;
+
+    /** Whether the kernel repeats the request after an error; a page fault may not, even so. */
+    private final boolean isRepeatable;
+
+    Filling(IoRequest request, CachedFile file) {
+      this.request = request;
+      this.inode = request.inode();
+      this.file = file;
+      var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
+      this.read = new Read(origin, request.offset(), request.length());
+      this.isRepeatable = read.isReadahead() || !file.pages.mayBeUnfilled(request.offset());
+    }
+
+    void run() {
+      writes.await(inode, request.offset(), request.length());
+      for (int tries = 0; tries < TRIES_MAX; tries++) {
+        if (attempt()) {
+          return;
+        }
+        pause(request, Duration.ofMillis(tries));
+      }
+      int count = readBytes();
+      if (!respond(count, () -> true)) {
+        send(count);
+      }
+      kernel.dropBriefly(inode, request.offset(), request.end());
+    }
+
+    private boolean attempt() {
+      long begun = CachedFile.now();
+      Attempt attempt = new Attempt(inode, new CompletableFuture<>());
+      attempts.add(attempt);
+      try {
+        int count = readBytes();
+        long size = sizeToRaise(count);
+        if (size > 0 && vfs.mayKeepContent(inode, begun)) {
+          kernel.raiseSize(
+              inode, size, size <= request.end() ? OWN_PAGE_NANOS : ShortReads.ENTRY_NANOS);
+        }
+        return respond(count, () -> vfs.mayKeepContent(inode, begun));
+      } finally {
+        attempts.remove(attempt);
+        attempt.over.complete(null);
+      }
+    }
+
+    private int readBytes() {
+      try (var _ = kernel.pages().locked(inode, request.offset(), request.length())) {
+        return vfs.read(request.file(), request.offset(), request.buffer().duplicate());
+      }
+    }
+
+    /**
+     * The file's size if these bytes would be exposed to a write; otherwise 0. See {@link
+     * CachedPages}.
+     */
+    private long sizeToRaise(int count) {
+      if (count == 0 || !file.hasWriters() || !file.pages.mayExceedSize(request.offset() + count)) {
+        return 0;
+      }
+      try (var _ = kernel.pages().locked(inode, request.offset(), request.length())) {
+        return vfs.getAttributes(inode).size();
+      }
+    }
+
+    /** False if the read has to wait. The lease is checked under the lock that recalls need. */
+    private boolean respond(int count, BooleanSupplier isLeased) {
+      Verdict verdict =
+          file.ask(reads -> reads.decide(read, count, isLeased.getAsBoolean(), CachedFile.now()));
+      switch (verdict) {
+        case WAIT -> {
+          return false;
+        }
+        case SEND -> send(count);
+        case LOWER, OVERTAKEN -> respondInTurn(count, verdict == Verdict.OVERTAKEN);
+      }
+      return true;
+    }
+
+    private void respondInTurn(int count, boolean isOvertaken) {
+      Consumer<ShortReads> end = ShortReads::endTurn;
+      try {
+        if (isOvertaken && (read.isReadahead() || mayRefusePage())) {
+          Waiting.pause(
+              Duration.ofNanos(file.ask(reads -> reads.nanosUntilCalm(CachedFile.now()))));
+          file.pages.leftUnfilled(request.offset(), request.end());
+          request.response().error(Errno.ESTALE);
+          end = reads -> reads.refused(read, CachedFile.now());
+        } else if (send(count) && !isOvertaken) {
+          end = reads -> reads.sent(read, CachedFile.now());
+        }
+      } finally {
+        file.tell(end);
+      }
+    }
+
+    /** A mapping may show zeros beyond the end, but an error would kill its program. */
+    private boolean mayRefusePage() {
+      return isRepeatable && !callers.isFaulting(request.thread());
+    }
+
+    @CanIgnoreReturnValue
+    private boolean send(int count) {
+      file.pages.read(request.offset(), request.length(), count);
+      boolean isTaken = request.response().transferred(count);
+      if (!isTaken) {
+        file.pages.leftUnfilled(request.offset(), request.end());
+      }
+      return isTaken;
+    }
+  }
+}
