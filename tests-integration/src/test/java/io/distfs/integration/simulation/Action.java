@@ -47,6 +47,24 @@ enum Action {
   DELIVER(Kind.DELIVERY, 1),
   INSPECT_DELIVERY(Kind.DELIVERY, 1),
 
+  // By a caller, through its kernel's page cache; only in the scenarios of PageMaker.
+  READ_PAGED(Kind.PAGED, 12),
+  SPLICE_PAGED(Kind.PAGED, 3),
+  FAULT_PAGED(Kind.PAGED, 3),
+  WRITE_PAGED(Kind.PAGED, 8),
+  APPEND_PAGED(Kind.PAGED, 3),
+  REFUSE_PAGED(Kind.PAGED, 2),
+  TRUNCATE_PAGED(Kind.PAGED, 3),
+  ALLOCATE_PAGED(Kind.PAGED, 2),
+  PUNCH_PAGED(Kind.PAGED, 1),
+  STAT_PAGED(Kind.PAGED, 1),
+  SYNC_PAGED(Kind.PAGED, 1),
+  LOCK_PAGED(Kind.PAGED, 1),
+  EVICT_PAGED(Kind.PAGED, 1),
+  CLOSE_PAGED(Kind.PAGED, 1),
+  FOLLOW_PAGED(Kind.PAGED, 0),
+  ROTATE_PAGED(Kind.PAGED, 0),
+
   // By the administrator.
   SNAPSHOT(Kind.ADMIN, 4),
   DELETE_SNAPSHOT(Kind.ADMIN, 2),
@@ -120,6 +138,7 @@ enum Action {
     OWN,
     LARGE,
     DELIVERY,
+    PAGED,
     ADMIN,
     STORAGE,
     SUCCESSION,
@@ -129,7 +148,7 @@ enum Action {
     MOUNT_FAULT;
 
     boolean isCall() {
-      return this == SHARED || this == OWN || this == LARGE || this == DELIVERY;
+      return this == SHARED || this == OWN || this == LARGE || this == DELIVERY || this == PAGED;
     }
 
     boolean isFault() {

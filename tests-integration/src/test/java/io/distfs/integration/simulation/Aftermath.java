@@ -102,6 +102,7 @@ final class Aftermath {
           workload.trees.forEach(tree -> daemon.kernel.lookUp(workload.treesDirectory, tree.name));
           workload.trees.forEach(tree -> tree.check(daemon.kernel));
           workload.deliveries.ifPresent(all -> all.check(daemon));
+          workload.paged.ifPresent(all -> all.check(daemon));
         });
   }
 

@@ -61,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (PageMaker.takes(seed)) {
+      return PageMaker.of(seed, knobs);
+    }
     if (SuccessionMaker.takes(seed)) {
       return SuccessionMaker.of(seed, knobs);
     }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * As much of a kernel as the leases have to deal with: it caches directory entries and attributes
- * for as long as the client allows, and serializes the changes of a directory or a file.
+ * for as long as the client allows, and serializes the changes of a directory or a file. The files
+ * of {@link PagedFiles} also have pages and a cached size, under the mount's own policy.
  */
 final class SimulatedKernel implements InvalidationListener {
   static final Credentials ROOT = Credentials.ROOT;
@@ -58,6 +60,8 @@ final class SimulatedKernel implements InvalidationListener {
 
   private final List<InodeId> open = new ArrayList<>();
 
+  private @Nullable KernelConnection pageCache;
+
   /** Attributes that were asked for before an invalidation are not cached. */
   private long invalidations;
 
@@ -67,6 +71,23 @@ final class SimulatedKernel implements InvalidationListener {
   SimulatedKernel(Vfs vfs, Duration cached) {
     this.vfs = vfs;
     this.cachedNanos = cached.toNanos();
+  }
+
+  /** The seed chooses whose behaviour it has. */
+  KernelConnection pageCache() {
+    if (pageCache == null) {
+      Linux linux = Linux.values()[clock.random().nextInt(Linux.values().length)];
+      RunLog.note(() -> "the page cache is that of " + linux);
+      pageCache = new KernelConnection(vfs, linux);
+    }
+    return pageCache;
+  }
+
+  /** The mount's own listener, if the file has pages. */
+  private Optional<InvalidationListener> policyOf(InodeId inode) {
+    return Optional.ofNullable(pageCache)
+        .filter(cache -> cache.knows(inode))
+        .map(cache -> cache.listener);
   }
 
   /** Null if there is no such entry. */
@@ -255,25 +276,42 @@ final class SimulatedKernel implements InvalidationListener {
 
   @Override
   public void invalidated(InodeId inode, boolean isLost) {
+    invalidateAttributes(inode);
+    policyOf(inode).ifPresent(policy -> policy.invalidated(inode, isLost));
+  }
+
+  private void invalidateAttributes(InodeId inode) {
     invalidations++;
     attributes.remove(inode);
   }
 
   @Override
+  public void beforeRecall(InodeId inode) {
+    policyOf(inode).ifPresent(policy -> policy.beforeRecall(inode));
+  }
+
+  @Override
   public long recalled(InodeId inode) {
-    invalidated(inode, false);
+    invalidateAttributes(inode);
+    policyOf(inode).ifPresent(policy -> policy.recalled(inode));
     Long until = namedUntilNanos.get(inode);
     return until == null ? 0 : Math.max(0, until - clock.nanos());
   }
 
   @Override
   public OptionalLong attributesRecalled(InodeId inode) {
-    return open.contains(inode) ? OptionalLong.of(recalled(inode)) : OptionalLong.empty();
+    if (open.contains(inode)) {
+      return OptionalLong.of(recalled(inode));
+    }
+    return policyOf(inode)
+        .map(policy -> policy.attributesRecalled(inode))
+        .orElse(OptionalLong.empty());
   }
 
   @Override
   public void doubted(InodeId inode, boolean contentToo) {
-    invalidated(inode, false);
+    invalidateAttributes(inode);
+    policyOf(inode).ifPresent(policy -> policy.doubted(inode, contentToo));
   }
 
   @Override

@@ -28,6 +28,7 @@ final class Workload {
 
   // Only if the scenario uses them.
   final Optional<Deliveries> deliveries;
+  final Optional<PagedFiles> paged;
   private final Optional<LargeDirectory> large;
   private final Cluster cluster;
   private final List<Queue<Step>> scripts = new ArrayList<>();
@@ -41,6 +42,7 @@ final class Workload {
         setUp.vfs.makeNode(InodeId.ROOT, FileName.of("trees"), DIRECTORY, 0, ROOT).inode();
     this.large = firstOf(Action.Kind.LARGE).map(_ -> new LargeDirectory(shared.history, setUp));
     this.deliveries = firstOf(Action.Kind.DELIVERY).map(_ -> new Deliveries(cluster, setUp));
+    this.paged = firstOf(Action.Kind.PAGED).map(_ -> new PagedFiles(cluster, setUp));
     deliveries.ifPresent(all -> cluster.witness.onResult(all::committed));
     int callers = cluster.scenario.get(Knob.MOUNTS) * Scenario.CALLERS_PER_MOUNT;
     IntStream.range(0, callers).forEach(_ -> scripts.add(new ArrayDeque<>()));
@@ -109,11 +111,13 @@ final class Workload {
   private final class Program implements Runnable {
     private final Daemon daemon;
     private final int number;
+    private final Optional<PagedFiles.Caller> pagedCaller;
     private @Nullable OwnTree tree;
 
     Program(Daemon daemon, int number) {
       this.daemon = daemon;
       this.number = number;
+      this.pagedCaller = paged.map(files -> files.new Caller(daemon, number));
     }
 
     @Override
@@ -126,6 +130,9 @@ final class Workload {
         }
         daemon.callsInFlight++;
         call(script.remove());
+        if (script.isEmpty() && pagedCaller.isPresent()) {
+          call(new Step(0, Action.CLOSE_PAGED, number, 0, 0));
+        }
         daemon.callsInFlight--;
       }
     }
@@ -159,6 +166,8 @@ final class Workload {
         shared.new Caller(daemon, number).run(step);
       } else if (step.action().kind == Action.Kind.LARGE) {
         large.orElseThrow().run(daemon, number, step);
+      } else if (step.action().kind == Action.Kind.PAGED) {
+        pagedCaller.orElseThrow().run(step);
       } else if (step.action() == Action.DELIVER) {
         deliveries.orElseThrow().deliver(daemon, step);
       } else if (step.action() == Action.INSPECT_DELIVERY) {
