@@ -9,7 +9,6 @@ import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -108,10 +107,7 @@ final class RecoveryIT {
   @Test
   void aResentAppendThatIsExecutedIsNoticed() throws IOException {
     Path classes = Files.createDirectory(folder.resolve("classes"));
-    SourceEdit.compile(
-        List.of(
-            new SourceEdit("fuse-mount", "mount/direct/ResentRequests", "OpenFlags.O_APPEND", "0")),
-        classes);
+    SourceEdit.compile(RecoveryBug.A_RESENT_APPEND_IS_EXECUTED.edits(), classes);
     try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.run(
           """
