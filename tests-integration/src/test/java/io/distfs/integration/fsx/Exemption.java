@@ -1,8 +1,8 @@
 package io.distfs.integration.fsx;
 
 /**
- * A deviation from a local file that FUSE makes unavoidable, because the kernel uses its cached
- * size without revalidating it. No exemption permits wrong bytes. Each one in force is stated in
+ * A tolerated deviation from a local file, mostly because the kernel uses its cached size without
+ * revalidating it. No exemption permits wrong bytes. Each one in force belongs in
  * docs/reference/posix.md; {@code -Ddistfs.fsx.exempt.NAME=true} or {@code false} overrides it.
  */
 enum Exemption {
