@@ -18,6 +18,7 @@ public final class Findings {
   /** The stable codes of {@code distfs doctor}. */
   enum Code {
     FUSE_UNAVAILABLE,
+    FUSE_REQUEST_TIMEOUT,
     KERNEL_OLD,
     LIMIT_LOW,
     CONFIG_INVALID,

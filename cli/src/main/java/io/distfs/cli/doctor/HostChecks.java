@@ -4,6 +4,7 @@ import io.distfs.cli.doctor.Findings.Code;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.libc.KernelRelease;
+import io.distfs.shared.mount.RequestTimeouts;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
@@ -26,6 +27,7 @@ record HostChecks(Path root, Findings findings) {
   void forMounts(boolean canMount) {
     findings.check("FUSE", () -> fuse(canMount));
     findings.check("kernel version", this::kernel);
+    findings.check("FUSE request timeout", this::requestTimeout);
     findings.check(
         "open-file limit",
         () ->
@@ -99,6 +101,20 @@ record HostChecks(Path root, Findings findings) {
           "Linux " + release.group() + " is older than 5.4",
           "upgrade the kernel, or install libfuse 2 and mount with --adapter jnr");
     }
+  }
+
+  private void requestTimeout() throws IOException {
+    RequestTimeouts timeouts = RequestTimeouts.read(root);
+    if (!timeouts.areSet()) {
+      return;
+    }
+    long unnegotiated = timeouts.limitSeconds(false);
+    String others =
+        unnegotiated < timeouts.limitSeconds(true)
+            ? "; over " + unnegotiated + " s if mounted with --adapter jnr or by 0.3.0 or older"
+            : "";
+    findings.warning(
+        Code.FUSE_REQUEST_TIMEOUT, timeouts.describe(true) + others, RequestTimeouts.REMEDY);
   }
 
   private void limit(String file, String prefix, long min, String name, String remedy)

@@ -68,11 +68,32 @@ class ChecksTest {
 
   @Test
   void unsuitableHostHasAFindingForEachLack() throws IOException {
+    write("proc/sys/fs/fuse/max_request_timeout", "60\n");
     checkHost("4.19.0", 1024, false);
     assertThat(codes())
         .containsExactly(
-            "FUSE_UNAVAILABLE", "FUSE_UNAVAILABLE", "KERNEL_OLD", "LIMIT_LOW", "LIMIT_LOW");
+            "FUSE_UNAVAILABLE",
+            "FUSE_UNAVAILABLE",
+            "KERNEL_OLD",
+            "FUSE_REQUEST_TIMEOUT",
+            "LIMIT_LOW",
+            "LIMIT_LOW");
     assertThat(findings.text()).doesNotContain("passed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "60, 0, over 65535 s .*; over 60 s if mounted with --adapter jnr",
+    "0, 600, over 600 s .*max_request_timeout=600\\)\\n"
+  })
+  void kernelRequestTimeoutIsFound(int defaultSeconds, int maxSeconds, String message)
+      throws IOException {
+    write("dev/fuse", "");
+    write("proc/sys/fs/fuse/default_request_timeout", defaultSeconds + "\n");
+    write("proc/sys/fs/fuse/max_request_timeout", maxSeconds + "\n");
+    checkHost("7.3.0", 65_530, true);
+    assertThat(codes()).containsExactly("FUSE_REQUEST_TIMEOUT");
+    assertThat(findings.text()).containsPattern(message).contains("sysctl fs.fuse.");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.distfs.mount.assembly;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
+import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.point.ExitReport;
 import io.distfs.mount.point.MountPoint;
@@ -90,6 +91,11 @@ public final class RunningMount {
    */
   public boolean leave() {
     return parts.tenure().leave(parts.flushTimeout()) || !parts.tenure().end();
+  }
+
+  /** See {@link DirectMount#hasNegotiatedTimeout}; libfuse 2 cannot negotiate one. */
+  public boolean hasNegotiatedTimeout() {
+    return parts.fuse() instanceof DirectMount direct && direct.hasNegotiatedTimeout();
   }
 
   /** How it is observed. */

@@ -8,6 +8,7 @@ import io.distfs.mount.assembly.RunningMount;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.logging.MountLogging;
+import io.distfs.mount.point.KernelTimeouts;
 import io.distfs.mount.point.ProcessSession;
 import io.distfs.mount.takeover.Invocation;
 import io.distfs.mount.takeover.Supervision;
@@ -98,6 +99,7 @@ final class MountRun {
       boolean _ = starting.cancel(false); // unless it is complete
     }
     KernelWarnings.of(settings.options(), System.getProperty("os.version")).ifPresent(this::warn);
+    KernelWarnings.of(KernelTimeouts.current(), mount.hasNegotiatedTimeout()).ifPresent(this::warn);
     if (!inForeground) {
       ProcessSession.detach();
     }

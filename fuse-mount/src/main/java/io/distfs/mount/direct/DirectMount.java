@@ -12,6 +12,7 @@ import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.mount.monitor.CallMonitor;
+import io.distfs.mount.point.KernelTimeouts;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountState;
 import io.distfs.shared.error.Errno;
@@ -186,6 +187,11 @@ public final class DirectMount implements FuseAdapter {
     return transfer;
   }
 
+  /** Whether the mount's first daemon asked the kernel for the longest request timeout. */
+  public boolean hasNegotiatedTimeout() {
+    return Negotiation.of(transfer.protocol()).has(Feature.REQUEST_TIMEOUT);
+  }
+
   /** INIT is the first request; nothing else comes before it is answered. */
   private static Negotiation negotiate(Device device, FuseSettings settings) {
     try (Arena arena = Arena.ofConfined()) {
@@ -203,7 +209,8 @@ public final class DirectMount implements FuseAdapter {
       }
       try {
         Negotiation negotiation =
-            Negotiation.with(exchange.requestBody(), Feature.ruledOutBy(settings));
+            Negotiation.with(
+                exchange.requestBody(), Feature.ruledOutBy(settings, KernelTimeouts.current()));
         negotiation.write(
             exchange.body().memory(), Negotiation.readaheadOf(exchange.requestBody()));
         boolean _ = exchange.reply(KernelStructs.INIT_OUT.byteSize());

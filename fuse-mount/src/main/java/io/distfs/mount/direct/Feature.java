@@ -1,6 +1,7 @@
 package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.shared.mount.RequestTimeouts;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -53,7 +54,8 @@ enum Feature {
   HAS_RESEND(39, true, "a successor gets the requests that a dead daemon had read"),
   ALLOW_IDMAP(40, true, "volumes of containers with users of their own; the kernel judges alone"),
   OVER_IO_URING(41, false, "off by default in kernels"),
-  REQUEST_TIMEOUT(42, false, "every operation has the client's deadline");
+  REQUEST_TIMEOUT(
+      42, true, "the longest in place of the machine's default: lock waits have no end");
 
   /** The bit, of 64: the first 32 travel in flags, the others in flags2. */
   final long bit;
@@ -84,6 +86,15 @@ enum Feature {
     List<String> options = settings.options();
     if (!options.contains("default_permissions") || !options.contains("allow_other")) {
       out.add(ALLOW_IDMAP);
+    }
+    return out;
+  }
+
+  /** As {@link #ruledOutBy(FuseSettings)}, on a machine with these limits. */
+  static Set<Feature> ruledOutBy(FuseSettings settings, RequestTimeouts timeouts) {
+    Set<Feature> out = ruledOutBy(settings);
+    if (!timeouts.isWorthNegotiating()) {
+      out.add(REQUEST_TIMEOUT);
     }
     return out;
   }

@@ -10,6 +10,7 @@ import io.distfs.mount.state.MountIdentity;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.RawFile;
+import io.distfs.shared.mount.RequestTimeouts;
 import java.lang.foreign.MemorySegment;
 import java.util.EnumSet;
 import java.util.Set;
@@ -43,6 +44,9 @@ record Negotiation(int minor, Set<Feature> features, int requestBytes) {
 
   /** Readahead and asynchronous requests that the kernel keeps in flight. */
   private static final int BACKGROUND_MAX = 64;
+
+  /** Since 7.43 it follows the 32 bits of max_stack_depth; older headers call both unused. */
+  private static final long REQUEST_TIMEOUT = at(INIT_OUT, "unused") + Integer.BYTES;
 
   private static final long FIRST_32 = 0xFFFF_FFFFL;
 
@@ -131,5 +135,8 @@ record Negotiation(int minor, Set<Feature> features, int requestBytes) {
         at(INIT_OUT, "max_pages"),
         (short) Math.max(1, requestBytes / RawFile.pageBytes()));
     answer.set(JAVA_INT, at(INIT_OUT, "flags2"), (int) (flags >>> Integer.SIZE));
+    if (has(Feature.REQUEST_TIMEOUT)) {
+      answer.set(JAVA_SHORT, REQUEST_TIMEOUT, (short) RequestTimeouts.NEGOTIABLE_SECONDS_MAX);
+    }
   }
 }

@@ -12,6 +12,7 @@ import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.NodeIds;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.mount.RequestTimeouts;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** INIT as kernels of several ages send it. */
 class NegotiationTest {
@@ -102,18 +105,13 @@ class NegotiationTest {
   }
 
   private static Set<Feature> ruledOut(boolean unshared, String... options) {
+    return Feature.ruledOutBy(settings(unshared, options));
+  }
+
+  private static FuseSettings settings(boolean unshared, String... options) {
     Duration second = Duration.ofSeconds(1);
-    return Feature.ruledOutBy(
-        new FuseSettings(
-            "/m",
-            "s",
-            List.of(options),
-            1,
-            second,
-            second,
-            false,
-            unshared,
-            new NodeIds(InodeId.ROOT)));
+    return new FuseSettings(
+        "/m", "s", List.of(options), 1, second, second, false, unshared, new NodeIds(InodeId.ROOT));
   }
 
   @Test
@@ -165,5 +163,25 @@ class NegotiationTest {
     assertThat(answer.get(JAVA_INT, at(INIT_OUT, "max_write"))).isEqualTo(1 << 20);
     assertThat(answer.get(JAVA_SHORT, at(INIT_OUT, "max_pages"))).isEqualTo((short) 256);
     assertThat(answer.get(JAVA_INT, at(INIT_OUT, "unused"))).isZero();
+  }
+
+  /** The offset is that of request_timeout in linux/fuse.h. */
+  @ParameterizedTest
+  @CsvSource({"60, 0, 65535", "60, 600, 65535", "0, 600, 0", "0, 0, 0"})
+  void theLongestRequestTimeoutIsAskedForOnlyInPlaceOfADefault(
+      int defaultSeconds, int maxSeconds, int askedSeconds) {
+    var timeouts = new RequestTimeouts(defaultSeconds, maxSeconds);
+    Negotiation agreed =
+        Negotiation.with(
+            init(7, 45, -1L, (int) INIT_IN.byteSize()),
+            Feature.ruledOutBy(settings(false), timeouts));
+    MemorySegment answer = Arena.ofAuto().allocate(INIT_OUT);
+
+    agreed.write(answer, READAHEAD);
+
+    assertThat(Short.toUnsignedInt(answer.get(JAVA_SHORT, 40))).isEqualTo(askedSeconds);
+    assertThat(Negotiation.of(agreed.recorded()).has(Feature.REQUEST_TIMEOUT))
+        .as("what a successor finds")
+        .isEqualTo(askedSeconds > 0);
   }
 }
