@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -75,7 +76,7 @@ final class FileView implements AutoCloseable {
   /** Closes the descriptors that do not last the whole round, and returns their modes. */
   List<OpenMode> closeSome() {
     List<OpenMode> closing = modes.stream().filter(mode -> !neverReopened.contains(mode)).toList();
-    closing.forEach(mode -> Descriptors.close(open.remove(mode).fd()));
+    closing.forEach(mode -> Descriptors.close(Objects.requireNonNull(open.remove(mode)).fd()));
     return closing;
   }
 

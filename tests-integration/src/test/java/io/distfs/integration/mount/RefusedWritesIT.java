@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The kernel copies a write into its pages before the mount can refuse it. */
 @ParameterizedClass
 @ValueSource(strings = {"direct", "jnr"})
+@SuppressWarnings("NullAway.Init") // set before each invocation of the class
 final class RefusedWritesIT {
   private static final int PAGE_BYTES = 4096;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @ValueSource(strings = {"direct", "jnr"})
+@SuppressWarnings("NullAway.Init") // set before each invocation of the class
 final class StaleSizeIT {
   private static final int HEADER_BYTES = 8;
   private static final int RECORD_BYTES = 100;
