@@ -267,7 +267,8 @@ final class ShortReads {
   /** The read that has the turn has got its short response. */
   void sent(Read read, long nowNanos) {
     // An empty response leaves the size too large, and overtakes the reads of earlier pages.
-    changed = new Event(read.isReadahead() ? Origin.UNKNOWN : read.origin, nowNanos);
+    // Readahead of the same thread may be among them.
+    changed = new Event(Origin.UNKNOWN, nowNanos);
     begin(Phase.LOWERING, read.origin, nowNanos);
     if (read.isReadahead()) {
       open();
