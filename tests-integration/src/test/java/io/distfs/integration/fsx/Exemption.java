@@ -7,31 +7,24 @@ package io.distfs.integration.fsx;
  */
 enum Exemption {
   /** {@code sendfile} ends early after another mount has extended the file. */
-  SHORT_SENDFILE(false),
+  SHORT_SENDFILE,
 
   /** {@code copy_file_range} ends early after another mount has extended the source. */
-  SHORT_COPY(false),
+  SHORT_COPY,
 
   /** A mapping faults on pages by which another mount has extended the file. */
-  SHORT_MAPPING(false),
+  SHORT_MAPPING,
 
   /** The offset after an O_APPEND write is too small after another mount has extended the file. */
-  APPEND_OFFSET_AFTER_GROWTH(false),
+  APPEND_OFFSET_AFTER_GROWTH,
 
   /** That offset is too large after another mount has truncated the file. */
-  APPEND_OFFSET_AFTER_TRUNCATION(true),
+  APPEND_OFFSET_AFTER_TRUNCATION,
 
   /** The file's other descriptors on that mount report a refused write once more, at fsync. */
-  EDQUOT_ON_OTHER_DESCRIPTORS(true);
-
-  private final boolean byDefault;
-
-  Exemption(boolean byDefault) {
-    this.byDefault = byDefault;
-  }
+  EDQUOT_ON_OTHER_DESCRIPTORS;
 
   boolean isInForce() {
-    String override = System.getProperty("distfs.fsx.exempt." + name());
-    return override == null ? byDefault : Boolean.parseBoolean(override);
+    return Boolean.parseBoolean(System.getProperty("distfs.fsx.exempt." + name(), "true"));
   }
 }

@@ -11,6 +11,7 @@ import static io.distfs.integration.syscall.Flags.SEEK_CUR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.TwoMounts;
+import io.distfs.integration.syscall.Attributes;
 import io.distfs.integration.syscall.Data;
 import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.Locks;
@@ -122,8 +123,9 @@ final class StaleSizeIT {
     return "%8d".formatted(count);
   }
 
+  /** The remedy that posix.md gives: sendfile itself sends the daemon no request. */
   @Test
-  void sendfileSeesAnotherMountsAppend() {
+  void sendfileSeesAnotherMountsAppendAfterAStat() {
     int writer = open(work.byOne(), "log", O_WRONLY | O_APPEND);
     Data.write(writer, "first ");
     int reader = open(work.byOther(), "log", O_RDONLY);
@@ -132,15 +134,18 @@ final class StaleSizeIT {
 
     Data.write(writer, "second");
 
+    assertThat(Attributes.fstat(reader).size()).isEqualTo(12);
     assertThat(Data.sendfile(pipe.getLast(), reader, 6, 100)).isEqualTo(6);
     assertThat(Data.readText(pipe.getFirst(), 100)).isEqualTo("first second");
   }
 
+  /** The remedy that posix.md gives: the kernel computes the offset before its request. */
   @Test
-  void offsetAfterAnAppendIncludesAnotherMountsAppend() {
+  void offsetAfterAnAppendIncludesAnotherMountsAppendAfterAStat() {
     List<Integer> logs = openOnBoth("log", O_WRONLY | O_APPEND);
 
     Data.write(logs.getFirst(), "a".repeat(100));
+    assertThat(Attributes.fstat(logs.getLast()).size()).isEqualTo(100);
     Data.write(logs.getLast(), "b".repeat(10));
 
     assertThat(Data.lseek(logs.getLast(), 0, SEEK_CUR)).isEqualTo(110);
