@@ -96,8 +96,9 @@ final class CachedFile {
 
   /** Runs an invalidation between the turns of short reads; an empty range has only attributes. */
   boolean invalidate(long from, long to, BooleanSupplier invalidation) {
-    CachedPages.Before before = pages.beginInvalidation();
     awaitTurn(() -> ask(reads -> reads.tryBeginInvalidation(now())));
+    // Only now: a read that was refused meanwhile has left pages which this removes.
+    CachedPages.Before before = pages.beginInvalidation();
     long begun = now();
     try {
       boolean isKnown = invalidation.getAsBoolean();

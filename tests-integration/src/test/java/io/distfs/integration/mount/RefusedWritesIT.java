@@ -83,14 +83,25 @@ final class RefusedWritesIT {
     assertThat(Data.preadText(file, length, 0).replace('\0', '_')).isEqualTo("_".repeat(length));
   }
 
+  /** On a mount of its own, whose later calls may report the loss. */
   @Test
-  void bytesWrittenAfterTheLossOfALockAreNotReadable() {
-    Path path = mount.path("locked");
+  void bytesWrittenAfterTheLossOfALockAreNotReadable(@TempDir Path own) {
+    try (TestMount evicted = TestMount.of(cluster, own, "--adapter", adapter)) {
+      try {
+        writeAfterTheLossOfALock(evicted);
+      } finally {
+        Descriptors.closeAll();
+      }
+    }
+  }
+
+  private static void writeAfterTheLossOfALock(TestMount evicted) {
+    Path path = evicted.path("locked");
     int locked = open(path);
     Data.pwrite(locked, "stored", 0);
     Data.fsync(locked);
     Locks.setLock(locked, F_WRLCK, 0, 0);
-    evictTheMount();
+    evict(evicted);
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
@@ -105,12 +116,12 @@ final class RefusedWritesIT {
     assertThat(Data.preadText(reopened, 6, 0)).isEqualTo("stored");
   }
 
-  private static void evictTheMount() {
+  private static void evict(TestMount evicted) {
     Shell.bash(
         """
         session=$('%1$s' mounts --servers %2$s | awk '$3 == "%3$s" { print $1 }')
         '%1$s' mounts evict "$session" --yes --servers %2$s
         """
-            .formatted(Checkout.bin("distfs"), cluster.addresses(), mount.point()));
+            .formatted(Checkout.bin("distfs"), cluster.addresses(), evicted.point()));
   }
 }
