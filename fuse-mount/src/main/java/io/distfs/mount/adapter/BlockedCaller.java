@@ -30,7 +30,8 @@ public final class BlockedCaller implements PageCallers {
     }
     Path task = Path.of("/proc", Integer.toString(thread));
     try {
-      String[] fields = systemCall(thread);
+      // "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running"
+      String[] fields = Files.readString(task.resolve("syscall")).strip().split(" ", -1);
       for (int i = 1; i <= DESCRIPTOR_ARGUMENTS && i < fields.length; i++) {
         long argument = Long.parseUnsignedLong(fields[i].substring("0x".length()), 16);
         Path descriptor = task.resolve("fdinfo/" + argument);
@@ -47,21 +48,30 @@ public final class BlockedCaller implements PageCallers {
     }
   }
 
+  /**
+   * By proc_pid_wchan(5). The names vary with version and inlining: {@code folio_wait_bit_common}
+   * or {@code wait_on_page_bit}, and {@code request_wait_answer} or {@code fuse_simple_request}.
+   */
   @Override
-  public boolean isFaulting(int thread) {
+  public Sleep sleepOf(int thread) {
+    if (thread == 0) {
+      return Sleep.UNKNOWN;
+    }
     try {
-      return thread != 0 && systemCall(thread)[0].equals("-1");
+      return sleepIn(Files.readString(Path.of("/proc", Integer.toString(thread), "wchan")));
     } catch (IOException e) {
       LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
-      return false;
+      return Sleep.UNKNOWN;
     }
   }
 
-  /** "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running". */
-  private static String[] systemCall(int thread) throws IOException {
-    return Files.readString(Path.of("/proc", Integer.toString(thread), "syscall"))
-        .strip()
-        .split(" ", -1);
+  static Sleep sleepIn(String function) {
+    if (function.contains("request_wait") || function.contains("fuse")) {
+      return Sleep.ON_A_RESPONSE;
+    }
+    return function.contains("_wait_bit") || function.contains("page_bit")
+        ? Sleep.ON_A_PAGE
+        : Sleep.UNKNOWN;
   }
 
   @Override

@@ -109,6 +109,11 @@ final class CachedFile {
     }
   }
 
+  /** Returns when no short read has the turn. */
+  void awaitNoTurn() {
+    awaitTurn(() -> ask(reads -> reads.admitsInvalidation(now())));
+  }
+
   /** A turn ends by itself, after at most three times {@link ShortReads#SETTLE_NANOS}. */
   private static void awaitTurn(BooleanSupplier tryBegin) {
     while (!tryBegin.getAsBoolean()) {

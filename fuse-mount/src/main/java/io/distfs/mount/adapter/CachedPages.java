@@ -172,10 +172,14 @@ final class CachedPages {
     }
   }
 
-  boolean mayBeUnfilled(long offset) {
+  /**
+   * Whether a request for this page is readahead, as far as the cache tells. The kernel skips that
+   * for a page that is present, and for one beyond a size which it has just lowered.
+   */
+  boolean isReadAhead(long offset, long nowNanos) {
     lock.lock();
     try {
-      return unfilled.intersects(offset, offset + 1);
+      return !unfilled.intersects(offset, offset + 1) && pendingSize(nowNanos) > offset;
     } finally {
       lock.unlock();
     }

@@ -50,7 +50,7 @@ final class FileWrites {
         () -> {
           int count;
           boolean isStale = true;
-          try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+          try (var _ = kernel.locked(request)) {
             count = store(write);
             isStale = isMisplaced(write, origin);
           } catch (FsException e) {
@@ -98,7 +98,7 @@ final class FileWrites {
   void ofMapping(KernelFiles.Write write) {
     IoRequest request = write.request();
     var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
-    try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+    try (var _ = kernel.locked(request)) {
       boolean _ = request.response().transferred(store(write));
     }
     if (policy.wasDroppedLately(write.handle(), request.inode())

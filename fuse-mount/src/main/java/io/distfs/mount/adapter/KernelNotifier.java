@@ -51,9 +51,23 @@ final class KernelNotifier implements AutoCloseable {
     this.threads = threads;
   }
 
-  /** Invalidates pages around those that waiting requests have locked. */
-  RecalledPages pages() {
-    return pages;
+  /** See {@link RecalledPages#locked}. */
+  RecalledPages.Locked locked(IoRequest request) {
+    return pages.locked(request.inode(), request.offset(), request.length());
+  }
+
+  /** Invalidates pages around those that waiting requests have locked. ETIMEDOUT. */
+  void dropPages(InodeId inode, long from, long to) {
+    awaitNoTurn(inode);
+    pages.drop(inode, from, to);
+  }
+
+  /** A wait for a turn would pass for a locked page, and cause ever more notifications. */
+  private void awaitNoTurn(InodeId inode) {
+    CachedFile file = files.find(inode);
+    if (file != null) {
+      file.awaitNoTurn();
+    }
   }
 
   /** Invalidates the attributes of an inode that is in use. No page is waited for. */
@@ -75,10 +89,11 @@ final class KernelNotifier implements AutoCloseable {
             "invalidating inode " + inode);
   }
 
-  /** As {@link RecalledPages#drop} for a request, which must not fail or hang because of it. */
+  /** As {@link #dropPages} for a request, which must not fail or hang because of it. */
   void dropBriefly(InodeId inode, long from, long to) {
     try {
       if (from < to) {
+        awaitNoTurn(inode);
         pages.drop(inode, from, to, RESPONSE_DELAY_MAX);
       }
     } catch (FsException e) {

@@ -52,8 +52,8 @@ final class LeasedKernel {
         return false;
       }
       try {
-        kernel.pages().drop(inode, 0, 1);
-        kernel.pages().drop(inode, size - 1, size);
+        kernel.dropPages(inode, 0, 1);
+        kernel.dropPages(inode, size - 1, size);
       } catch (FsException e) {
         LOG.debug("the open invalidates all pages instead: {}", e.getMessage());
         return false;
@@ -74,7 +74,7 @@ final class LeasedKernel {
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
     try {
-      kernel.pages().drop(inode);
+      kernel.dropPages(inode, 0, PageSet.END);
     } finally {
       if (endRecall(inode)) {
         vfs.flushWriteBack(inode, WRITE_BACK_MAX);

@@ -65,7 +65,7 @@ final class PageReads {
 
   /** Waits between two attempts to read pages, without holding up a recall. */
   void pause(IoRequest request, Duration time) {
-    try (var _ = kernel.pages().locked(request.inode(), request.offset(), request.length())) {
+    try (var _ = kernel.locked(request)) {
       Waiting.pause(time);
     }
   }
@@ -102,8 +102,8 @@ final class PageReads {
     private final CachedFile file;
     private final Read read;
 
-    /** Whether the kernel repeats the request after an error; a page fault may not, even so. */
-    private final boolean isRepeatable;
+    /** Judged on arrival: later invalidations do not change how the kernel has sent it. */
+    private final boolean seemsReadAhead;
 
     Filling(IoRequest request, CachedFile file) {
       this.request = request;
@@ -111,7 +111,7 @@ final class PageReads {
       this.file = file;
       var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
       this.read = new Read(origin, request.offset(), request.length());
-      this.isRepeatable = read.isReadahead() || !file.pages.mayBeUnfilled(request.offset());
+      this.seemsReadAhead = file.pages.isReadAhead(request.offset(), origin.receivedNanos());
     }
 
     void run() {
@@ -148,7 +148,7 @@ final class PageReads {
     }
 
     private int readBytes() {
-      try (var _ = kernel.pages().locked(inode, request.offset(), request.length())) {
+      try (var _ = kernel.locked(request)) {
         return vfs.read(request.file(), request.offset(), request.buffer().duplicate());
       }
     }
@@ -161,7 +161,7 @@ final class PageReads {
       if (count == 0 || !file.hasWriters() || !file.pages.mayExceedSize(request.offset() + count)) {
         return 0;
       }
-      try (var _ = kernel.pages().locked(inode, request.offset(), request.length())) {
+      try (var _ = kernel.locked(request)) {
         return vfs.getAttributes(inode).size();
       }
     }
@@ -183,7 +183,7 @@ final class PageReads {
     private void respondInTurn(int count, boolean isOvertaken) {
       Consumer<ShortReads> end = ShortReads::endTurn;
       try {
-        if (isOvertaken && (read.isReadahead() || mayRefusePage())) {
+        if (isOvertaken && isRepeatable()) {
           Waiting.pause(
               Duration.ofNanos(file.ask(reads -> reads.nanosUntilCalm(CachedFile.now()))));
           file.pages.leftUnfilled(request.offset(), request.end());
@@ -197,9 +197,14 @@ final class PageReads {
       }
     }
 
-    /** A mapping may show zeros beyond the end, but an error would kill its program. */
-    private boolean mayRefusePage() {
-      return isRepeatable && !callers.isFaulting(request.thread());
+    /** Only readahead: the error of any other read would reach the program. */
+    private boolean isRepeatable() {
+      return read.isReadahead()
+          || switch (callers.sleepOf(request.thread())) {
+            case ON_A_PAGE -> true;
+            case ON_A_RESPONSE -> false;
+            case UNKNOWN -> seemsReadAhead;
+          };
     }
 
     @CanIgnoreReturnValue

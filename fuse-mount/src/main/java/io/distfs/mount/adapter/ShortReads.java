@@ -139,9 +139,13 @@ final class ShortReads {
   }
 
   /** False while a read has the turn. */
-  boolean tryBeginInvalidation(long nowNanos) {
+  boolean admitsInvalidation(long nowNanos) {
     advance(Origin.UNKNOWN, nowNanos);
-    if (phase != Phase.OPEN && phase != Phase.TRUNCATED) {
+    return phase == Phase.OPEN || phase == Phase.TRUNCATED;
+  }
+
+  boolean tryBeginInvalidation(long nowNanos) {
+    if (!admitsInvalidation(nowNanos)) {
       return false;
     }
     invalidations++;

@@ -46,6 +46,9 @@ final class KernelConnection implements KernelCache, PageCallers {
   /** The threads that are in a page fault. */
   final Set<Integer> faulting = new HashSet<>();
 
+  /** Where the threads sleep that read pages. */
+  final Map<Integer, Sleep> sleeping = new HashMap<>();
+
   private final Beliefs beliefs;
   private final Map<InodeId, KernelInode> inodes = new HashMap<>();
   private long handles;
@@ -171,12 +174,12 @@ final class KernelConnection implements KernelCache, PageCallers {
 
   @Override
   public boolean mayBeFaulting(int thread, InodeId inode) {
-    return isFaulting(thread);
+    return faulting.contains(thread);
   }
 
   @Override
-  public boolean isFaulting(int thread) {
-    return faulting.contains(thread);
+  public Sleep sleepOf(int thread) {
+    return sleeping.getOrDefault(thread, Sleep.UNKNOWN);
   }
 
   /** No caller is killed. */

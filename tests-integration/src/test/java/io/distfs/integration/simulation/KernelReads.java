@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.KernelInode.PAGE;
 
 import io.distfs.integration.simulation.KernelInode.Page;
+import io.distfs.mount.adapter.PageCallers.Sleep;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.ByteArrayOutputStream;
@@ -98,12 +99,15 @@ final class KernelReads {
       if (page == null || !page.isLocked()) {
         return readPage(inode.grab(offset));
       }
+      kernel.sleeping.put(file.thread, Sleep.ON_A_PAGE);
       page.awaitUnlocked();
+      kernel.sleeping.remove(file.thread);
     }
   }
 
   /** fuse_read_folio: the caller itself processes the response, and gets its error. */
   private Page readPage(Page page) {
+    kernel.sleeping.put(file.thread, Sleep.ON_A_RESPONSE);
     try {
       long version = inode.version;
       byte[] bytes = new byte[PAGE];
@@ -112,6 +116,7 @@ final class KernelReads {
     } catch (FsException e) {
       throw kernel.linux.hidesReadErrors ? new FsException(Errno.EIO, "a page", e) : e;
     } finally {
+      kernel.sleeping.remove(file.thread);
       page.unlock();
     }
   }
