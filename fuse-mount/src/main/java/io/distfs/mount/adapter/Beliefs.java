@@ -45,11 +45,11 @@ public final class Beliefs {
 
   /** Attributes. */
   public long attributeNanos(Attributes attributes) {
+    files.told(attributes);
     return attributeNanos(attributes, believedNanos(attributes));
   }
 
   private long attributeNanos(Attributes attributes, long believedNanos) {
-    files.told(attributes);
     return !isDirectory(attributes) || directories.admitsCaching(attributes.inode())
         ? Math.min(attributeNanos, believedNanos)
         : 0;
@@ -114,6 +114,7 @@ public final class Beliefs {
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
   private long nanosWithName(Attributes attributes, boolean isNamed) {
+    files.told(attributes);
     long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;

@@ -4,6 +4,9 @@ import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.ShortReads.Origin;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -15,13 +18,19 @@ final class CachedFile {
   /** Turns are rare and short, so waiting for one polls. */
   private static final Duration TURN_PAUSE = Duration.ofMillis(1);
 
+  /** Longer than a read usually waits for a lease. */
+  private static final Duration SHIELD_MAX = Duration.ofSeconds(1);
+
   final CachedPages pages;
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ShortReads shortReads;
 
+  private final Set<Shielded> shielded = ConcurrentHashMap.newKeySet();
   private final AtomicInteger readers = new AtomicInteger();
   private final AtomicInteger writers = new AtomicInteger();
+
+  private record Shielded(long offset, CompletableFuture<Void> over) {}
 
   /** The kernel's cached size lies within these bounds. */
   CachedFile(long sizeMin, long sizeMax) {
@@ -66,6 +75,36 @@ final class CachedFile {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Runs a read that could not be refused, so that no attributes may overtake it. */
+  void shield(long offset, Runnable read) {
+    Shielded page = new Shielded(offset, new CompletableFuture<>());
+    shielded.add(page);
+    try {
+      read.run();
+    } finally {
+      shielded.remove(page);
+      page.over.complete(null);
+    }
+  }
+
+  /**
+   * Delays attributes with this size until the shielded reads within it have their responses. A
+   * caller that takes a new size would wait for their pages anyway.
+   */
+  void awaitShielded(long size) {
+    // A read may itself be waiting for the change whose response this is.
+    if (shielded.isEmpty() || ask(ShortReads::hasChanges)) {
+      return;
+    }
+    CompletableFuture<?>[] ends =
+        shielded.stream()
+            .filter(page -> page.offset < size)
+            .map(Shielded::over)
+            .toArray(CompletableFuture<?>[]::new);
+    Waiting.until(
+        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, SHIELD_MAX));
   }
 
   /** A response carries attributes with this size. */

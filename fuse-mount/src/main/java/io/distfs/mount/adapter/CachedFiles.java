@@ -101,12 +101,16 @@ final class CachedFiles {
     }
   }
 
-  /** A response carries these attributes. */
+  /** A response is about to carry these attributes. May wait for a second. */
   void told(Attributes attributes) {
     if (attributes.type() != FileType.REGULAR) {
       return;
     }
     long size = attributes.size();
+    CachedFile inUse = find(attributes.inode());
+    if (inUse != null) {
+      inUse.awaitShielded(size);
+    }
     lock.lock();
     try {
       CachedFile file = open.get(attributes.inode());

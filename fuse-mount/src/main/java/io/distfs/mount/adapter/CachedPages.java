@@ -74,12 +74,17 @@ final class CachedPages {
   void told(long size, long nowNanos) {
     lock.lock();
     try {
-      toldMin = Math.min(size, pendingSize(nowNanos));
-      toldNanos = nowNanos;
-      sizeMin = Math.min(sizeMin, size);
+      mayShrink(size, nowNanos);
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private void mayShrink(long size, long nowNanos) {
+    toldMin = Math.min(size, pendingSize(nowNanos));
+    toldNanos = nowNanos;
+    sizeMin = Math.min(sizeMin, size);
   }
 
   @GuardedBy("lock")
@@ -127,14 +132,16 @@ final class CachedPages {
   }
 
   /** A read of pages is about to get so many bytes; fewer than requested report the file's end. */
-  void read(long offset, int length, int count) {
+  void read(long offset, int length, int count, long nowNanos) {
     lock.lock();
     try {
       long end = offset + count;
       filled.add(offset, offset + length);
       unfilled.remove(offset, offset + length);
       exposed.add(Math.max(offset, sizeMin), end);
-      sizeMin = count < length ? Math.min(sizeMin, end) : sizeMin;
+      if (count < length) {
+        mayShrink(end, nowNanos);
+      }
     } finally {
       lock.unlock();
     }

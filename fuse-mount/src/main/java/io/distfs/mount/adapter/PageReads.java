@@ -115,6 +115,14 @@ final class PageReads {
     }
 
     void run() {
+      if (read.isReadahead() || seemsReadAhead) {
+        fill();
+      } else {
+        file.shield(request.offset(), this::fill);
+      }
+    }
+
+    private void fill() {
       writes.await(inode, request.offset(), request.length());
       for (int tries = 0; tries < TRIES_MAX; tries++) {
         if (attempt()) {
@@ -209,7 +217,7 @@ final class PageReads {
 
     @CanIgnoreReturnValue
     private boolean send(int count) {
-      file.pages.read(request.offset(), request.length(), count);
+      file.pages.read(request.offset(), request.length(), count, CachedFile.now());
       boolean isTaken = request.response().transferred(count);
       if (!isTaken) {
         file.pages.leftUnfilled(request.offset(), request.end());

@@ -184,6 +184,10 @@ final class ShortReads {
     return true;
   }
 
+  boolean hasChanges() {
+    return changes > 0;
+  }
+
   /** The change in flight is a truncation, whose response sets the size unconditionally. */
   void truncated(Origin request, long size, long nowNanos) {
     raised(size);
