@@ -30,6 +30,12 @@ final class CachedFile {
   private final AtomicInteger readers = new AtomicInteger();
   private final AtomicInteger writers = new AtomicInteger();
 
+  /** A write, truncation, allocation or copy in flight. */
+  interface Change extends AutoCloseable {
+    @Override
+    void close();
+  }
+
   private record Shielded(long offset, CompletableFuture<Void> over) {}
 
   /** The kernel's cached size lies within these bounds. */
@@ -123,14 +129,16 @@ final class CachedFile {
     tell(reads -> reads.raised(size));
   }
 
-  /** Runs a change with its response, between the turns of short reads. */
-  void change(Origin request, Runnable change) {
+  /** Begins a change between the turns of short reads. It is closed after its response. */
+  Change beginChange(Origin request) {
     awaitTurn(() -> ask(reads -> reads.tryBeginChange(request, now())));
-    try {
-      change.run();
-    } finally {
-      tell(reads -> reads.endChange(request, now()));
-    }
+    return () -> tell(reads -> reads.endChange(request, now()));
+  }
+
+  /** The change in flight is a truncation, whose response sets this size. */
+  void truncated(Origin request, long size) {
+    pages.resized(size);
+    tell(reads -> reads.truncated(request, size, now()));
   }
 
   /** Runs an invalidation between the turns of short reads; an empty range has only attributes. */

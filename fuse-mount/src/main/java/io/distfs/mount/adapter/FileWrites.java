@@ -45,25 +45,24 @@ final class FileWrites {
     CachedFile file = files.get(request.inode());
     var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
     file.pages.written(request.offset(), request.end());
-    file.change(
-        origin,
-        () -> {
-          int count;
-          boolean isStale = true;
-          try (var _ = kernel.locked(request)) {
-            count = store(write);
-            isStale = isMisplaced(write, origin);
-          } catch (FsException e) {
-            afterFailure(write, file);
-            throw e;
-          } finally {
-            dropExposed(file, request);
-            if (isStale || mayBeStale(write, origin)) {
-              dropAround(request, file, request.offset(), request.end());
-            }
-          }
-          acknowledge(request, file, count);
-        });
+    try (var _ = file.beginChange(origin)) {
+      int count;
+      boolean isWrong = true;
+      try (var _ = kernel.locked(request)) {
+        count = store(write);
+        isWrong = isMisplaced(write, origin);
+      } catch (FsException e) {
+        afterFailure(write, file);
+        throw e;
+      } finally {
+        // Only now: a recall that has left these pages out has dropped the lease before.
+        if (isWrong || mayBeStale(write, origin)) {
+          dropAround(request, file, request.offset(), request.end());
+        }
+        dropExposed(file, request);
+      }
+      acknowledge(request, file, count);
+    }
   }
 
   /**
@@ -74,24 +73,22 @@ final class FileWrites {
   void pastPages(KernelFiles.Write write, BooleanSupplier isPaged) {
     IoRequest request = write.request();
     CachedFile file = files.get(request.inode());
-    file.change(
-        new ShortReads.Origin(request.thread(), CachedFile.now()),
-        () -> {
-          int count;
-          try {
-            count = store(write);
-          } catch (FsException e) {
-            afterFailure(write, file);
-            throw e;
-          } finally {
-            policy.mayBeStale(request.inode());
-          }
-          dropExposed(request.inode(), file);
-          if (isPaged.getAsBoolean()) {
-            kernel.dropOverwritten(request.inode(), request.offset(), count);
-          }
-          acknowledge(request, file, count);
-        });
+    try (var _ = file.beginChange(new ShortReads.Origin(request.thread(), CachedFile.now()))) {
+      int count;
+      try {
+        count = store(write);
+      } catch (FsException e) {
+        afterFailure(write, file);
+        throw e;
+      } finally {
+        policy.mayBeStale(request.inode());
+      }
+      dropExposed(request.inode(), file);
+      if (isPaged.getAsBoolean()) {
+        kernel.dropOverwritten(request.inode(), request.offset(), count);
+      }
+      acknowledge(request, file, count);
+    }
   }
 
   /** Dirty pages of a mapping. Invalidating them waits for the response, so it has to follow. */

@@ -147,12 +147,25 @@ public final class KernelFiles implements AutoCloseable {
       boolean bypasses =
           bypassesCache(file)
               || (OpenFlags.isReadOnly(file.openFlags()) && uncached.hasAny(file.inode()));
-      isTaken = response.test(new Opened(attributes, bypasses, keepsPages));
+      Opened opened = new Opened(attributes, bypasses, keepsPages);
+      isTaken =
+          OpenFlags.has(file.openFlags(), O_TRUNC)
+              ? respondEmptied(opening.file(), () -> response.test(opened))
+              : response.test(opened);
       return isTaken;
     } finally {
       if (!isTaken) {
         policy.notOpened(handle, file.inode());
       }
+    }
+  }
+
+  /** The kernel sets its size to 0 only when the opener has processed the response. */
+  private static boolean respondEmptied(CachedFile file, BooleanSupplier response) {
+    var origin = new ShortReads.Origin(0, CachedFile.now());
+    try (var _ = file.beginChange(origin)) {
+      file.truncated(origin, 0);
+      return response.getAsBoolean();
     }
   }
 
@@ -171,10 +184,7 @@ public final class KernelFiles implements AutoCloseable {
     if (keepsPages && earlier != null) {
       file.pages.kept(earlier);
     }
-    if (OpenFlags.has(handle.openFlags(), O_TRUNC)) {
-      file.pages.resized(0);
-      file.tell(ShortReads::emptied);
-    } else if (keepsPages && !OpenFlags.isReadOnly(handle.openFlags())) {
+    if (keepsPages && !OpenFlags.isReadOnly(handle.openFlags())) {
       writes.dropExposed(handle.inode(), file);
     }
   }
@@ -310,15 +320,12 @@ public final class KernelFiles implements AutoCloseable {
       response.accept(after);
     } else {
       var origin = new ShortReads.Origin(thread, CachedFile.now());
-      file.change(
-          origin,
-          () -> {
-            Attributes after = call.get();
-            writes.dropExposed(inode, file);
-            file.pages.resized(after.size());
-            file.tell(shortReads -> shortReads.truncated(origin, after.size(), CachedFile.now()));
-            response.accept(after);
-          });
+      try (var _ = file.beginChange(origin)) {
+        Attributes after = call.get();
+        writes.dropExposed(inode, file);
+        file.truncated(origin, after.size());
+        response.accept(after);
+      }
     }
   }
 
@@ -330,14 +337,12 @@ public final class KernelFiles implements AutoCloseable {
    */
   public void extend(OpenFile target, int thread, LongSupplier call, LongConsumer response) {
     CachedFile file = files.get(target.inode());
-    file.change(
-        new ShortReads.Origin(thread, CachedFile.now()),
-        () -> {
-          long end = call.getAsLong();
-          writes.dropExposed(target.inode(), file);
-          file.mayGrow(end);
-          response.accept(end);
-        });
+    try (var _ = file.beginChange(new ShortReads.Origin(thread, CachedFile.now()))) {
+      long end = call.getAsLong();
+      writes.dropExposed(target.inode(), file);
+      file.mayGrow(end);
+      response.accept(end);
+    }
   }
 
   /** fallocate(2). */

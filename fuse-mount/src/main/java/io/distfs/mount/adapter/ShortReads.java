@@ -132,12 +132,6 @@ final class ShortReads {
     told = new Event(Origin.UNKNOWN, nowNanos);
   }
 
-  /** An open with O_TRUNC: whether that overtakes a read or not, the size is right. */
-  void emptied() {
-    sizeMax = 0;
-    loweredMax = 0;
-  }
-
   /** False while a read has the turn. */
   boolean admitsInvalidation(long nowNanos) {
     advance(Origin.UNKNOWN, nowNanos);

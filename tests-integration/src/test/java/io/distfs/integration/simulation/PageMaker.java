@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Draws scenarios for the page cache. In two of three, mounts take turns with any kind of call. In
- * the others one mount rotates a log, while the rest follow it.
+ * the others one mount rotates a log, while the other callers follow it.
  */
 final class PageMaker {
   /** All these seeds, and one in eight of those above. */
@@ -84,9 +84,7 @@ final class PageMaker {
     long at = 0;
     for (int rounds = random.nextInt(1, 4); rounds > 0; rounds--) {
       add(at, Action.ROTATE_PAGED, 0, 0);
-      for (int caller = Integer.getInteger("first", Scenario.CALLERS_PER_MOUNT);
-          caller < callers;
-          caller++) {
+      for (int caller = 1; caller < callers; caller++) {
         if (random.nextInt(3) > 0) {
           add(at + random.nextInt(20), Action.FOLLOW_PAGED, caller, 0);
         }
