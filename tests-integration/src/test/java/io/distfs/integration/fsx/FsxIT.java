@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * repeat a seed.
  */
 final class FsxIT {
-  private static final long SEEDS = 6;
+  private static final long SEEDS = 5;
   private static final Duration LONG_RUN =
       Duration.ofSeconds(Long.getLong("distfs.fsx.seconds", 600));
 

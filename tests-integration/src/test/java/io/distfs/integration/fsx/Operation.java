@@ -33,6 +33,21 @@ enum Operation {
     this.weight = weight;
   }
 
+  boolean changesContent() {
+    return switch (this) {
+      case WRITE,
+          APPEND,
+          TRUNCATE,
+          ALLOCATE,
+          PUNCH_HOLE,
+          ZERO_RANGE,
+          COPY_FILE_RANGE,
+          REFUSED_WRITE ->
+          true;
+      case READ, SENDFILE, READ_KEPT_MAPPING, READ_NEW_MAPPING, REOPEN -> false;
+    };
+  }
+
   static Operation draw(RandomGenerator random) {
     return WEIGHTED.get(random.nextInt(WEIGHTED.size()));
   }

@@ -50,6 +50,18 @@ final class RangePicker {
     };
   }
 
+  /** A byte whose read caches the last page, and most likely leaves a stale size as it is. */
+  Range startOfLastPage() {
+    long last = Math.max(0, sizes.getLast() - 1);
+    return new Range(last - last % PAGE_BYTES, 1);
+  }
+
+  /** From the start of the page in which the last change began to that change's end. */
+  Range upToLastChange() {
+    long start = lastChange.alignedTo(PAGE_BYTES).offset();
+    return new Range(start, (int) (lastChange.end() - start));
+  }
+
   Range toChange() {
     return switch (random.nextInt(6)) {
       case 0, 1 -> startingAt(sizes.getLast());
@@ -63,10 +75,10 @@ final class RangePicker {
   }
 
   int length() {
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(24)) {
       case 0 -> 1 + random.nextInt(sizeMax);
-      case 1 -> 1 + random.nextInt(3 * PAGE_BYTES);
-      case 2 -> PAGE_BYTES * random.nextInt(1, 3) + random.nextInt(-1, 2);
+      case 1, 2, 3 -> 1 + random.nextInt(3 * PAGE_BYTES);
+      case 4, 5, 6 -> PAGE_BYTES * random.nextInt(1, 3) + random.nextInt(-1, 2);
       default -> 1 + random.nextInt(RECORD_BYTES_MAX);
     };
   }

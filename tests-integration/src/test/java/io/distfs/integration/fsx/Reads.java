@@ -21,6 +21,11 @@ record Reads(SharedFile file, FileView view) {
     read(descriptor, descriptor.fit(file.ranges().toRead()));
   }
 
+  /** Reads through a descriptor that may use the page cache. */
+  void readBuffered(Range range) {
+    read(view.descriptor(O_RDWR, O_RDONLY), range);
+  }
+
   private void read(Descriptor descriptor, Range range) {
     file.log(view, "pread " + range + " " + descriptor.mode());
     byte[] found = Data.preadAligned(descriptor.fd(), range.length(), range.offset());

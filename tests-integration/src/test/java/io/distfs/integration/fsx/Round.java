@@ -89,8 +89,10 @@ final class Round implements AutoCloseable {
 
   private void takeTurn(int mount) {
     for (int left = random.nextInt(OPERATIONS_PER_TURN_MAX); left >= 0; left--) {
-      Operation operation = Operation.draw(random);
-      if (perform(operation, file.openOn(mount))) {
+      Operation operation = nextOperation();
+      FileView view = file.openOn(mount);
+      boolean isBetweenReads = operation.changesContent() && random.nextInt(3) == 0;
+      if (isBetweenReads ? performBetweenReads(operation, view) : perform(operation, view)) {
         exercised.add(operation);
       }
       if (operation == Operation.REOPEN) {
@@ -100,6 +102,21 @@ final class Round implements AutoCloseable {
     if (random.nextInt(2) < fsyncsInTwoTurns) {
       new Changes(file, file.openOn(mount), random).fsync();
     }
+  }
+
+  /** A file at its greatest size cannot be extended, which is where most faults lie. */
+  private Operation nextOperation() {
+    boolean isFull = file.size() == file.kind().sizeMax();
+    return isFull && random.nextInt(3) == 0 ? Operation.TRUNCATE : Operation.draw(random);
+  }
+
+  /** A change can damage only cached pages, and the next recall would hide the damage. */
+  private boolean performBetweenReads(Operation operation, FileView view) {
+    Reads reads = new Reads(file, view);
+    reads.readBuffered(file.ranges().startOfLastPage());
+    boolean tookEffect = perform(operation, view);
+    reads.readBuffered(file.ranges().upToLastChange());
+    return tookEffect;
   }
 
   /** False if the operation does not apply to this file and view, or had no effect. */
