@@ -95,11 +95,8 @@ final class CachedFile {
     }
   }
 
-  /**
-   * Delays attributes with this size until the shielded reads within it have their responses. A
-   * caller that takes a new size would wait for their pages anyway.
-   */
-  void awaitShielded(long size) {
+  /** A caller that takes a new size would wait for their pages anyway. */
+  private void awaitShielded(long size) {
     // A read may itself be waiting for the change whose response this is.
     if (shielded.isEmpty() || ask(ShortReads::hasChanges)) {
       return;
@@ -113,10 +110,11 @@ final class CachedFile {
         Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, SHIELD_MAX));
   }
 
-  /** A response carries attributes with this size. */
+  /** A response is about to carry this size. Waits for the reads that it must not overtake. */
   void told(long size) {
+    awaitShielded(size);
+    awaitTurn(() -> ask(reads -> reads.tryTell(size, now())));
     pages.told(size, now());
-    tell(reads -> reads.told(size, now()));
   }
 
   /** A write that ends here is about to be acknowledged. */

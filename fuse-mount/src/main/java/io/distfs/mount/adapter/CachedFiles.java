@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,40 +108,40 @@ final class CachedFiles {
       return;
     }
     long size = attributes.size();
-    CachedFile inUse = find(attributes.inode());
-    if (inUse != null) {
-      inUse.awaitShielded(size);
-    }
-    lock.lock();
-    try {
-      CachedFile file = open.get(attributes.inode());
-      if (file != null) {
-        file.told(size);
-        return;
-      }
-      Closed known = closed.get(attributes.inode());
-      remember(
-          attributes.inode(),
-          known == null
-              ? Closed.ofSize(size)
-              : known.with(Math.min(known.pages.sizeMin(), size), Math.max(known.sizeMax, size)));
-    } finally {
-      lock.unlock();
-    }
+    noteSize(
+        attributes.inode(),
+        size,
+        known ->
+            known == null
+                ? Closed.ofSize(size)
+                : known.with(Math.min(known.pages.sizeMin(), size), Math.max(known.sizeMax, size)));
   }
 
   /** The kernel is about to take this size from the response to a truncation. */
   void truncated(InodeId inode, long size) {
-    lock.lock();
-    try {
-      CachedFile file = open.get(inode);
-      if (file == null) {
-        remember(inode, closed.getOrDefault(inode, UNKNOWN).with(size, size));
-      } else {
-        file.told(size);
+    noteSize(inode, size, known -> Objects.requireNonNullElse(known, UNKNOWN).with(size, size));
+  }
+
+  /** An open file may have to wait, so it is told outside the lock, and may be closed meanwhile. */
+  private void noteSize(InodeId inode, long size, Function<@Nullable Closed, Closed> ofClosed) {
+    CachedFile informed = null;
+    while (true) {
+      CachedFile file;
+      lock.lock();
+      try {
+        file = open.get(inode);
+        if (file == null) {
+          remember(inode, ofClosed.apply(closed.get(inode)));
+          return;
+        }
+      } finally {
+        lock.unlock();
       }
-    } finally {
-      lock.unlock();
+      if (file.equals(informed)) {
+        return;
+      }
+      file.told(size);
+      informed = file;
     }
   }
 

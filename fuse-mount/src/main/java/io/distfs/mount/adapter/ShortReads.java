@@ -125,11 +125,18 @@ final class ShortReads {
     loweredMax = Math.max(loweredMax, size);
   }
 
-  /** A response carries attributes with this size. */
-  void told(long size, long nowNanos) {
+  /**
+   * A response is about to carry attributes with this size. False while a read has the turn that
+   * has found a smaller one.
+   */
+  boolean tryTell(long size, long nowNanos) {
+    if (!admitsInvalidation(nowNanos) && size > loweredMax) {
+      return false;
+    }
     raised(size);
     toldMax = isRecent(told, nowNanos) ? Math.max(toldMax, size) : size;
     told = new Event(Origin.UNKNOWN, nowNanos);
+    return true;
   }
 
   /** False while a read has the turn. */
