@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>What this mount writes goes through the pages, and they stay: to drop them is never without
  * danger while somebody writes, see {@link WritesUnderWay}.
  */
-public final class PageCachePolicy {
+final class PageCachePolicy {
   private static final int ENTRY_BYTES = 128;
 
   /** Files remembered, in a sixteenth of the heap; one that is forgotten is read again. */

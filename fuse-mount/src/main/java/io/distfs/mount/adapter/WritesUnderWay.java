@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * given the bytes from before, and the kernel keep them as if they were newer than the write. So a
  * read waits for the writes it overlaps. Thread-safe.
  */
-public final class WritesUnderWay {
+final class WritesUnderWay {
   /** Longer than a write waits for memory, and for its turn. */
   private static final Duration WRITE_MAX = Duration.ofSeconds(90);
 

@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.MappedIo;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
@@ -7,6 +8,11 @@ import java.lang.foreign.ValueLayout;
 
 /** Responds to a read or write without the memory of the worker that received it. */
 record DetachedResponse(Replies replies, long request) implements MappedIo.Response {
+  /** On the thread that has received the request. */
+  MappedIo.Request toRequest(int thread, Vfs.OpenFile file, long offset) {
+    return new MappedIo.Request(CurrentRequest.unique(), thread, file, offset, this);
+  }
+
   @Override
   public void data(byte[] bytes) {
     try (Arena arena = Arena.ofConfined()) {

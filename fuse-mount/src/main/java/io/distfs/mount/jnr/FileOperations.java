@@ -4,7 +4,6 @@ import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.IoRequest;
 import io.distfs.mount.adapter.KernelFiles;
-import io.distfs.mount.adapter.MappedIo;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
@@ -156,13 +155,7 @@ final class FileOperations {
         new IoRequest.Response(
             reply,
             errno -> replies.error(request, errno),
-            () ->
-                new MappedIo.Request(
-                    CurrentRequest.unique(),
-                    thread,
-                    file,
-                    offset,
-                    new DetachedResponse(replies, request))));
+            () -> new DetachedResponse(replies, request).toRequest(thread, file, offset)));
   }
 
   private void flush(long request, long inode, long fileInfo) {

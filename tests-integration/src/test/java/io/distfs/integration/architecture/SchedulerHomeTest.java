@@ -43,6 +43,8 @@ class SchedulerHomeTest {
           "client.block.Local.*",
           // Its threads never end, so the idle time that it passes to the JDK is unused
           "shared.metrics.MeasuredPool",
+          // Of the mount's adapters, only the policy for files is simulated
+          "mount.adapter.(BelievedNames|DirectoryNodes|KilledCallers|NotificationPool).*",
           // Commands, and what only they use
           "server.(command|setup|recovery)..*",
           "client.(admin|machine)..*",
@@ -74,7 +76,11 @@ class SchedulerHomeTest {
           "Collections.shuffle[(]List[)]");
 
   private static final DescribedPredicate<JavaClass> SIMULATED =
-      resideInAnyPackage("io.distfs.shared..", "io.distfs.server..", "io.distfs.client..")
+      resideInAnyPackage(
+              "io.distfs.shared..",
+              "io.distfs.server..",
+              "io.distfs.client..",
+              "io.distfs.mount.adapter..")
           .and(DescribedPredicate.describe("are not exempt", type -> !isExempt(type.getName())));
 
   private static final DescribedPredicate<JavaAccess<?>> BYPASSES =
@@ -88,7 +94,7 @@ class SchedulerHomeTest {
   @ArchTest
   static void nothingIsSynchronized(JavaClasses product) throws IOException {
     Pattern keyword = Pattern.compile("(?m)^[^*/\\n]*\\bsynchronized\\b");
-    for (String module : List.of("shared", "rules", "server", "client")) {
+    for (String module : List.of("shared", "rules", "server", "client", "fuse-mount")) {
       Path sources = Checkout.file(module).resolve("src/main/java");
       for (JavaClass type : product.that(SIMULATED)) {
         Path file = sources.resolve(type.getName().replace('.', '/') + ".java");

@@ -21,7 +21,7 @@ enum Exemption {
   /** That offset is too large after another mount has truncated the file. */
   APPEND_OFFSET_AFTER_TRUNCATION,
 
-  /** The file's other descriptors on that mount report a refused write once more, at fsync. */
+  /** No limit of FUSE, but a known issue: other descriptors of the file report a refused write. */
   EDQUOT_ON_OTHER_DESCRIPTORS;
 
   boolean isInForce() {

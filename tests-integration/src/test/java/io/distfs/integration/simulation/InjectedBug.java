@@ -26,6 +26,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             ofBatching().stream(),
             ofStorage().stream(),
             ofSuccession().stream(),
+            ofPages().stream(),
             released().stream())
         .flatMap(Function.identity())
         .toList();
@@ -33,15 +34,51 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
 
   /** The seeds that must find it. */
   String seeds() {
-    long first =
-        isAmong(ofStorage())
-            ? StorageMaker.SEED_FIRST
-            : isAmong(ofSuccession()) ? SuccessionMaker.SEED_FIRST : 1;
+    long first = 1;
+    if (isAmong(ofStorage())) {
+      first = StorageMaker.SEED_FIRST;
+    } else if (isAmong(ofSuccession())) {
+      first = SuccessionMaker.SEED_FIRST;
+    } else if (isAmong(ofPages())) {
+      first = PageMaker.SEED_FIRST;
+    }
     return first + ".." + (first + 499);
   }
 
   private boolean isAmong(List<InjectedBug> bugs) {
     return bugs.stream().anyMatch(bug -> bug.name.equals(name));
+  }
+
+  /** The first three are faults of version 0.3.0, as their fixes taken back. */
+  private static List<InjectedBug> ofPages() {
+    return List.of(
+        inSource(
+            "A_WRITE_ZEROES_THE_BYTES_OF_ANOTHER_MOUNT",
+            List.of(
+                inAdapter("PageReads", "!file.hasWriters()", "true"),
+                inAdapter("CachedPages", "exposed.add(Math.max(offset, sizeMin), end);", ""))),
+        inSource(
+            "AN_OVERTAKEN_READ_IS_PADDED_WITH_ZEROS",
+            List.of(inAdapter("PageReads", "isOvertaken && isRepeatable()", "false"))),
+        inSource(
+            "A_REFUSED_WRITE_STAYS_READABLE",
+            List.of(inAdapter("FileWrites", "isWrong = true", "isWrong = false"))),
+        inSource(
+            "AN_APPEND_STAYS_AT_THE_CACHED_SIZE",
+            List.of(
+                inAdapter(
+                    "FileWrites", "isWrong = isMisplaced(write, origin)", "isWrong = false"))),
+        inSource(
+            "A_RECALL_LEAVES_THE_PAGES",
+            List.of(
+                inAdapter(
+                    "LeasedKernel",
+                    "kernel.dropPages(inode, 0, PageSet.END)",
+                    "kernel.drop(inode, false)"))));
+  }
+
+  private static SourceEdit inAdapter(String type, String text, String by) {
+    return new SourceEdit("fuse-mount", "mount/adapter/" + type, text, by);
   }
 
   private static List<InjectedBug> ofSuccession() {

@@ -128,4 +128,15 @@ final class SimulationIT {
   void seeds12001To13000KeepAllInvariants() {
     assertThat(passing(LONG_MAX, List.of("12001..13000"))).contains("13000: passed");
   }
+
+  @Test
+  void pageCachesKeepAllInvariants() {
+    assertThat(passing(SHORT_MAX, List.of("13001..13050"))).contains("13050: passed");
+  }
+
+  @Tag("full")
+  @Test
+  void seeds13001To15000KeepAllInvariants() {
+    assertThat(passing(LONG_MAX, List.of("13001..15000"))).contains("15000: passed");
+  }
 }

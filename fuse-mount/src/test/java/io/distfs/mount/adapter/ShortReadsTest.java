@@ -1,0 +1,155 @@
+package io.distfs.mount.adapter;
+
+import static io.distfs.mount.adapter.ShortReads.SETTLE_NANOS;
+import static io.distfs.mount.adapter.ShortReads.Verdict.LOWER;
+import static io.distfs.mount.adapter.ShortReads.Verdict.OVERTAKEN;
+import static io.distfs.mount.adapter.ShortReads.Verdict.SEND;
+import static io.distfs.mount.adapter.ShortReads.Verdict.WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.mount.adapter.ShortReads.Origin;
+import io.distfs.mount.adapter.ShortReads.Read;
+import io.distfs.mount.adapter.ShortReads.Verdict;
+import io.distfs.shared.libc.RawFile;
+import org.junit.jupiter.api.Test;
+
+/** A file whose cached size is eight pages. */
+class ShortReadsTest {
+  private static final int PAGE = RawFile.pageBytes();
+  private static final int READER = 1;
+  private static final int OTHER = 2;
+
+  private final ShortReads reads = new ShortReads(8L * PAGE);
+  private long now;
+
+  private Origin from(int thread) {
+    return new Origin(thread, ++now);
+  }
+
+  private Read pages(int first, int count) {
+    return new Read(from(READER), (long) first * PAGE, count * PAGE);
+  }
+
+  private Verdict decide(Read read, int count) {
+    return reads.decide(read, count, true, ++now);
+  }
+
+  private void lower(Read read, int count) {
+    assertThat(decide(read, count)).isEqualTo(LOWER);
+    reads.sent(read, ++now);
+  }
+
+  private void invalidate(boolean allPages) {
+    long begun = ++now;
+    assertThat(reads.tryBeginInvalidation(begun)).isTrue();
+    reads.endInvalidation(allPages, begun, ++now);
+  }
+
+  private void write(int thread) {
+    Origin write = from(thread);
+    assertThat(reads.tryBeginChange(write, ++now)).isTrue();
+    reads.endChange(write, ++now);
+  }
+
+  @Test
+  void aReadThatCannotLowerTheSizeNeedsOnlyALease() {
+    assertThat(reads.tryBeginInvalidation(now)).isTrue();
+
+    assertThat(decide(pages(0, 4), 4 * PAGE)).isEqualTo(SEND);
+    assertThat(decide(pages(6, 4), 2 * PAGE)).isEqualTo(SEND);
+    assertThat(reads.decide(pages(0, 1), PAGE, false, now)).isEqualTo(WAIT);
+  }
+
+  @Test
+  void aReadBesideAnInvalidationIsOvertaken() {
+    assertThat(reads.tryBeginInvalidation(now)).isTrue();
+
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(OVERTAKEN);
+  }
+
+  @Test
+  void anInvalidationOfAllPagesThatHasEndedOvertakesNothing() {
+    assertThat(reads.tryTell(8L * PAGE, ++now)).isTrue();
+    invalidate(false);
+    invalidate(true);
+
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(LOWER);
+  }
+
+  @Test
+  void anInvalidationOfAttributesMayOvertakeAReadThatArrivesLater() {
+    invalidate(false);
+
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(OVERTAKEN);
+    reads.endTurn();
+    now += SETTLE_NANOS;
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(LOWER);
+  }
+
+  @Test
+  void aWriteOvertakesOnlyTheReadsOfOtherThreads() {
+    write(OTHER);
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(OVERTAKEN);
+    reads.endTurn();
+
+    write(READER);
+    assertThat(decide(pages(0, 1), 0)).isEqualTo(LOWER);
+  }
+
+  @Test
+  void afterAnEmptyResponseReadaheadOfEarlierPagesIsOvertaken() {
+    lower(pages(4, 1), 0);
+
+    assertThat(decide(pages(0, 4), 4 * PAGE)).isEqualTo(SEND);
+    assertThat(decide(pages(0, 4), 4 * PAGE - 1)).isEqualTo(OVERTAKEN);
+  }
+
+  @Test
+  void nothingOvertakesTheRepetitionOfARefusedRead() {
+    invalidate(false);
+    Read first = pages(0, 1);
+    assertThat(decide(first, 0)).isEqualTo(OVERTAKEN);
+    reads.refused(first, ++now);
+
+    assertThat(reads.tryBeginInvalidation(++now)).isFalse();
+    assertThat(reads.tryBeginChange(from(READER), ++now)).isFalse();
+    assertThat(reads.tryTell(PAGE, ++now)).isFalse();
+    assertThat(reads.tryTell(0, ++now)).isTrue();
+    assertThat(decide(pages(3, 1), 0)).isEqualTo(WAIT);
+    assertThat(reads.decide(pages(0, 1), 0, false, ++now)).isEqualTo(LOWER);
+  }
+
+  @Test
+  void aTurnEndsWithTheNextRequestOfItsThreadOrWithTime() {
+    lower(pages(4, 1), 0);
+    assertThat(reads.tryBeginChange(from(OTHER), ++now)).isFalse();
+    write(READER);
+
+    now += SETTLE_NANOS;
+    lower(pages(2, 1), 5);
+    assertThat(reads.tryBeginInvalidation(++now)).isFalse();
+    assertThat(reads.tryBeginInvalidation(now + SETTLE_NANOS)).isTrue();
+    assertThat(reads.closed()).isEqualTo(2L * PAGE + 5);
+  }
+
+  @Test
+  void readaheadLowersTheSizeAtOnce() {
+    lower(pages(0, 4), 5);
+
+    assertThat(reads.tryBeginInvalidation(++now)).isTrue();
+    assertThat(decide(pages(0, 1), 5)).isEqualTo(SEND);
+  }
+
+  @Test
+  void aShortReadWaitsUntilALocalTruncationIsProcessed() {
+    Origin truncation = from(OTHER);
+    assertThat(reads.tryBeginChange(truncation, ++now)).isTrue();
+    assertThat(decide(pages(0, 1), 5)).isEqualTo(WAIT);
+    reads.truncated(truncation, 5, ++now);
+    reads.endChange(truncation, ++now);
+    assertThat(decide(pages(0, 1), 5)).isEqualTo(WAIT);
+
+    now += SETTLE_NANOS;
+    assertThat(decide(pages(0, 1), 5)).isEqualTo(SEND);
+  }
+}
