@@ -4,9 +4,6 @@ import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.ShortReads.Origin;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -18,16 +15,13 @@ final class CachedFile {
   /** Turns are rare and short, so waiting for one polls. */
   private static final Duration TURN_PAUSE = Duration.ofMillis(1);
 
-  /** Longer than a read usually waits for a lease. */
-  private static final Duration SHIELD_MAX = Duration.ofSeconds(1);
-
   final CachedPages pages;
+  final ShieldedReads shielded = new ShieldedReads();
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ShortReads shortReads;
 
-  private final Set<Shielded> shielded = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger readers = new AtomicInteger();
+  private final AtomicInteger handles = new AtomicInteger();
   private final AtomicInteger writers = new AtomicInteger();
 
   /** A write, truncation, allocation or copy in flight. */
@@ -35,8 +29,6 @@ final class CachedFile {
     @Override
     void close();
   }
-
-  private record Shielded(long offset, CompletableFuture<Void> over) {}
 
   /** The kernel's cached size lies within these bounds. */
   CachedFile(long sizeMin, long sizeMax) {
@@ -50,13 +42,8 @@ final class CachedFile {
 
   /** Counts a handle in or out; returns whether any is left. */
   boolean count(int openFlags, int difference) {
-    readers.addAndGet(OpenFlags.isWriteOnly(openFlags) ? 0 : difference);
     writers.addAndGet(OpenFlags.isReadOnly(openFlags) ? 0 : difference);
-    return hasReaders() || hasWriters();
-  }
-
-  boolean hasReaders() {
-    return readers.get() > 0;
+    return handles.addAndGet(difference) > 0;
   }
 
   boolean hasWriters() {
@@ -83,36 +70,12 @@ final class CachedFile {
     }
   }
 
-  /** Runs a read that could not be refused, so that no attributes may overtake it. */
-  void shield(long offset, Runnable read) {
-    Shielded page = new Shielded(offset, new CompletableFuture<>());
-    shielded.add(page);
-    try {
-      read.run();
-    } finally {
-      shielded.remove(page);
-      page.over.complete(null);
-    }
-  }
-
-  /** A caller that takes a new size would wait for their pages anyway. */
-  private void awaitShielded(long size) {
-    // A read may itself be waiting for the change whose response this is.
-    if (shielded.isEmpty() || ask(ShortReads::hasChanges)) {
-      return;
-    }
-    CompletableFuture<?>[] ends =
-        shielded.stream()
-            .filter(page -> page.offset < size)
-            .map(Shielded::over)
-            .toArray(CompletableFuture<?>[]::new);
-    Waiting.until(
-        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, SHIELD_MAX));
-  }
-
   /** A response is about to carry this size. Waits for the reads that it must not overtake. */
   void told(long size) {
-    awaitShielded(size);
+    // A read may itself be waiting for the change whose response this is.
+    if (!shielded.isEmpty() && !ask(ShortReads::hasChanges)) {
+      shielded.awaitWithin(size);
+    }
     awaitTurn(() -> ask(reads -> reads.tryTell(size, now())));
     pages.told(size, now());
   }

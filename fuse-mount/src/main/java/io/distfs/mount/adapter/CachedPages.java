@@ -192,15 +192,6 @@ final class CachedPages {
     }
   }
 
-  List<Range> unfilledRanges() {
-    lock.lock();
-    try {
-      return unfilled.ranges();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   List<Range> exposedRanges() {
     lock.lock();
     try {

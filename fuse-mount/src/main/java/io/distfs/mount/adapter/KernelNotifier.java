@@ -53,7 +53,11 @@ final class KernelNotifier implements AutoCloseable {
 
   /** See {@link RecalledPages#locked}. */
   RecalledPages.Locked locked(IoRequest request) {
-    return pages.locked(request.inode(), request.offset(), request.length());
+    return locked(request, false);
+  }
+
+  RecalledPages.Locked locked(IoRequest request, boolean isPatient) {
+    return pages.locked(request.inode(), request.offset(), request.length(), isPatient);
   }
 
   /** Invalidates pages around those that waiting requests have locked. ETIMEDOUT. */

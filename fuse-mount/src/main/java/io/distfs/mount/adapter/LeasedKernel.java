@@ -67,14 +67,15 @@ final class LeasedKernel {
    * still have old pages.
    */
   long recalled(InodeId inode) {
-    if (files.find(inode) == null) {
+    CachedFile file = files.find(inode);
+    if (file == null) {
       // The pages are unreachable until the next open, which compares the content version.
       return invalidateAttributes(inode);
     }
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
     try {
-      kernel.dropPages(inode, 0, PageSet.END);
+      file.shielded.recall(() -> kernel.dropPages(inode, 0, PageSet.END));
     } finally {
       if (endRecall(inode)) {
         vfs.flushWriteBack(inode, WRITE_BACK_MAX);

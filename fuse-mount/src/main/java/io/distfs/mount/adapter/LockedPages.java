@@ -52,7 +52,7 @@ final class LockedPages implements InvalidationListener {
 
   @Override
   public void beforeRecall(InodeId inode) {
-    reads.beforeRecall(inode);
+    reads.awaitReads(inode);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.client.call.Waiting;
-import io.distfs.client.content.Ranges.Range;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.ShortReads.Read;
 import io.distfs.mount.adapter.ShortReads.Verdict;
@@ -29,6 +28,11 @@ final class PageReads {
 
   /** Raising the size blocks on the read's own page, so its end cannot be waited for. */
   private static final long OWN_PAGE_NANOS = 200_000;
+
+  /**
+   * So long an overtaken read that cannot be refused waits for another call to correct the size.
+   */
+  private static final long CORRECTION_NANOS = 2 * ShortReads.SETTLE_NANOS;
 
   private final Vfs vfs;
   private final KernelNotifier kernel;
@@ -70,22 +74,8 @@ final class PageReads {
     }
   }
 
-  /**
-   * Prepares for a recall, while the lease still counts. The recall may overtake a read, which can
-   * be refused only if its page is new: so pages without content go first. Then the reads in flight
-   * get a moment to end.
-   */
-  void beforeRecall(InodeId inode) {
-    CachedFile file = files.find(inode);
-    if (file == null) {
-      return;
-    }
-    for (Range range : file.pages.unfilledRanges()) {
-      // An open end stands for "not known"; those pages must survive a recall of attributes.
-      if (file.hasReaders() && range.to() != PageSet.END) {
-        kernel.dropBriefly(inode, range.from(), range.to());
-      }
-    }
+  /** Before a recall: returns when the reads in flight have their responses, or after a moment. */
+  void awaitReads(InodeId inode) {
     CompletableFuture<?>[] ends =
         attempts.stream()
             .filter(attempt -> attempt.inode.equals(inode))
@@ -102,8 +92,8 @@ final class PageReads {
     private final CachedFile file;
     private final Read read;
 
-    /** Judged on arrival: later invalidations do not change how the kernel has sent it. */
-    private final boolean seemsReadAhead;
+    /** Whether it may not be readahead. Judged on arrival, when the kernel has just sent it. */
+    private final boolean isShielded;
 
     Filling(IoRequest request, CachedFile file) {
       this.request = request;
@@ -111,14 +101,15 @@ final class PageReads {
       this.file = file;
       var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
       this.read = new Read(origin, request.offset(), request.length());
-      this.seemsReadAhead = file.pages.isReadAhead(request.offset(), origin.receivedNanos());
+      this.isShielded =
+          !read.isReadahead() && !file.pages.isReadAhead(request.offset(), origin.receivedNanos());
     }
 
     void run() {
-      if (read.isReadahead() || seemsReadAhead) {
-        fill();
+      if (isShielded) {
+        file.shielded.run(request.offset(), this::fill);
       } else {
-        file.shield(request.offset(), this::fill);
+        fill();
       }
     }
 
@@ -128,7 +119,9 @@ final class PageReads {
         if (attempt()) {
           return;
         }
-        pause(request, Duration.ofMillis(tries));
+        try (var _ = kernel.locked(request, isShielded)) {
+          Waiting.pause(Duration.ofMillis(tries));
+        }
       }
       int count = readBytes();
       if (!respond(count, () -> true)) {
@@ -148,7 +141,11 @@ final class PageReads {
           kernel.raiseSize(
               inode, size, size <= request.end() ? OWN_PAGE_NANOS : ShortReads.ENTRY_NANOS);
         }
-        return respond(count, () -> vfs.mayKeepContent(inode, begun));
+        return respond(
+            count,
+            () ->
+                vfs.mayKeepContent(inode, begun)
+                    || (isShielded && file.shielded.borrowLease(begun)));
       } finally {
         attempts.remove(attempt);
         attempt.over.complete(null);
@@ -156,7 +153,7 @@ final class PageReads {
     }
 
     private int readBytes() {
-      try (var _ = kernel.locked(request)) {
+      try (var _ = kernel.locked(request, isShielded)) {
         return vfs.read(request.file(), request.offset(), request.buffer().duplicate());
       }
     }
@@ -169,7 +166,7 @@ final class PageReads {
       if (count == 0 || !file.hasWriters() || !file.pages.mayExceedSize(request.offset() + count)) {
         return 0;
       }
-      try (var _ = kernel.locked(request)) {
+      try (var _ = kernel.locked(request, isShielded)) {
         return vfs.getAttributes(inode).size();
       }
     }
@@ -178,17 +175,14 @@ final class PageReads {
     private boolean respond(int count, BooleanSupplier isLeased) {
       Verdict verdict =
           file.ask(reads -> reads.decide(read, count, isLeased.getAsBoolean(), CachedFile.now()));
-      switch (verdict) {
-        case WAIT -> {
-          return false;
-        }
-        case SEND -> send(count);
-        case LOWER, OVERTAKEN -> respondInTurn(count, verdict == Verdict.OVERTAKEN);
+      if (verdict == Verdict.SEND) {
+        send(count);
+        return true;
       }
-      return true;
+      return verdict != Verdict.WAIT && respondInTurn(count, verdict == Verdict.OVERTAKEN);
     }
 
-    private void respondInTurn(int count, boolean isOvertaken) {
+    private boolean respondInTurn(int count, boolean isOvertaken) {
       Consumer<ShortReads> end = ShortReads::endTurn;
       try {
         if (isOvertaken && isRepeatable()) {
@@ -197,9 +191,13 @@ final class PageReads {
           file.pages.leftUnfilled(request.offset(), request.end());
           request.response().error(Errno.ESTALE);
           end = reads -> reads.refused(read, CachedFile.now());
+        } else if (isOvertaken
+            && CachedFile.now() - read.origin().receivedNanos() < CORRECTION_NANOS) {
+          return false;
         } else if (send(count) && !isOvertaken) {
           end = reads -> reads.sent(read, CachedFile.now());
         }
+        return true;
       } finally {
         file.tell(end);
       }
@@ -211,7 +209,7 @@ final class PageReads {
           || switch (callers.sleepOf(request.thread())) {
             case ON_A_PAGE -> true;
             case ON_A_RESPONSE -> false;
-            case UNKNOWN -> seemsReadAhead;
+            case UNKNOWN -> !isShielded;
           };
     }
 

@@ -28,6 +28,9 @@ final class RecalledPages {
   /** Longer than a read usually takes that holds a page. */
   private static final Duration DROPPED_MAX = Duration.ofSeconds(60);
 
+  /** So long they are waited for if their request does not depend on the recall's end. */
+  private static final Duration PATIENCE = Duration.ofNanos(ShortReads.SETTLE_NANOS);
+
   private static final long END = Long.MAX_VALUE;
 
   private final Kernel kernel;
@@ -44,8 +47,10 @@ final class RecalledPages {
     private final InodeId inode;
     private final long from;
     private final long to;
+    private final boolean isPatient;
 
-    private Locked(InodeId inode, long from, long to) {
+    private Locked(InodeId inode, long from, long to, boolean isPatient) {
+      this.isPatient = isPatient;
       this.inode = inode;
       this.from = from;
       this.to = to;
@@ -63,9 +68,14 @@ final class RecalledPages {
 
   /** A request has pages locked; after closing the result it has to look at its lease. */
   Locked locked(InodeId inode, long offset, int length) {
+    return locked(inode, offset, length, false);
+  }
+
+  /** As {@link #locked(InodeId, long, int)}; with patience the pages are left out only late. */
+  Locked locked(InodeId inode, long offset, int length, boolean isPatient) {
     long page = RawFile.pageBytes();
     long last = (offset + length - 1) | (page - 1);
-    Locked pages = new Locked(inode, offset / page * page, last == END ? END : last + 1);
+    Locked pages = new Locked(inode, offset / page * page, last == END ? END : last + 1, isPatient);
     locked.add(pages);
     return pages;
   }
@@ -83,6 +93,7 @@ final class RecalledPages {
   /** As {@link #drop(InodeId)} of a range, with a limit. */
   void drop(InodeId inode, long from, long to, Duration limit) {
     Deadline end = Deadline.in(ClientClock.system(), limit);
+    Deadline patience = Deadline.in(ClientClock.system(), PATIENCE);
     List<Locked> leftOut = List.of();
     CompletableFuture<?> dropped = dropAround(inode, from, to, leftOut);
     while (!isDoneSoon(dropped)) {
@@ -92,6 +103,7 @@ final class RecalledPages {
       List<Locked> now =
           locked.stream()
               .filter(pages -> pages.inode.equals(inode) && pages.from < to)
+              .filter(pages -> !pages.isPatient || patience.passed())
               .sorted(Comparator.comparingLong(pages -> pages.from))
               .toList();
       if (!leftOut.containsAll(now)) {
