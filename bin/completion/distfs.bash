@@ -44,7 +44,7 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == migrate ]]; then
     _distfs_words "--now --wait --timeout --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == stores ]]; then
-    _distfs_words "add update scrub key adopt remove --servers --json --help"
+    _distfs_words "add update scrub key adopt resume remove --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == stores && ${COMP_WORDS[2]} == scrub ]]; then
     _distfs_words "--read --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == stores ]]; then

@@ -132,6 +132,13 @@ groups:
         annotations:
           summary: "An object store is unreachable, or rejects the credentials"
           description: "Run 'distfs health'; check the store and the network, or correct it with 'distfs stores update'."
+      - alert: DistfsClusterBehindStore
+        expr: max by (job) (distfs_health_check{code="CLUSTER_BEHIND_STORE"}) == 1
+        for: 0s
+        labels: {severity: critical}
+        annotations:
+          summary: "An object store was used with newer metadata than the cluster has"
+          description: "Run 'distfs health'; go back to the newest metadata, or give it up with 'distfs stores resume'."
       - alert: DistfsMetadataDiskFull
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
         for: 1m

@@ -211,11 +211,15 @@ public final class ServerAssembly implements AutoCloseable {
     return Objects.requireNonNull(wired, "has not begun").raft().snapshot();
   }
 
-  /** Before an orderly stop: waits some seconds at most for what mounts have dirty. */
+  /**
+   * Before an orderly stop: waits some seconds at most for what mounts have dirty, and for the
+   * stores to record it.
+   */
   public void awaitLastChanges() {
     Wired now = wired;
     if (now != null) {
       LastChanges.await(now.state());
+      now.fences().recordLast();
     }
   }
 

@@ -16,8 +16,11 @@ import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.file.DirectoryTree;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.OtherUsers;
 import java.io.IOException;
@@ -192,6 +195,31 @@ class RolledBackServerTest {
 
     Files.move(folder.resolve("away"), disks.getFirst());
     assertRefused();
+  }
+
+  @Test
+  void blockThatOnlyOtherMetadataHasFreedStays() throws IOException {
+    format(Level.HIGHEST, true);
+    BlockId old = runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    runAndWrite("new");
+    copy(data(), folder.resolve("newest"));
+    copy(folder.resolve("image"), data());
+    Files.move(disks.getFirst(), folder.resolve("away"));
+    start();
+    try (TestClient client = new TestClient(List.of(address))) {
+      client.open();
+      InodeId file = client.unlink("old").removed().inode();
+      client.mutate(new Mutation.PunchHole(file, 0, content("old").length, new Timestamp(0, 0)));
+      await().atMost(SOON).until(() -> client.verify(address).blocks() == 0);
+    }
+    stop();
+    Files.move(folder.resolve("away"), disks.getFirst());
+    assertRefused();
+
+    copy(folder.resolve("newest"), data());
+    start();
+    assertReadable(old, "old");
   }
 
   @Test

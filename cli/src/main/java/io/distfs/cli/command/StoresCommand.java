@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
       StoresCommand.Scrub.class,
       StoresCommand.Key.class,
       StoresCommand.Adopt.class,
+      StoresCommand.Resume.class,
       StoresCommand.Remove.class
     })
 final class StoresCommand implements Callable<Integer> {
@@ -261,6 +262,18 @@ final class StoresCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
       return send(new StoreRequest.Adopt(store()));
+    }
+  }
+
+  @Command(
+      name = "resume",
+      mixinStandardHelpOptions = true,
+      description =
+          "After CLUSTER_BEHIND_STORE: give up the newer metadata, and let this cluster write and delete in the store again.")
+  static final class Resume extends OfStore {
+    @Override
+    public Integer call() throws IOException {
+      return send(new StoreRequest.Resume(store()));
     }
   }
 

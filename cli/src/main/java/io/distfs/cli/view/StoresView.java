@@ -58,6 +58,6 @@ public record StoresView(StorageUsage usage) {
   }
 
   private static String state(StoreStatus store) {
-    return store.state().name().toLowerCase(Locale.ROOT);
+    return store.isBehind() ? "behind" : store.state().name().toLowerCase(Locale.ROOT);
   }
 }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  *
  * @param adopted how many of the {@linkplain StateFacts#formerClusters former clusters} were
  *     declared gone
- * @param scrubbedSeconds when the last scrub ended, or the store was added
+ * @param scrubbedSeconds the store's <i>stamp</i>: when the leader last found that the bucket was
+ *     not ahead, or the store was added. Version 0.3.0 sets it at the end of a scrub
  */
 public record StoreRecord(Store store, int adopted, long scrubbedSeconds) {
   private static final int VERSION = 1;

@@ -108,6 +108,12 @@ public final class StoreTable {
         && !mayBeLastCopy(object);
   }
 
+  /** Whether an object has this cluster's UUID, and no row knows it. Newer metadata may. */
+  public boolean isUnknown(StorageClass.InStore store, ObjectId object) {
+    return facts.clusterMap().cluster().equals(object.cluster())
+        && !(isReferenced(object) || isQueued(store, object));
+  }
+
   /**
    * A recovery from older metadata brings back the row from before the move, whose replicas are
    * gone.

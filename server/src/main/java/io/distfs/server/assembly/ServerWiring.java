@@ -21,6 +21,7 @@ import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.monitor.OwnReport;
 import io.distfs.server.namespace.Level;
+import io.distfs.server.offload.StoreFences;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.rebuild.DamageWatch;
@@ -113,7 +114,8 @@ public final class ServerWiring {
       DiskArray blocks,
       ReportBoard board,
       Reporter reporter,
-      MetadataState state) {}
+      MetadataState state,
+      StoreFences fences) {}
 
   /** For a server with these parts. */
   public ServerWiring(Parts server, ServerNetwork network) {
@@ -354,7 +356,7 @@ public final class ServerWiring {
     closing
         .add("transport", receive(reception, listening))
         .measureWith(rpcMetrics); // to be closed first
-    return new Wired(self, raft, blocks, board, reporter, state);
+    return new Wired(self, raft, blocks, board, reporter, state, upkeep.stores().fences());
   }
 
   /** Where the original would respond, if this data directory were a copy. */

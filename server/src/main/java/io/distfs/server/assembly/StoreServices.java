@@ -9,10 +9,14 @@ import io.distfs.server.offload.BackupObjects;
 import io.distfs.server.offload.BackupRecords;
 import io.distfs.server.offload.StoreCommands;
 import io.distfs.server.offload.StoreContext;
+import io.distfs.server.offload.StoreFences;
 import io.distfs.server.offload.StoreKeeper;
 import io.distfs.server.offload.StoreMonitor;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.server.tier.UploadGate;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.runtime.Scheduler;
@@ -23,12 +27,13 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.StoreCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 
 /**
  * Wires the leader's work on object stores. No thread or client exists for them until a store does.
  */
-final class StoreServices {
+final class StoreServices implements UploadGate {
   private static final Duration MONITOR_PERIOD = Duration.ofSeconds(1);
   private static final Duration KEEP_PERIOD = Duration.ofSeconds(10);
   private static final Duration IDLE_MAX = Duration.ofSeconds(30);
@@ -51,7 +56,9 @@ final class StoreServices {
 
   StoreServices(ServerCore core, CompactionContext cluster, BlockServices blocks) {
     this.core = core;
-    context = new StoreContext(cluster, blocks.buckets());
+    StoreFences fences = new StoreFences(cluster, core.raft(), blocks.buckets());
+    core.state().onApplied((applied, _) -> fences.noteApplied(applied));
+    context = new StoreContext(cluster, blocks.buckets(), fences);
     monitor = new StoreMonitor(context, probes);
     keeper = new StoreKeeper(context, monitor, blocks.suspects(), () -> core.live().scrubPeriod());
     commands = new StoreCommands(context, monitor, jobs, this::newKey);
@@ -89,6 +96,7 @@ final class StoreServices {
 
   /** The monitor goes on a lane that may read the state, and does not wait long. */
   void schedule(Closing closing, TaskLane looks) {
+    closing.add("store fences", context.fences());
     closing.add(
         "store commands",
         () -> {
@@ -107,13 +115,30 @@ final class StoreServices {
     lane.start(TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE), keeper);
     lane.repeat(
         TaskSpec.onEveryServer("store-clients", IDLE_MAX).fromLevel(Level.RESILIENCE),
-        () ->
-            context
-                .buckets()
-                .retain(
-                    context.table(StoreTable::all).stream()
-                        .map(record -> record.store().id())
-                        .toList()));
+        () -> {
+          List<StorageClass.InStore> stores =
+              context.table(StoreTable::all).stream().map(record -> record.store().id()).toList();
+          context.buckets().retain(stores);
+          context.fences().retain(stores);
+        });
+  }
+
+  @Override
+  public void admit(StorageClass.InStore store) {
+    if (isDown(store)) { // a check would hold up all other moves for its timeouts
+      throw new FsException(
+          Errno.EHOSTDOWN, "store " + store.name() + " is unavailable; see 'distfs stores'");
+    }
+    context.fences().beforeUploads(store);
+  }
+
+  @Override
+  public void record(StorageClass.InStore store) {
+    context.fences().record(store);
+  }
+
+  StoreFences fences() {
+    return context.fences();
   }
 
   boolean isDown(StorageClass of) {

@@ -13,6 +13,7 @@ import io.distfs.server.tier.Migrator;
 import io.distfs.server.tier.MoveWorker;
 import io.distfs.server.tier.Mover;
 import io.distfs.server.tier.TierContext;
+import io.distfs.server.tier.UploadGate;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.transport.MessageKind;
@@ -37,7 +38,8 @@ final class TierServices {
       CompactionContext cluster,
       Packer packer,
       BlockServices blocks,
-      DiskArray store) {
+      DiskArray store,
+      UploadGate uploads) {
     this.core = core;
     worker = new MoveWorker(blocks.replicas(), blocks.objects(), store, core::call, core.tasks());
     rows = new BlockRows(core.raft(), core.state(), core::call);
@@ -59,7 +61,7 @@ final class TierServices {
             out -> out.add((double) gateway.bytes()));
 
     // As the leader.
-    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core::call));
+    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core::call, uploads));
     core.exportMaintenance("migration", context.mover()::bytesMoved);
     migrator = new Migrator(context);
     relief = new InlineRelief(context, () -> core.live().packInlineAboveBytes());

@@ -84,8 +84,8 @@ final class UpkeepServices {
         new CompactionContext(
             core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
     compactor = new Compactor(context);
-    tiers = new TierServices(core, context, compactor.packer(), services, blocks);
     stores = new StoreServices(core, context, services);
+    tiers = new TierServices(core, context, compactor.packer(), services, blocks, stores);
     compactor.skipClasses(stores::isDown);
     deduplicator =
         new Deduplicator(

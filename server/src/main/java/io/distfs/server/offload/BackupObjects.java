@@ -5,6 +5,7 @@ import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
@@ -52,11 +53,11 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
               bucket.directories().stream().map(name -> new ObjectStore.Entry(name, 0)).toList(),
               "");
       case ObjectRequest.Write(String name) -> {
-        bucket.write(ownKey(), own(name), payload);
+        bucket.write(ownKey(), changeable(addressed.store(), name), payload);
         yield reply(ByteBuffer.allocate(0));
       }
       case ObjectRequest.Delete(String name) -> {
-        bucket.delete(own(name));
+        bucket.delete(changeable(addressed.store(), name));
         yield reply(ByteBuffer.allocate(0));
       }
     };
@@ -111,6 +112,12 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
 
   private ClusterKey ownKey() {
     return context.table(table -> Objects.requireNonNull(table.key()));
+  }
+
+  private String changeable(StorageClass.InStore store, String name) {
+    String own = own(name);
+    context.fences().requireCurrent(store);
+    return own;
   }
 
   private String own(String name) {

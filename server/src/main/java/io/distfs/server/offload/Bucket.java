@@ -43,6 +43,11 @@ public final class Bucket implements AutoCloseable {
     }
   }
 
+  /** Writes an object whose content is no secret, and does not matter. */
+  void writePlain(String name, ByteBuffer content) {
+    run(() -> client.put(store.key(name), content));
+  }
+
   /** See {@link ObjectCipher#open}. One request; EIO also if the object is missing. */
   public ByteBuffer read(ClusterKey key, String name, int plainBytes, int from, int to) {
     try {

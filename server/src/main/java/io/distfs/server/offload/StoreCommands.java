@@ -37,6 +37,7 @@ public record StoreCommands(
       case StoreRequest.Add(Store store) -> job(() -> add(store));
       case StoreRequest.Update update -> job(() -> update(update));
       case StoreRequest.Adopt(var store) -> job(() -> adopt(store));
+      case StoreRequest.Resume(var store) -> job(() -> resume(store));
       case StoreRequest.Remove(var store) -> job(() -> remove(store));
       case StoreRequest.ShowKey _ -> job(this::key);
       case StoreRequest.Scrub wanted -> {
@@ -94,11 +95,19 @@ public record StoreCommands(
 
   private void put(Store store) {
     store.validate();
+    boolean isUnused;
     try (Bucket bucket = context.buckets().connect(store)) {
       probe(bucket);
+      isUnused =
+          context.table(table -> table.find(store.id()) == null)
+              && new BucketHandover(context).prepare(bucket);
     }
     context.commit(new StoreChange.Put(store, newKeys.get()));
+    if (isUnused) {
+      context.fences().run(store.id(), fence -> fence.noteScrub(true));
+    }
     monitor.note(store, null);
+    BucketProgress _ = context.fences().call(store.id(), StoreFence::check);
   }
 
   private void probe(Bucket bucket) {
@@ -146,10 +155,25 @@ public record StoreCommands(
 
   private String adopt(StorageClass.InStore store) {
     context.commit(new StoreChange.Adopt(existing(store).id()));
-    return context.cluster().state().formerClusters().isEmpty()
-        ? "This cluster was not recovered from another, so there is nothing to adopt."
-        : "Adopted the objects of the former clusters. The next scrub of %s deletes those that no file uses."
+    if (context.cluster().state().formerClusters().isEmpty()) {
+      return "This cluster was not recovered from another, so there is nothing to adopt.";
+    }
+    String adopted =
+        "Adopted the objects of the former clusters. 'distfs stores scrub %s' deletes those that no file uses."
             .formatted(store.name());
+    try {
+      new BucketHandover(context).fenceFormerClusters(store);
+      return adopted;
+    } catch (FsException e) {
+      return adopted + " The bucket does not record this, so repeat the command: " + e.detail();
+    }
+  }
+
+  private String resume(StorageClass.InStore store) {
+    return context.fences().call(existing(store).id(), StoreFence::resume)
+        ? "Resumed the use of store %s. The objects of the newer metadata stay until you run 'distfs stores scrub %s'."
+            .formatted(store.name(), store.name())
+        : "This cluster is not behind store " + store.name() + ", so there is nothing to resume.";
   }
 
   private String remove(StorageClass.InStore store) {
@@ -168,8 +192,27 @@ public record StoreCommands(
           " %d unused objects could not be deleted: %s"
               .formatted(context.dequeue(store, Long.MAX_VALUE, _ -> {}), e.detail());
     }
+    Store removed = existing(store);
+    String unchecked =
+        leftover.isEmpty() ? attempt(() -> context.fences().requireCurrent(store)) : "";
     context.commit(new StoreChange.Remove(store));
+    if (leftover.isEmpty()) {
+      leftover =
+          unchecked.isEmpty()
+              ? attempt(() -> new BucketHandover(context).clear(removed))
+              : unchecked;
+    }
     return "Removed store " + store.name() + "." + leftover;
+  }
+
+  /** A step towards deleting the progress records; a sentence if it fails, else nothing. */
+  private static String attempt(Runnable step) {
+    try {
+      step.run();
+      return "";
+    } catch (FsException e) {
+      return " Its progress records stay in the bucket: " + e.detail();
+    }
   }
 
   private String key() {

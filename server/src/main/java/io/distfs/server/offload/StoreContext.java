@@ -12,13 +12,20 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the leader's work on stores needs. Thread-safe. */
-public record StoreContext(CompactionContext cluster, Buckets buckets) {
+public record StoreContext(CompactionContext cluster, Buckets buckets, StoreFences fences) {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreContext.class);
+
   /** Leaves most of a store's requests to readers. */
   private static final int PARALLEL_MAX = 4;
+
+  private static final int DELETIONS_PER_CHECK = 256;
 
   /** Reads one view of the state. */
   public <T> T table(Function<StoreTable, T> reading) {
@@ -60,13 +67,38 @@ public record StoreContext(CompactionContext cluster, Buckets buckets) {
    * deleted.
    */
   long deleteQueued(StorageClass.InStore store, long untilSeconds) {
-    return dequeue(
-        store,
-        untilSeconds,
-        objects -> {
-          Bucket bucket = bucket(store);
-          forEach(store, objects, object -> bucket.delete(object.name()));
-        });
+    return dequeue(store, untilSeconds, objects -> delete(store, objects, "freed"));
+  }
+
+  /**
+   * The only way in which the objects of blocks are deleted. EPERM if the cluster is behind.
+   *
+   * @param kind of the objects, for the log
+   */
+  void delete(StorageClass.InStore store, List<ObjectId> objects, String kind) {
+    Queue<String> deleted = new ConcurrentLinkedQueue<>();
+    try {
+      for (int from = 0; from < objects.size(); from += DELETIONS_PER_CHECK) {
+        fences.requireCurrent(store);
+        Bucket bucket = bucket(store);
+        forEach(
+            store,
+            objects.subList(from, Math.min(objects.size(), from + DELETIONS_PER_CHECK)),
+            object -> {
+              bucket.delete(object.name());
+              deleted.add(object.name());
+            });
+      }
+    } finally {
+      if (!deleted.isEmpty()) {
+        LOG.info(
+            "deleted {} {} objects in store {}: {}",
+            deleted.size(),
+            kind,
+            store.name(),
+            String.join(" ", deleted));
+      }
+    }
   }
 
   /**

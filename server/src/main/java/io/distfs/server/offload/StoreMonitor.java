@@ -12,8 +12,10 @@ import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's task that finds out whether the stores respond. It waits for none of them.
- * Thread-safe.
+ * The leader's task that finds out whether the stores respond, and has those that do checked for
+ * newer metadata and told of changes. It waits for none of them. Thread-safe.
  */
 public final class StoreMonitor implements Task {
   /** With the timeouts of a request, an outage shows within 30 s. */
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final Finding UNKNOWN = new Finding(StoreStatus.State.UNKNOWN, "", 0);
 
   private final StoreContext context;
   private final Executor threads;
@@ -59,6 +63,9 @@ public final class StoreMonitor implements Task {
                       asked.remove(store);
                     });
       }
+      if (last != null && last.state == StoreStatus.State.OK) {
+        context.fences().of(store.id()).tend();
+      }
     }
     return Step.IDLE;
   }
@@ -66,6 +73,7 @@ public final class StoreMonitor implements Task {
   @Override
   public void reset() {
     findings.clear();
+    context.fences().reset();
   }
 
   /** Records the result of a request. */
@@ -99,23 +107,36 @@ public final class StoreMonitor implements Task {
     return stores().stream().map(this::status).toList();
   }
 
-  /** One for each store that is not available. */
+  /** For each store that is not available, is ahead of the metadata, or does not record it. */
   public List<Activity> activities() {
-    return statuses().stream()
-        .filter(status -> !status.detail().isEmpty())
-        .map(
-            status ->
-                new Activity(
-                    Health.STORE_UNAVAILABLE,
-                    "store " + status.name() + " is unavailable: " + status.detail(),
-                    0,
-                    -1,
-                    false))
-        .toList();
+    List<Activity> all = new ArrayList<>();
+    for (Store store : stores()) {
+      Finding last = findings.get(store);
+      FenceWorker worker = context.fences().of(store.id());
+      String behind = worker.fence.cause();
+      String problem = worker.problem();
+      if (behind != null) {
+        all.add(new Activity(Health.CLUSTER_BEHIND_STORE, behind, 0, -1, false));
+      }
+      if (last != null && last.state != StoreStatus.State.OK) {
+        String outage = "store " + store.id().name() + " is unavailable: " + last.detail;
+        all.add(new Activity(Health.STORE_UNAVAILABLE, outage, 0, -1, false));
+      } else if (behind == null && problem != null) {
+        all.add(new Activity("store-monitor", problem, 0, -1, true));
+      }
+    }
+    return all;
   }
 
   StoreStatus status(Store store) {
-    Finding last = findings.getOrDefault(store, new Finding(StoreStatus.State.UNKNOWN, "", 0));
+    Finding last = findings.getOrDefault(store, UNKNOWN);
+    if (last.state == StoreStatus.State.OK) {
+      StoreFence fence = context.fences().of(store.id()).fence;
+      last =
+          fence.lastCheck() == null
+              ? UNKNOWN
+              : new Finding(last.state, Objects.requireNonNullElse(fence.cause(), ""), last.nanos);
+    }
     return new StoreStatus(
         store.id().name(),
         store.access().endpoint(),

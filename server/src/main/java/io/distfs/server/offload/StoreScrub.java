@@ -2,6 +2,7 @@ package io.distfs.server.offload;
 
 import io.distfs.server.namespace.StorageTable;
 import io.distfs.server.namespace.StoredExtents;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
@@ -9,11 +10,16 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One comparison of a store with the block table. The listing only raises suspicions: damage is
@@ -21,12 +27,14 @@ import java.util.function.Predicate;
  * its progress.
  */
 final class StoreScrub {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreScrub.class);
 
   private final StoreContext context;
   private final StorageClass.InStore store;
   private final boolean reads;
   private final AtomicLong objects = new AtomicLong();
   private final AtomicLong deleted = new AtomicLong();
+  private final AtomicLong unknown = new AtomicLong();
   private final AtomicLong damaged = new AtomicLong();
   private final AtomicLong bytesLeft = new AtomicLong();
   private final Set<BlockId> lost = ConcurrentHashMap.newKeySet();
@@ -48,32 +56,91 @@ final class StoreScrub {
         .with("damaged", damaged.get());
   }
 
-  /** On command, queued deletions do not wait for their hour. */
+  /**
+   * On command, no deletion waits for its grace period or needs a progress record. A cluster that
+   * is behind only looks for damage.
+   */
   JobProgress runNow() {
+    String behind =
+        context
+            .fences()
+            .call(
+                store,
+                fence -> {
+                  BucketProgress _ = fence.check();
+                  return Objects.requireNonNullElse(fence.cause(), "");
+                });
+    if (!behind.isEmpty()) {
+      compare(_ -> {});
+      return verdict(JobProgress.State.FAILED, "; " + behind);
+    }
     deleted.addAndGet(context.deleteQueued(store, Long.MAX_VALUE));
-    run();
+    compare(
+        leaks -> {
+          context.delete(store, leaks, "leaked");
+          deleted.addAndGet(leaks.size());
+        });
+    context.fences().run(store, fence -> fence.noteScrub(true));
+    try {
+      context.fences().record(store);
+      return verdict(JobProgress.State.DONE, "");
+    } catch (FsException e) { // a read-only or full bucket can be scrubbed all the same
+      context.cluster().requireActive();
+      return verdict(JobProgress.State.DONE, "; the scrub is not recorded: " + e.detail());
+    }
+  }
+
+  private JobProgress verdict(JobProgress.State undamaged, String remark) {
     JobProgress end = progress();
     return lost.isEmpty()
-        ? end.as(JobProgress.State.DONE, end.detail())
+        ? end.as(undamaged, end.detail() + remark)
         : end.as(
                 JobProgress.State.FAILED,
-                end.detail() + "; restore the objects or these files ('distfs verify' lists all)")
+                end.detail()
+                    + remark
+                    + "; restore the objects or these files ('distfs verify' lists all)")
             .withLostFiles(
                 context
                     .cluster()
                     .read(state -> new StoredExtents(state).pathsOf(lost, JobProgress.FILES_MAX)));
   }
 
-  void run() {
+  /** Deletes nothing. Leaks enter the quarantine if the bucket's record shows them to be leaks. */
+  void runUnasked(LeakQuarantine quarantine) {
+    boolean isComplete = context.fences().of(store).fence.lastScrub().isComplete();
+    AtomicLong found = new AtomicLong();
+    compare(
+        leaks -> {
+          found.addAndGet(leaks.size());
+          if (isComplete) {
+            quarantine.add(leaks, Scheduler.current().nanos());
+          }
+        });
+    context.fences().run(store, fence -> fence.noteScrub(unknown.get() == 0));
+    if (found.get() > 0 && isComplete) {
+      LOG.info(
+          "store {} has {} leaked objects; each is deleted {} h after it was first found",
+          store.name(),
+          found.get(),
+          LeakQuarantine.GRACE.toHours());
+    } else if (found.get() > 0) {
+      LOG.warn(
+          "store {} has {} objects that no file uses, but newer metadata may; if there is none, delete them with 'distfs stores scrub {}'",
+          store.name(),
+          found.get(),
+          store.name());
+    }
+  }
+
+  private void compare(Consumer<List<ObjectId>> onLeaks) {
     bytesLeft.set(
         context
             .cluster()
             .read(state -> new StorageTable(state).usage(List.of()))
             .of(store)
             .bytes());
-    listing().forEach(this::checkAll, this::deleteLeaks);
+    listing().forEach(this::checkAll, listed -> onLeaks.accept(leaksAmong(listed)));
     bytesLeft.set(0);
-    context.commit(new StoreChange.Scrubbed(store));
   }
 
   /** With the store's present settings, which may change during a scrub. */
@@ -81,12 +148,13 @@ final class StoreScrub {
     return new StoreListing(context, context.bucket(store));
   }
 
-  private void deleteLeaks(Set<ObjectId> listed) {
-    List<ObjectId> leaked =
-        context.table(
-            table -> listed.stream().filter(object -> table.isLeaked(store, object)).toList());
-    context.forEach(store, leaked, object -> context.bucket(store).delete(object.name()));
-    deleted.addAndGet(leaked.size());
+  private List<ObjectId> leaksAmong(Set<ObjectId> listed) {
+    return context.table(
+        table -> {
+          unknown.addAndGet(
+              listed.stream().filter(object -> table.isUnknown(store, object)).count());
+          return listed.stream().filter(object -> table.isLeaked(store, object)).toList();
+        });
   }
 
   private void checkAll(List<StoreListing.Row> rows) {

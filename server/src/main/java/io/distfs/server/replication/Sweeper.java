@@ -19,6 +19,7 @@ public final class Sweeper {
   /** Deleted per pass at most; the next pass finds the rest. */
   static final int DELETED_MAX = 65_536;
 
+  private static final int BLOCKS_PER_LINE = 1024;
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
 
   private final BlockTable table;
@@ -45,7 +46,11 @@ public final class Sweeper {
       table.secureState(); // some may have been freed by compaction a moment ago
       rubbish.forEach(store::delete);
       store.sync();
-      LOG.info("deleted {} unreferenced blocks", rubbish.size());
+      for (int from = 0; from < rubbish.size(); from += BLOCKS_PER_LINE) {
+        List<BlockId> line =
+            rubbish.subList(from, Math.min(rubbish.size(), from + BLOCKS_PER_LINE));
+        LOG.info("deleted {} unreferenced blocks: {}", line.size(), line);
+      }
     }
     return rubbish.size();
   }

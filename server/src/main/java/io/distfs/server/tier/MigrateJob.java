@@ -72,6 +72,7 @@ final class MigrateJob implements Job {
         context.cluster().awaitDeletions();
       } while (migrate(selection)); // compaction may have rewritten cold data meanwhile
 
+      context.mover().recordUploads();
       end = JobProgress.done(totals.sentence());
     } catch (FsException e) {
       end = JobProgress.failed(e.detail());

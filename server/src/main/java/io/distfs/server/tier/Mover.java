@@ -26,13 +26,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's side of moving blocks to another class. Confined to the lane of {@link Migrator}.
@@ -45,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * Safety rests on the state machine. A form whose command is lost is swept once its IDs are closed.
  */
 public final class Mover {
+  private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
+
   /** An order may queue behind the rest of its batch. */
   private static final Duration ORDER_LIMIT = Duration.ofMinutes(2);
 
@@ -55,6 +62,8 @@ public final class Mover {
 
   private final CompactionContext cluster;
   private final Orders orders;
+  private final UploadGate uploads;
+  private final Set<StorageClass.InStore> unrecorded = new LinkedHashSet<>();
   private final LongAdder bytesMoved = new LongAdder();
   private long nextId;
   private long endId;
@@ -82,7 +91,8 @@ public final class Mover {
       Map<ServerId, CompletableFuture<ByteBuffer>> responses) {}
 
   /** A mover that works while this server leads. */
-  public Mover(CompactionContext cluster, Orders orders) {
+  public Mover(CompactionContext cluster, Orders orders, UploadGate uploads) {
+    this.uploads = uploads;
     this.cluster = cluster;
     this.orders = orders;
   }
@@ -105,6 +115,8 @@ public final class Mover {
 
   /** Moves at most {@link StorageChange.MoveBlocks#MOVES_MAX} blocks at once, with one commit. */
   List<Ended> move(List<Request> requests, Predicate<Route> isOpen) {
+    List<Ended> ended = new ArrayList<>();
+    List<Request> admitted = admit(requests, isOpen, ended::add);
     long term = cluster.raft().term();
     if (grantTerm != term
         || endId - nextId < IDS_PER_BATCH_MAX
@@ -113,13 +125,65 @@ public final class Mover {
     }
     grantTerm = -1;
     long firstId = nextId++; // so that a batch without shards is applied once, too
-    List<Ended> ended = new ArrayList<>();
-    List<Flight> flights = cluster.facts(facts -> beginAll(requests, isOpen, facts, ended::add));
+    List<Flight> flights = cluster.facts(facts -> beginAll(admitted, isOpen, facts, ended::add));
     if (!flights.isEmpty()) {
       ended.addAll(finish(firstId, flights));
     }
     grantTerm = term;
     return ended;
+  }
+
+  /** Returns when the stores record the moves so far. Their monitor would take a few seconds. */
+  void recordUploads() {
+    List<StorageClass.InStore> stores = List.copyOf(unrecorded);
+    unrecorded.clear();
+    for (StorageClass.InStore store : stores) {
+      try {
+        uploads.record(store);
+      } catch (FsException e) { // the data has moved, and the monitor keeps trying
+        LOG.warn("store {} does not record the last moves yet: {}", store.name(), e.detail());
+      }
+    }
+  }
+
+  /** Leaves out the moves to stores that refuse, each of which is asked once. */
+  private List<Request> admit(
+      List<Request> requests, Predicate<Route> isOpen, Consumer<Ended> refused) {
+    Map<StorageClass.InStore, Optional<FsException>> refusals = new HashMap<>();
+    List<Request> admitted = new ArrayList<>();
+    for (Request request : requests) {
+      if (request.target() instanceof StorageClass.InStore store) {
+        Optional<Route> route = routeOf(request).filter(isOpen);
+        if (route.isEmpty()) {
+          continue;
+        }
+        Optional<FsException> refusal = refusals.computeIfAbsent(store, this::refusal);
+        if (refusal.isPresent()) {
+          refused.accept(new Ended(route.get(), 0, refusal.get(), true));
+          continue;
+        }
+      }
+      admitted.add(request);
+    }
+    return admitted;
+  }
+
+  /** Empty if the block is gone, or has arrived. */
+  private Optional<Route> routeOf(Request request) {
+    return cluster
+        .facts(facts -> Optional.ofNullable(facts.block(request.block())))
+        .map(row -> new Route(row.location().storageClass(), request.target()))
+        .filter(route -> !route.from().equals(route.to()));
+  }
+
+  private Optional<FsException> refusal(StorageClass.InStore store) {
+    try {
+      uploads.admit(store);
+      unrecorded.add(store);
+      return Optional.empty();
+    } catch (FsException e) {
+      return Optional.of(e);
+    }
   }
 
   private List<Flight> beginAll(

@@ -35,6 +35,11 @@ public final class Health {
   /** The name of the activity by which the leader reports {@link HealthCode#STORE_UNAVAILABLE}. */
   public static final String STORE_UNAVAILABLE = "store";
 
+  /**
+   * The name of the activity by which the leader reports {@link HealthCode#CLUSTER_BEHIND_STORE}.
+   */
+  public static final String CLUSTER_BEHIND_STORE = "behind";
+
   /** The name of the activity by which the leader reports {@link HealthCode#TRASH_PURGED_EARLY}. */
   public static final String TRASH_PURGED_EARLY = "early purge";
 
@@ -391,6 +396,8 @@ public final class Health {
       add(HealthCode.CLASS_STALLED, activity.detail());
     } else if (activity.name().equals(STORE_UNAVAILABLE)) {
       add(HealthCode.STORE_UNAVAILABLE, activity.detail());
+    } else if (activity.name().equals(CLUSTER_BEHIND_STORE)) {
+      add(HealthCode.CLUSTER_BEHIND_STORE, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
       add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }

@@ -33,6 +33,9 @@ public enum HealthCode {
   STORE_UNAVAILABLE(
       Severity.CRITICAL,
       "check the store and the network, or correct it with 'distfs stores update'"),
+  CLUSTER_BEHIND_STORE(
+      Severity.CRITICAL,
+      "go back to the newest metadata, or give it up with 'distfs stores resume'"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

@@ -25,7 +25,7 @@ public sealed interface StoreChange extends StorageChange {
   /** From now on the objects of the former clusters are deleted like this one's. */
   record Adopt(StorageClass.InStore store) implements StoreChange {}
 
-  /** A scrub has ended. */
+  /** Sets the store's stamp to the time of the entry: the bucket was found not to be ahead. */
   record Scrubbed(StorageClass.InStore store) implements StoreChange {}
 
   /** Takes objects off the queue of deletions. */

@@ -43,6 +43,9 @@ public sealed interface StoreRequest {
   /** Declares the clusters gone from which this one was recovered. */
   record Adopt(StorageClass.InStore store) implements StoreRequest {}
 
+  /** Lets a cluster that is behind the store change it again. */
+  record Resume(StorageClass.InStore store) implements StoreRequest {}
+
   /** Refused while the store is in use. */
   record Remove(StorageClass.InStore store) implements StoreRequest {}
 

@@ -3,7 +3,8 @@ package io.distfs.shared.store;
 /**
  * A line of {@code distfs stores}. Immutable.
  *
- * @param detail why it is not {@link State#OK}; else empty
+ * @param detail why it is not {@link State#OK}, or why the cluster {@linkplain #isBehind is
+ *     behind}; else empty
  */
 public record StoreStatus(
     String name, String endpoint, String bucket, String prefix, State state, String detail) {
@@ -14,5 +15,13 @@ public record StoreStatus(
     DENIED,
     /** A new leader has no response yet. */
     UNKNOWN
+  }
+
+  /**
+   * Whether the store responds, and has seen newer metadata than the cluster's. It is no state of
+   * its own, because released commands reject an unknown one.
+   */
+  public boolean isBehind() {
+    return state == State.OK && !detail.isEmpty();
   }
 }

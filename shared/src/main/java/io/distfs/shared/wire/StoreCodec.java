@@ -28,6 +28,7 @@ public final class StoreCodec {
   private static final int MARK = 8;
   private static final int UPDATE = 9;
   private static final int SHOW_KEY = 10;
+  private static final int RESUME = 14; // after those of BackupCodec
 
   private StoreCodec() {}
 
@@ -39,6 +40,7 @@ public final class StoreCodec {
       case StoreRequest.Add(Store store) -> write(writer, store);
       case StoreRequest.Remove(var store) -> write(writer, REMOVE, store);
       case StoreRequest.Adopt(var store) -> write(writer, ADOPT, store);
+      case StoreRequest.Resume(var store) -> write(writer, RESUME, store);
       case StoreRequest.ShowKey _ -> writer.u8(SHOW_KEY);
       case StoreRequest.Scrub scrub -> {
         write(writer, SCRUB, scrub.store());
@@ -72,6 +74,7 @@ public final class StoreCodec {
       case PUT -> new StoreRequest.Add(readStore(reader));
       case REMOVE -> new StoreRequest.Remove(readId(reader));
       case ADOPT -> new StoreRequest.Adopt(readId(reader));
+      case RESUME -> new StoreRequest.Resume(readId(reader));
       case SHOW_KEY -> new StoreRequest.ShowKey();
       case SCRUB -> new StoreRequest.Scrub(readId(reader), reader.flag("reads"));
       case UPDATE ->

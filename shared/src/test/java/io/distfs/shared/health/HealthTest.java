@@ -119,6 +119,8 @@ class HealthTest {
       case BLOCKS_IN_ONE_DOMAIN ->
           activity = new Activity(Health.BLOCKS_IN_ONE_DOMAIN, "some", 0, -1, false);
       case CLASS_STALLED -> activity = new Activity(Health.CLASS_STALLED, "waits", 0, -1, false);
+      case CLUSTER_BEHIND_STORE ->
+          activity = new Activity(Health.CLUSTER_BEHIND_STORE, "behind", 0, -1, false);
       case STORE_UNAVAILABLE ->
           activity = new Activity(Health.STORE_UNAVAILABLE, "down", 0, -1, false);
       case INLINE_DATA_FULL ->

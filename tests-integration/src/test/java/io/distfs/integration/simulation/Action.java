@@ -81,6 +81,7 @@ enum Action {
   // Only in the scenarios of StorageMaker: see ClassChanges and MoveFaults.
   SET_CLASS(Kind.STORAGE, 1),
   MIGRATE(Kind.STORAGE, 1),
+  TAKE_IMAGE(Kind.STORAGE, 1), // see OldImage
   CRASH_IN_MOVE(Kind.MOVE_FAULT, 1),
   STORE_OUTAGE(Kind.MOVE_FAULT, 1),
   GARBLE_MOVES(Kind.MOVE_FAULT, 1),

@@ -172,6 +172,7 @@ final class Administrator {
       case SET_CLASS ->
           inSession(session -> classes.set(session.metadata(), step, workload.treesDirectory));
       case MIGRATE -> classes.beginMigration(step);
+      case TAKE_IMAGE -> classes.image.take(step);
       case VERIFY -> commands.mark();
       case DRAIN -> drain(server);
       case DRAIN_DISK -> drainDisk(server);

@@ -82,6 +82,7 @@ final class Aftermath {
     endClients();
     Cluster.awaitNone(this::backlog);
     administrator.classes.checkBucket();
+    administrator.classes.image.boot();
     skipIdleTime();
     Cluster.awaitNone(this::difference);
     List<String> problems = Verifier.problems(cluster.witness.rows());

@@ -52,6 +52,7 @@ final class ClassChanges {
   private static final String FOREIGN =
       STORE.key(new ObjectId(new ClusterId(new UUID(5, 5)), new BlockId(0), 1, 1).name());
 
+  final OldImage image;
   private final Cluster cluster;
   private final Commands commands;
   private final boolean isUsed;
@@ -64,6 +65,7 @@ final class ClassChanges {
   ClassChanges(Cluster cluster, Commands commands) {
     this.cluster = cluster;
     this.commands = commands;
+    image = new OldImage(cluster);
     isUsed = cluster.scenario.changesClasses();
   }
 
@@ -74,7 +76,11 @@ final class ClassChanges {
     }
   }
 
-  /** After a scrub the bucket has the objects of the rows and the foreign one, and no other. */
+  static boolean isProgressRecord(String key) {
+    return key.contains("/progress/");
+  }
+
+  /** After a scrub the bucket has the objects of the rows, the foreign one and progress records. */
   void checkBucket() {
     if (!isUsed) {
       return;
@@ -89,7 +95,8 @@ final class ClassChanges {
               wanted.add(STORE.key(stored.object().name()));
             }
           }
-          Set<String> found = cluster.network.bucket.objects.keySet();
+          Set<String> found = new TreeSet<>(cluster.network.bucket.objects.keySet());
+          found.removeIf(ClassChanges::isProgressRecord);
           if (!found.containsAll(wanted)) {
             throw new Violation(
                 Violation.Invariant.DURABILITY, "the bucket lacks some of " + wanted);

@@ -54,6 +54,9 @@ final class Cluster {
   /** Drains and losses of servers come one at a time, as from a careful administrator. */
   final Semaphore changeOfMembers = new Semaphore(1);
 
+  /** By how much the servers' clocks are ahead of the simulator's. */
+  Duration skipped = Duration.ZERO;
+
   private final ClusterMap born;
   private final RandomGenerator skews;
   private final Supplier<ServerParts> bugs;
@@ -64,6 +67,19 @@ final class Cluster {
       Path directory,
       Coverage coverage,
       Supplier<ServerParts> bugs) {
+    this(simulator, scenario, directory, coverage, bugs, null);
+  }
+
+  /**
+   * With an original, it has that one's identity and bucket, but a network and a log of its own.
+   */
+  private Cluster(
+      Simulator simulator,
+      Scenario scenario,
+      Path directory,
+      Coverage coverage,
+      Supplier<ServerParts> bugs,
+      @Nullable Cluster original) {
     this.simulator = simulator;
     this.scenario = scenario;
     this.directory = directory;
@@ -73,12 +89,17 @@ final class Cluster {
     troubles = new Troubles(simulator, scenario);
     network =
         new SimulatedNetwork(
-            simulator, scenario.get(Knob.LATENCY_MICROS) * 1_000L, scenario.has(Knob.REMOTE));
+            simulator,
+            scenario.get(Knob.LATENCY_MICROS) * 1_000L,
+            scenario.has(Knob.REMOTE),
+            original == null ? new SimulatedBucket() : original.network.bucket);
     born =
-        Formatter.newCluster(
-            addresses(scenario.get(Knob.SERVERS)),
-            scenario.get(Knob.REPLICAS),
-            Scheduler.current().now());
+        original != null
+            ? original.born
+            : Formatter.newCluster(
+                addresses(scenario.get(Knob.SERVERS)),
+                scenario.get(Knob.REPLICAS),
+                Scheduler.current().now());
     witness = new Witness(simulator, born, coverage);
     Set<ServerId> founders =
         born.servers().stream().map(ServerInfo::id).collect(Collectors.toSet());
@@ -104,8 +125,34 @@ final class Cluster {
     for (ServerInfo founder : born.servers()) {
       SimulatedServer server = addServer();
       Formatter.format(server.data, born, founder.id());
+      server.platform().logFiles.end = log.end();
       server.start();
     }
+  }
+
+  boolean hasOnlyFounders() {
+    return members().stream()
+            .map(server -> server.id)
+            .toList()
+            .equals(born.servers().stream().map(ServerInfo::id).toList())
+        && servers.size() == born.servers().size();
+  }
+
+  /** Starts the founders with the metadata as of a log entry, and without their blocks. */
+  Cluster imageAt(long index, Duration later) {
+    Cluster image =
+        new Cluster(simulator, scenario, createDirectory("image"), new Coverage(false), bugs, this);
+    image.skipped = skipped.plus(later);
+    simulator.after(0, () -> image.log.restore(log, index));
+    awaitTrue(() -> image.log.end() == index, "the log of the image");
+    image.startServers();
+    return image;
+  }
+
+  /** Lets that time pass for the servers at once. A negative one is for servers that are down. */
+  void skip(Duration time) {
+    skipped = skipped.plus(time);
+    servers.forEach(server -> server.process().skip(time));
   }
 
   boolean hasRoomForServer() {

@@ -23,6 +23,7 @@ final class SimulatedBucket implements ObjectStore {
   final NavigableMap<String, ByteString> objects = new TreeMap<>();
   final List<Errno> outages = new ArrayList<>();
   boolean garbles;
+  boolean isFull;
 
   private void travel() {
     Scheduler.current().parkNanos(Scheduler.current().random().nextLong(LATENCY_NANOS_MAX));
@@ -34,6 +35,9 @@ final class SimulatedBucket implements ObjectStore {
   @Override
   public void put(String key, ByteBuffer bytes) {
     travel();
+    if (isFull) {
+      throw new FsException(Errno.EACCES, "the simulated store is full");
+    }
     byte[] stored = ByteString.copyOf(bytes.duplicate()).toByteArray();
     stored[0] ^= (byte) (garbles ? 1 : 0);
     objects.put(key, ByteString.wrap(stored));

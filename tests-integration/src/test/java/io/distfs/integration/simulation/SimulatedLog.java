@@ -75,6 +75,16 @@ final class SimulatedLog {
     simulator.after(TICK_NANOS, this::tick);
   }
 
+  /** Begins with the first entries of another log. Not on a simulated thread. */
+  void restore(SimulatedLog original, long index) {
+    for (Entry entry : original.entries.subList(0, (int) index)) {
+      entries.add(entry);
+      if (entry.data != null) {
+        witness.accept(end(), entry.data.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN));
+      }
+    }
+  }
+
   long end() {
     return entries.size();
   }

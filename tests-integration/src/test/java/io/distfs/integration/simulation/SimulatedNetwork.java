@@ -23,7 +23,7 @@ final class SimulatedNetwork {
   private static final long NANOS_PER_BYTE = 5;
 
   final Simulator simulator;
-  final SimulatedBucket bucket = new SimulatedBucket();
+  final SimulatedBucket bucket;
 
   /** Whether clients take their servers to be on other machines. */
   final boolean isRemote;
@@ -78,6 +78,12 @@ final class SimulatedNetwork {
   }
 
   SimulatedNetwork(Simulator simulator, long latencyNanos, boolean isRemote) {
+    this(simulator, latencyNanos, isRemote, new SimulatedBucket());
+  }
+
+  SimulatedNetwork(
+      Simulator simulator, long latencyNanos, boolean isRemote, SimulatedBucket bucket) {
+    this.bucket = bucket;
     this.simulator = simulator;
     this.random = simulator.stream("latencies");
     this.latencyNanos = latencyNanos;

@@ -36,7 +36,7 @@ final class SimulatedProcess implements Scheduler {
   private final Simulator simulator;
   private final String name;
   private final RandomGenerator random;
-  private final long wallOffsetNanos;
+  private long wallOffsetNanos;
   private final List<Runnable> deferred = new ArrayList<>();
 
   /** Stands for the thread of the JDK that ends timeouts. */
@@ -45,7 +45,7 @@ final class SimulatedProcess implements Scheduler {
   /**
    * Of the clocks against the simulator's: arbitrary, as on machines that booted at other times.
    */
-  private final long bootOffsetNanos;
+  private long bootOffsetNanos;
 
   private long suspendedNanos;
   private State state = State.RUNNING;
@@ -147,6 +147,12 @@ final class SimulatedProcess implements Scheduler {
       deferred.forEach(Runnable::run);
       deferred.clear();
     }
+  }
+
+  /** Its clocks jump ahead as in a pause, which would take the simulator a tick for each 0.1 s. */
+  void skip(Duration time) {
+    wallOffsetNanos += time.toNanos();
+    bootOffsetNanos += time.toNanos();
   }
 
   /** Keeps an action until the process is resumed. */

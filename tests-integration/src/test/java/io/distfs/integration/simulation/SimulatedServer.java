@@ -98,7 +98,8 @@ final class SimulatedServer {
   /** A process for a command on this machine, while the server is down. */
   SimulatedProcess newProcess() {
     host.isOffline = false;
-    process = new SimulatedProcess(cluster.simulator, host + "." + ++starts, skew);
+    process =
+        new SimulatedProcess(cluster.simulator, host + "." + ++starts, skew.plus(cluster.skipped));
     return process;
   }
 

@@ -56,7 +56,7 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
     return new Ending(trace.hash(), simulator.now(), simulator.turns(), violation);
   }
 
-  private static Path temporaryDirectory() {
+  static Path temporaryDirectory() {
     try {
       return Files.isWritable(MEMORY)
           ? Files.createTempDirectory(MEMORY, "distfs")

@@ -61,6 +61,7 @@ final class StorageMaker {
   private static final List<Action> FAULTS =
       Stream.of(Action.values()).filter(action -> action.kind.isFault()).toList();
   private static final List<Integer> FAULT_MILLIS = List.of(100, 700, 3000, 3000, 9000);
+  private static final int IMAGE_ODDS = 5;
   private static final int WRITE_MILLIS = 300;
 
   /** The leader begins a command within half of this. */
@@ -82,6 +83,9 @@ final class StorageMaker {
     long at = 0;
     for (int rounds = maker.random.nextInt(2, 6); rounds > 0; rounds--) {
       at = maker.addRound(at);
+    }
+    if (maker.random.nextInt(IMAGE_ODDS) == 0) {
+      maker.add(Action.TAKE_IMAGE, maker.random.nextLong(at), 0);
     }
     return new Scenario(knobs, maker.steps);
   }

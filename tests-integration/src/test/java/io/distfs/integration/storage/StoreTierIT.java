@@ -76,6 +76,7 @@ final class StoreTierIT {
         assertThat(site.run(reader, 0, look)).isEqualTo(before);
       }
       assertThat(site.run(3, "distfs stores remove cold")).contains("in use");
+      assertThat(site.json("stores resume cold").path("detail").asText()).contains("not behind");
       assertNoSecretIsLogged(site, bucket);
 
       List<String> foreign = leak(site, bucket, leaks);
@@ -93,6 +94,7 @@ final class StoreTierIT {
           .containsExactlyInAnyOrderElementsOf(foreign);
       assertThat(site.json("set . class=inherit; distfs stores remove cold; distfs stores"))
           .isEmpty();
+      assertThat(bucket.allObjects()).hasSameSizeAs(foreign);
     }
   }
 

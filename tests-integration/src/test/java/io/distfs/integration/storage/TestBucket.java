@@ -30,7 +30,12 @@ final class TestBucket implements AutoCloseable {
         .formatted(name, proxy.endpoint(), server.bucketOptions());
   }
 
+  /** Without the progress records, which the leader replaces at any time. */
   List<ObjectStore.Entry> objects() {
+    return allObjects().stream().filter(entry -> !entry.key().contains("/progress/")).toList();
+  }
+
+  List<ObjectStore.Entry> allObjects() {
     ObjectStore.Page page = client.list("", null);
     List<ObjectStore.Entry> all = new ArrayList<>(page.entries());
     while (page.next() != null) {
