@@ -184,6 +184,19 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "state.formerClusters()",
                     "bucket.list(\"\", null).entries().stream().map(one -> new ClusterId(java.util.UUID.fromString(one.key().substring(0, 36))))"))),
         inSource(
+            "AN_OLD_IMAGE_DELETES_LIVE_OBJECTS",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    "server/offload/BucketProgress",
+                    "ProgressRecord head : heads.reversed()",
+                    "ProgressRecord head : NONE.records"),
+                new SourceEdit(
+                    "server",
+                    "server/offload/LeakQuarantine",
+                    "Duration.ofDays(1)",
+                    "Duration.ZERO"))),
+        inSource(
             "A_PACK_PASSES_THE_GATE",
             List.of(
                 new SourceEdit(
