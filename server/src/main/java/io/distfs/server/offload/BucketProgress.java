@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * some metadata. Pure; immutable.
  */
 record BucketProgress(List<ProgressRecord> records) {
-  static final BucketProgress NONE = new BucketProgress(List.of());
-
   /** Of the metadata: its last applied entry, and its stamp for the store. */
   record Position(long index, long stamp) {}
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The {@link ProgressRecord}s of one cluster in a bucket. Thread-safe; blocks. */
 record ProgressObjects(Bucket bucket, ClusterId cluster) {
-  /** There are two, unless deletions fail. */
+  /** There are only a few, unless deletions fail. */
   static final int RECORDS_MAX = 1000;
 
   /** For an administrator who comes across one. */

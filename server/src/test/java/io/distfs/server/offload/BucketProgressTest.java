@@ -37,7 +37,7 @@ class BucketProgressTest {
   @Test
   void metadataThatCommittedAStampButDidNotRecordItIsCurrent() {
     assertThat(listed(FIRST).evidence(new Position(200, 20), null)).isNull();
-    assertThat(BucketProgress.NONE.evidence(new Position(1, 1), null)).isNull();
+    assertThat(listed().evidence(new Position(1, 1), null)).isNull();
   }
 
   @Test

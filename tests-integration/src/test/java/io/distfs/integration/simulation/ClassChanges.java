@@ -110,7 +110,7 @@ final class ClassChanges {
 
     InodeId directory = step.target() % 4 == 3 ? trees : InodeId.ROOT;
     hasTwoClasses |= directory.equals(trees);
-    StorageClass wanted = drawClass(step.random());
+    StorageClass wanted = image.isTaken() ? STORE.id() : drawClass(step.random());
     RunLog.note(() -> "class " + wanted + " for " + directory);
     try {
       Result _ =

@@ -189,8 +189,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "server",
                     "server/offload/BucketProgress",
-                    "ProgressRecord head : heads.reversed()",
-                    "ProgressRecord head : NONE.records"),
+                    "heads = heads();",
+                    "heads = List.of();"),
                 new SourceEdit(
                     "server",
                     "server/offload/LeakQuarantine",

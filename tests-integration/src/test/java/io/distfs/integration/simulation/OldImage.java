@@ -43,6 +43,11 @@ final class OldImage {
     }
   }
 
+  /** From then on data should move to the store, so that there are objects which it lacks. */
+  boolean isTaken() {
+    return step != null;
+  }
+
   /** After a scrub, which the bucket records, and after which it has only needed objects. */
   void boot() {
     if (step == null) {

@@ -81,11 +81,13 @@ final class StorageMaker {
   static Scenario of(long seed, Map<Scenario.Knob, Integer> knobs) {
     StorageMaker maker = new StorageMaker(seed);
     long at = 0;
+    long lastRound = 0;
     for (int rounds = maker.random.nextInt(2, 6); rounds > 0; rounds--) {
+      lastRound = at;
       at = maker.addRound(at);
     }
     if (maker.random.nextInt(IMAGE_ODDS) == 0) {
-      maker.add(Action.TAKE_IMAGE, maker.random.nextLong(at), 0);
+      maker.add(Action.TAKE_IMAGE, maker.random.nextLong(lastRound), 0);
     }
     return new Scenario(knobs, maker.steps);
   }
