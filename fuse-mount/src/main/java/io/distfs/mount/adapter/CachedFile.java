@@ -80,7 +80,7 @@ final class CachedFile {
     pages.told(size, now());
   }
 
-  /** A write that ends here is about to be acknowledged. */
+  /** A change that ends here is about to be acknowledged. */
   void extended(long end) {
     pages.extended(end);
     mayGrow(end);
@@ -122,7 +122,9 @@ final class CachedFile {
     awaitTurn(() -> ask(reads -> reads.admitsInvalidation(now())));
   }
 
-  /** A turn ends by itself, after at most three times {@link ShortReads#SETTLE_NANOS}. */
+  /**
+   * A turn ends by itself: each of its phases waits for {@link ShortReads#SETTLE_NANOS} at most.
+   */
   private static void awaitTurn(BooleanSupplier tryBegin) {
     while (!tryBegin.getAsBoolean()) {
       Waiting.pause(TURN_PAUSE);

@@ -2,6 +2,8 @@ package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
@@ -56,9 +58,13 @@ final class CachedFiles {
     return open.get(inode);
   }
 
-  /** Of a file that is open. */
+  /** EBADF unless the file is open, as after its caller was killed. */
   CachedFile get(InodeId inode) {
-    return Objects.requireNonNull(open.get(inode), "the file is not open");
+    CachedFile file = open.get(inode);
+    if (file == null) {
+      throw new FsException(Errno.EBADF, "inode " + inode + " was closed during a request");
+    }
+    return file;
   }
 
   /**
@@ -120,6 +126,12 @@ final class CachedFiles {
   /** The kernel is about to take this size from the response to a truncation. */
   void truncated(InodeId inode, long size) {
     noteSize(inode, size, known -> Objects.requireNonNullElse(known, UNKNOWN).with(size, size));
+  }
+
+  /** The kernel has not taken the response to a change, so its size is not the one expected. */
+  void ignored(InodeId inode) {
+    noteSize(inode, 0, _ -> UNKNOWN);
+    noteSize(inode, Long.MAX_VALUE, _ -> UNKNOWN);
   }
 
   /** An open file may have to wait, so it is told outside the lock, and may be closed meanwhile. */

@@ -34,10 +34,7 @@ final class CachedPages {
 
   /** The least size in recent responses, which the kernel may not have processed yet. */
   @GuardedBy("lock")
-  private long toldMin = Long.MAX_VALUE;
-
-  @GuardedBy("lock")
-  private long toldNanos;
+  private final RecentMinimum told = new RecentMinimum(ShortReads.SETTLE_NANOS);
 
   /** What has to be remembered of a closed file. */
   record Summary(long sizeMin, Range exposed, Range unfilled) {}
@@ -82,21 +79,15 @@ final class CachedPages {
 
   @GuardedBy("lock")
   private void mayShrink(long size, long nowNanos) {
-    toldMin = Math.min(size, pendingSize(nowNanos));
-    toldNanos = nowNanos;
+    told.add(size, nowNanos);
     sizeMin = Math.min(sizeMin, size);
-  }
-
-  @GuardedBy("lock")
-  private long pendingSize(long nowNanos) {
-    return nowNanos - toldNanos < ShortReads.SETTLE_NANOS ? toldMin : Long.MAX_VALUE;
   }
 
   /** The kernel's size has been raised to this, unless a recent response lowers it again. */
   void raised(long size, long nowNanos) {
     lock.lock();
     try {
-      sizeMin = Math.max(sizeMin, Math.min(size, pendingSize(nowNanos)));
+      sizeMin = Math.max(sizeMin, Math.min(size, told.get(nowNanos)));
     } finally {
       lock.unlock();
     }
@@ -186,7 +177,7 @@ final class CachedPages {
   boolean isReadAhead(long offset, long nowNanos) {
     lock.lock();
     try {
-      return !unfilled.intersects(offset, offset + 1) && pendingSize(nowNanos) > offset;
+      return !unfilled.intersects(offset, offset + 1) && told.get(nowNanos) > offset;
     } finally {
       lock.unlock();
     }

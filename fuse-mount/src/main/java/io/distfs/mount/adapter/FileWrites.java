@@ -73,21 +73,31 @@ final class FileWrites {
   void pastPages(KernelFiles.Write write, BooleanSupplier isPaged) {
     IoRequest request = write.request();
     CachedFile file = files.get(request.inode());
-    try (var _ = file.beginChange(new ShortReads.Origin(request.thread(), CachedFile.now()))) {
-      int count;
-      try {
-        count = store(write);
-      } catch (FsException e) {
-        afterFailure(write, file);
-        throw e;
-      } finally {
-        policy.mayBeStale(request.inode());
-      }
+    var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
+    int count;
+    try (var _ = file.beginChange(origin)) {
+      count = storePastPages(write, file);
       dropExposed(request.inode(), file);
-      if (isPaged.getAsBoolean()) {
-        kernel.dropOverwritten(request.inode(), request.offset(), count);
+      if (!isPaged.getAsBoolean()) {
+        acknowledge(request, file, count);
+        return;
       }
+    }
+    // Between two changes: this waits for reads, and a short read waits for the change to end.
+    kernel.dropOverwritten(request.inode(), request.offset(), count);
+    try (var _ = file.beginChange(origin)) {
       acknowledge(request, file, count);
+    }
+  }
+
+  private int storePastPages(KernelFiles.Write write, CachedFile file) {
+    try {
+      return store(write);
+    } catch (FsException e) {
+      afterFailure(write, file);
+      throw e;
+    } finally {
+      policy.mayBeStale(write.request().inode());
     }
   }
 
@@ -119,10 +129,10 @@ final class FileWrites {
     return count;
   }
 
-  private static void acknowledge(IoRequest request, CachedFile file, int count) {
+  private void acknowledge(IoRequest request, CachedFile file, int count) {
     file.extended(request.offset() + count);
     if (!request.response().transferred(count)) {
-      file.pages.resized(0); // the kernel has not raised its size
+      files.ignored(request.inode());
     }
   }
 

@@ -15,12 +15,11 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Mutation;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +46,7 @@ public final class KernelFiles implements AutoCloseable {
   private final LeasedKernel leased;
   private final PageReads reads;
   private final FileWrites writes;
+  private final FileResizes resizes;
   private final MappedIo mapped;
   private final RacingOpens opens;
 
@@ -89,6 +89,7 @@ public final class KernelFiles implements AutoCloseable {
     WritesUnderWay underWay = new WritesUnderWay();
     this.reads = new PageReads(vfs, notifier, files, underWay, kernel.callers);
     this.writes = new FileWrites(vfs, notifier, files, policy, underWay);
+    this.resizes = new FileResizes(vfs, files, writes);
     this.mapped = new MappedIo(vfs, leased, reads, kernel.callers);
     this.opens = new RacingOpens(vfs, settings);
   }
@@ -150,22 +151,13 @@ public final class KernelFiles implements AutoCloseable {
       Opened opened = new Opened(attributes, bypasses, keepsPages);
       isTaken =
           OpenFlags.has(file.openFlags(), O_TRUNC)
-              ? respondEmptied(opening.file(), () -> response.test(opened))
+              ? resizes.respondEmptied(file.inode(), () -> response.test(opened))
               : response.test(opened);
       return isTaken;
     } finally {
       if (!isTaken) {
         policy.notOpened(handle, file.inode());
       }
-    }
-  }
-
-  /** The kernel sets its size to 0 only when the opener has processed the response. */
-  private static boolean respondEmptied(CachedFile file, BooleanSupplier response) {
-    var origin = new ShortReads.Origin(0, CachedFile.now());
-    try (var _ = file.beginChange(origin)) {
-      file.truncated(origin, 0);
-      return response.getAsBoolean();
     }
   }
 
@@ -304,57 +296,34 @@ public final class KernelFiles implements AutoCloseable {
    *
    * @param change what it asks for
    * @param call carries it out
+   * @param response returns false if the caller is gone
    */
   public void setAttributes(
       InodeId inode,
       int thread,
       AttributeChange change,
       Supplier<Attributes> call,
-      Consumer<Attributes> response) {
-    CachedFile file = files.find(inode);
+      Predicate<Attributes> response) {
     if (change.size() == null) {
-      response.accept(call.get());
-    } else if (file == null) {
-      Attributes after = call.get();
-      files.truncated(inode, after.size());
-      response.accept(after);
+      boolean _ = response.test(call.get());
     } else {
-      var origin = new ShortReads.Origin(thread, CachedFile.now());
-      try (var _ = file.beginChange(origin)) {
-        Attributes after = call.get();
-        writes.dropExposed(inode, file);
-        file.truncated(origin, after.size());
-        response.accept(after);
-      }
+      resizes.truncate(inode, thread, call, response);
     }
+  }
+
+  /** fallocate(2). The response returns false if the caller is gone. */
+  public void allocate(OpenFile file, int thread, Allocation range, BooleanSupplier response) {
+    resizes.allocate(file, thread, range, response);
   }
 
   /**
-   * A FUSE_FALLOCATE or FUSE_COPY_FILE_RANGE, after which the kernel may raise its size.
+   * copy_file_range(2).
    *
-   * @param call carries it out, and returns where the changed range ends; 0 if the size is kept
-   * @param response receives that result
+   * @param call carries it out, and returns where the copy ends in the target
+   * @param response receives that result; returns false if the caller is gone
    */
-  public void extend(OpenFile target, int thread, LongSupplier call, LongConsumer response) {
-    CachedFile file = files.get(target.inode());
-    try (var _ = file.beginChange(new ShortReads.Origin(thread, CachedFile.now()))) {
-      long end = call.getAsLong();
-      writes.dropExposed(target.inode(), file);
-      file.mayGrow(end);
-      response.accept(end);
-    }
-  }
-
-  /** fallocate(2). */
-  public void allocate(OpenFile file, int thread, Allocation range, Runnable response) {
-    extend(
-        file,
-        thread,
-        () -> {
-          vfs.allocate(file, range.mode, range.offset, range.length);
-          return (range.mode & Mutation.Allocate.KEEP_SIZE) != 0 ? 0 : range.offset + range.length;
-        },
-        _ -> response.run());
+  public void copy(OpenFile target, int thread, LongSupplier call, LongPredicate response) {
+    resizes.copy(target.inode(), thread, call, response);
   }
 
   /** Has the kernel ask for the attributes of an inode in use before it relies on them again. */

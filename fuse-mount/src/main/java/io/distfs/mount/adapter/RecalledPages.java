@@ -66,12 +66,11 @@ final class RecalledPages {
     this.kernel = kernel;
   }
 
-  /** A request has pages locked; after closing the result it has to look at its lease. */
-  Locked locked(InodeId inode, long offset, int length) {
-    return locked(inode, offset, length, false);
-  }
-
-  /** As {@link #locked(InodeId, long, int)}; with patience the pages are left out only late. */
+  /**
+   * A request has pages locked; after closing the result it has to look at its lease.
+   *
+   * @param isPatient whether they are left out only late
+   */
   Locked locked(InodeId inode, long offset, int length, boolean isPatient) {
     long page = RawFile.pageBytes();
     long last = (offset + length - 1) | (page - 1);
@@ -80,17 +79,12 @@ final class RecalledPages {
     return pages;
   }
 
-  /** Returns when the kernel answers no read of the file by itself any more. ETIMEDOUT. */
-  void drop(InodeId inode) {
-    drop(inode, 0, END);
-  }
-
-  /** As {@link #drop(InodeId)} of a range. */
+  /** Returns when the kernel answers no read of the range by itself any more. ETIMEDOUT. */
   void drop(InodeId inode, long from, long to) {
     drop(inode, from, to, DROPPED_MAX);
   }
 
-  /** As {@link #drop(InodeId)} of a range, with a limit. */
+  /** As {@link #drop(InodeId, long, long)}, with a limit. */
   void drop(InodeId inode, long from, long to, Duration limit) {
     Deadline end = Deadline.in(ClientClock.system(), limit);
     Deadline patience = Deadline.in(ClientClock.system(), PATIENCE);

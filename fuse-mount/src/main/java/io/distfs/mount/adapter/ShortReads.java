@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *                         LOWERING ----time-----> OPEN <--time, or a change-- TRUNCATED
  * </pre>
  *
- * <p>FUSE does not tell when a caller has processed its response. The next request of the same
- * thread proves it; otherwise {@link #SETTLE_NANOS} have to pass.
+ * <p>FUSE does not tell when a caller has processed its response. The same thread's next read or
+ * change proves it; otherwise {@link #SETTLE_NANOS} have to pass.
  */
 final class ShortReads {
   /** For a request to get from its caller to a worker, or for a woken caller to run. */
@@ -50,7 +50,11 @@ final class ShortReads {
 
     /** Whether this request proves that its caller has processed the response to another. */
     private boolean follows(Origin earlier) {
-      return thread != 0 && thread == earlier.thread && receivedNanos - earlier.receivedNanos > 0;
+      return thread != 0 && mayFollow(earlier);
+    }
+
+    private boolean mayFollow(Origin earlier) {
+      return thread == earlier.thread && receivedNanos - earlier.receivedNanos > 0;
     }
   }
 
@@ -193,7 +197,7 @@ final class ShortReads {
   void truncated(Origin request, long size, long nowNanos) {
     raised(size);
     loweredMax = size;
-    begin(Phase.TRUNCATED, request, nowNanos);
+    begin(Phase.TRUNCATED, new Origin(request.thread, nowNanos), nowNanos);
   }
 
   /** A change has got its response. */
@@ -212,6 +216,9 @@ final class ShortReads {
    */
   Verdict decide(Read read, int count, boolean isLeased, long nowNanos) {
     advance(read.origin, nowNanos);
+    if (phase == Phase.TRUNCATED && read.origin.mayFollow(pending)) {
+      open(); // or every program in a container would pause after each of its truncations
+    }
     // The refused read had a lease, and no recall can end before the turn does.
     boolean isRepetition = phase == Phase.REFUSED && repeats(read);
     long end = read.offset + count;

@@ -309,14 +309,14 @@ final class FileOperations {
     dropPrivilegesUnlessCapable(exchange, target.inode());
     OpenFile source = files.get(exchange.longAt(COPY_FROM));
     long offset = exchange.longAt(COPY_TO_OFFSET);
-    kernel.extend(
+    kernel.copy(
         target,
         exchange.pid(),
         () -> offset + copy(exchange, source, target),
         end -> {
           // For the older opcode too: little-endian, fuse_write_out is the count and 32 bits of 0.
           exchange.body().putLong(0, end - offset);
-          boolean _ = exchange.reply(COPY_FILE_RANGE_OUT.byteSize());
+          return exchange.reply(COPY_FILE_RANGE_OUT.byteSize());
         });
   }
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class Notifications implements KernelCache, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
 
-  /** Longer than a read usually takes that holds a page. */
+  /** Longer than a change usually takes that holds a directory's lock. */
   private static final Duration SENT_MAX = Duration.ofSeconds(60);
 
   private static final long LENGTH = at(OUT_HEADER, "len");

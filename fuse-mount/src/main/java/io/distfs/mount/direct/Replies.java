@@ -7,6 +7,7 @@ import static io.distfs.mount.direct.KernelStructs.KSTATFS;
 import static io.distfs.mount.direct.KernelStructs.OPEN_OUT;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.shared.error.Errno;
@@ -150,12 +151,14 @@ final class Replies {
     return exchange.reply(OPEN_OUT.byteSize());
   }
 
-  void attributes(Exchange exchange, Attributes attributes) {
+  /** False if the caller is gone. */
+  @CanIgnoreReturnValue
+  boolean attributes(Exchange exchange, Attributes attributes) {
     Fields body = exchange.body();
     putValidity(body, OUT_VALID, OUT_VALID_NANOS, attributes);
     body.putInt(OUT_DUMMY, 0);
     write(body, OUT_ATTR, attributes);
-    boolean _ = exchange.reply(ATTR_OUT.byteSize());
+    return exchange.reply(ATTR_OUT.byteSize());
   }
 
   void statistics(Exchange exchange, FilesystemStatistics statistics) {

@@ -56,8 +56,9 @@ final class Replies {
     return stat;
   }
 
-  void ok(long request) {
-    sent(fuse.fuse_reply_err(request, 0));
+  @CanIgnoreReturnValue
+  boolean ok(long request) {
+    return sent(fuse.fuse_reply_err(request, 0));
   }
 
   /** As {@link #ok}; false if nobody waits for the answer any more. */
@@ -83,10 +84,11 @@ final class Replies {
     sent(fuse.fuse_reply_entry(request, address));
   }
 
-  void attributes(long request, Attributes attributes) {
+  @CanIgnoreReturnValue
+  boolean attributes(long request, Attributes attributes) {
     long address = Scratch.address();
     stat.write(address, attributes);
-    sent(fuse.fuse_reply_attr(request, address, entry.attributeSeconds(attributes)));
+    return sent(fuse.fuse_reply_attr(request, address, entry.attributeSeconds(attributes)));
   }
 
   /** Answers an open; false if the caller is gone, so that nobody will ever release the handle. */

@@ -47,7 +47,10 @@ class CachedFileTest {
     pages.raised(200, 1);
     assertThat(pages.mayExceedSize(51)).isTrue();
 
-    pages.raised(200, ShortReads.SETTLE_NANOS);
+    for (long nanos = 0; nanos <= 2 * ShortReads.SETTLE_NANOS; nanos += ShortReads.ENTRY_NANOS) {
+      pages.told(200, nanos);
+    }
+    pages.raised(200, 2 * ShortReads.SETTLE_NANOS);
     assertThat(pages.mayExceedSize(200)).isFalse();
   }
 

@@ -27,8 +27,8 @@ class RecalledPagesTest {
 
   @Test
   void thePagesAroundOneThatIsLockedAreDropped() {
-    try (var _ = pages.locked(FILE, 2 * page + 5, 10)) {
-      pages.drop(FILE);
+    try (var _ = pages.locked(FILE, 2 * page + 5, 10, false)) {
+      pages.drop(FILE, 0, PageSet.END);
     }
     assertThat(dropped)
         .containsExactly(List.of(0L, 0L), List.of(0L, 2 * page), List.of(3 * page, 0L));
@@ -36,8 +36,8 @@ class RecalledPagesTest {
 
   @Test
   void ofARangeNothingElseIsDropped() {
-    try (var _ = pages.locked(FILE, page, 1);
-        var _ = pages.locked(FILE, 9 * page, 1)) {
+    try (var _ = pages.locked(FILE, page, 1, false);
+        var _ = pages.locked(FILE, 9 * page, 1, false)) {
       pages.drop(FILE, page, 4 * page);
     }
 

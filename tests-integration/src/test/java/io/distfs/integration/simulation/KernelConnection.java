@@ -179,9 +179,7 @@ final class KernelConnection implements KernelCache, PageCallers {
 
   @Override
   public Sleep sleepOf(int thread) {
-    return Boolean.getBoolean("blind")
-        ? Sleep.UNKNOWN
-        : sleeping.getOrDefault(thread, Sleep.UNKNOWN);
+    return sleeping.getOrDefault(thread, Sleep.UNKNOWN);
   }
 
   /** No caller is killed. */

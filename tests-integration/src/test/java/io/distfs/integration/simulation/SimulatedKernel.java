@@ -76,7 +76,8 @@ final class SimulatedKernel implements InvalidationListener {
   /** The seed chooses whose behaviour it has. */
   KernelConnection pageCache() {
     if (pageCache == null) {
-      Linux linux = Linux.values()[clock.random().nextInt(Linux.values().length)];
+      List<Linux> kernels = List.of(Linux.values());
+      Linux linux = kernels.get(clock.random().nextInt(kernels.size()));
       RunLog.note(() -> "the page cache is that of " + linux);
       pageCache = new KernelConnection(vfs, linux);
     }
