@@ -34,6 +34,7 @@ final class PagedFiles {
   private static final int FILES = 2;
   private static final int BYTES_MAX = 12 * PAGE;
   private static final int FOLLOWING_READS = 40;
+  private static final long WORK_MILLIS = 80;
   private static final int ROTATIONS = 6;
 
   private final Cluster cluster;
@@ -143,6 +144,7 @@ final class PagedFiles {
           case FAULT_PAGED -> fault();
           case WRITE_PAGED -> write(descriptor(READ_WRITE), offset(), length());
           case APPEND_PAGED -> append(length());
+          case ADD_RECORD_PAGED -> addRecord();
           case REFUSE_PAGED -> refuseWrite();
           case TRUNCATE_PAGED -> truncate(random.nextInt(3) == 0 ? 0 : offset());
           case ALLOCATE_PAGED -> allocate(offset(), length());
@@ -245,6 +247,21 @@ final class PagedFiles {
 
       private void append(int length) {
         write(descriptor(READ_WRITE | APPEND), versions.content().length, length);
+      }
+
+      /** Reads a header within the cached size, works, extends the file, and reads it back. */
+      private void addRecord() {
+        KernelFile descriptor = descriptor(READ_WRITE);
+        long header = KernelInode.pageOf(Math.max(0, descriptor.inode.size - 1));
+        int _ = read(reader(), header, 1);
+        Cluster.sleep(Duration.ofMillis(random.nextInt(3) * WORK_MILLIS));
+        int end = versions.content().length;
+        if (random.nextInt(3) == 0) {
+          allocate(end, length());
+        } else {
+          write(descriptor, end, length());
+        }
+        int _ = read(descriptor, header, PAGE);
       }
 
       private void refuseWrite() {
