@@ -1,6 +1,6 @@
 package io.distfs.server.offload;
 
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.server.namespace.StoreTable;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -13,25 +13,43 @@ import io.distfs.shared.store.Store;
 /** What becomes of a bucket's progress records when its store is added, adopted or removed. */
 record BucketHandover(StoreContext context) {
   /**
-   * Before a store is added. Adding gives it a new stamp without a check, so records that an
-   * earlier store of this name has left prove nothing afterwards.
+   * Before a store is added. Adding gives it a new stamp without a check, and a log index catches
+   * up by itself, so neither can tell whose records the bucket has. Hence each record, under any
+   * name, must be one that an existing store has just passed: all names share the objects. Changes
+   * nothing in the bucket, so an add can be repeated.
    *
    * @return whether the bucket has no block of this cluster
    */
   boolean prepare(Bucket bucket) {
-    ProgressObjects objects = new ProgressObjects(bucket, own());
-    BucketProgress left = objects.read();
-    ProgressRecord newest = left.newest();
-    if (newest != null && newest.index() > context.cluster().facts(StateFacts::appliedIndex)) {
-      throw new FsException(
-          Errno.EPERM,
-          "newer metadata of this cluster has used this bucket as store %s; go back to that metadata, or add the bucket under another name"
-              .formatted(bucket.store().id().name()));
+    for (String name : new ProgressObjects(bucket, own()).storeNames()) {
+      if (!isCovered(bucket, name)) {
+        throw new FsException(
+            Errno.EPERM,
+            "newer metadata of this cluster may have used this bucket as store %s; go back to that metadata, or use another prefix; if there is none, or to give it up, delete the objects %s* in the bucket and repeat the command"
+                .formatted(name, bucket.store().key(ProgressRecord.start(own(), name))));
+      }
     }
-    objects.delete(left.records());
     context.fences().drop(bucket.store().id());
     ObjectStore.Page blocks = bucket.list(ObjectId.directory(own()), null);
     return blocks.entries().isEmpty() && blocks.next() == null;
+  }
+
+  /**
+   * Whether a store of this name exists, leads to this bucket, and is not ahead of the metadata.
+   */
+  private boolean isCovered(Bucket bucket, String name) {
+    return context.table(StoreTable::all).stream()
+        .map(record -> record.store().id())
+        .filter(store -> store.name().equals(name))
+        .anyMatch(store -> context.fences().call(store, fence -> covers(fence, bucket, store)));
+  }
+
+  /** On the fence's thread, so that no record is replaced between the two listings. */
+  private boolean covers(StoreFence fence, Bucket bucket, StorageClass.InStore store) {
+    BucketProgress found = new ProgressObjects(bucket, own()).read(store);
+    BucketProgress checked = fence.check();
+    fence.requireNotBehind();
+    return checked.records().containsAll(found.records());
   }
 
   /** Puts the former clusters behind the bucket for good, should one of them run again. */

@@ -3,12 +3,16 @@ package io.distfs.server.offload;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.store.Store;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The {@link ProgressRecord}s of one cluster in a bucket. Thread-safe; blocks. */
 record ProgressObjects(Bucket bucket, ClusterId cluster) {
@@ -20,12 +24,18 @@ record ProgressObjects(Bucket bucket, ClusterId cluster) {
       "The name of this object records how far the DistFS metadata had got. Do not delete it.\n";
 
   BucketProgress read() {
+    return read(bucket.store().id());
+  }
+
+  /** Those that were written under this name, which may be another way to the same bucket. */
+  BucketProgress read(StorageClass.InStore store) {
+    String start = ProgressRecord.start(cluster, store);
     List<ProgressRecord> records = new ArrayList<>();
     String token = null;
     do {
-      ObjectStore.Page page = bucket.list(start(), token);
+      ObjectStore.Page page = bucket.list(start, token);
       for (ObjectStore.Entry entry : page.entries()) {
-        Optional.ofNullable(ProgressRecord.decode(entry.key().substring(start().length())))
+        Optional.ofNullable(ProgressRecord.decode(entry.key().substring(start.length())))
             .ifPresent(records::add);
       }
       if (records.size() > 2 * RECORDS_MAX) {
@@ -34,6 +44,25 @@ record ProgressObjects(Bucket bucket, ClusterId cluster) {
       token = page.next();
     } while (token != null);
     return new BucketProgress(records);
+  }
+
+  /** The names under which records were written; not all, if no cluster can have that many. */
+  Set<String> storeNames() {
+    String directory = ProgressRecord.directory(cluster);
+    Set<String> names = new TreeSet<>();
+    String token = null;
+    do {
+      ObjectStore.Page page = bucket.list(directory, token);
+      for (ObjectStore.Entry entry : page.entries()) {
+        String name = entry.key().substring(directory.length());
+        int dot = name.indexOf('.');
+        if (dot > 0 && ProgressRecord.decode(name.substring(dot + 1)) != null) {
+          names.add(name.substring(0, dot));
+        }
+      }
+      token = page.next();
+    } while (token != null && names.size() <= Store.COUNT_MAX);
+    return names;
   }
 
   FsException tooMany() {

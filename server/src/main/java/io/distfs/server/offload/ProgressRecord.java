@@ -27,7 +27,16 @@ record ProgressRecord(
 
   /** How the names of a store's records begin. No store has a dot in its name. */
   static String start(ClusterId cluster, StorageClass.InStore store) {
-    return cluster + "/progress/" + store.name() + ".";
+    return start(cluster, store.name());
+  }
+
+  static String start(ClusterId cluster, String storeName) {
+    return directory(cluster) + storeName + ".";
+  }
+
+  /** Of the records of all stores. */
+  static String directory(ClusterId cluster) {
+    return cluster + "/progress/";
   }
 
   /** The rest of the name. */

@@ -22,6 +22,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SnapshotSchedule;
 import io.distfs.shared.store.ObjectRequest;
+import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreRequest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -40,6 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 record RollbackCases(StoreRig real) {
   private static final Duration HOURS = Duration.ofHours(2);
+  private static final Store OTHER_NAME =
+      new Store(new StorageClass.InStore("other"), STORE.access(), STORE.prefix());
 
   /** The other cases have one. */
   @Retention(RetentionPolicy.RUNTIME)
@@ -394,5 +397,77 @@ record RollbackCases(StoreRig real) {
     StoreRig image = real.boot(1);
     assertThat(image.run(new StoreRequest.Add(STORE)).detail()).contains("newer metadata");
     assertThat(image.objects()).isEqualTo(before);
+  }
+
+  public void imageFromBeforeTheStoreCannotAddItWhenItsLogHasCaughtUp() {
+    real.stop();
+    assertCannotAdd(real.boot(1), STORE, OTHER_NAME);
+  }
+
+  public void imageCannotRemoveTheStoreAndAddItAgain() {
+    StoreRig image = rollBack();
+    image.removeStore();
+    assertCannotAdd(image, STORE, OTHER_NAME);
+    image.stop();
+
+    real.restart();
+    real.upload("newer");
+    real.assertReadable("old", "new");
+  }
+
+  public void imageCannotAddTheBucketUnderASecondName() {
+    StoreRig image = rollBack();
+    assertCannotAdd(image, OTHER_NAME);
+    assertThat(image.run(new StoreRequest.Add(STORE)).detail()).startsWith("Added"); // a retry
+    assertBehind(image);
+  }
+
+  public void storeOfTheSameNameElsewhereDoesNotVouchForTheBucket() {
+    real.stop();
+    StoreRig image = real.boot(1);
+    Store elsewhere = new Store(STORE.id(), STORE.access(), "elsewhere");
+    assertThat(image.run(new StoreRequest.Add(elsewhere)).detail()).startsWith("Added");
+    Cluster.sleep(ROUND);
+    assertCannotAdd(image, OTHER_NAME);
+  }
+
+  private void assertCannotAdd(StoreRig image, Store... stores) {
+    Map<String, ByteString> before = real.objects();
+    before.keySet().removeIf(key -> !key.startsWith(STORE.key("")));
+    while (image.image() < real.image() + 10) {
+      image.set(Setting.PACK, 1);
+    }
+    for (Store store : stores) {
+      JobProgress refusal = image.run(new StoreRequest.Add(store));
+      assertThat(refusal.state()).isEqualTo(JobProgress.State.FAILED);
+      assertThat(refusal.detail()).contains("newer metadata").doesNotContain("another name");
+    }
+    assertThat(image.objects().tailMap(STORE.key("")).headMap(STORE.key("~"))).isEqualTo(before);
+  }
+
+  public void currentClusterCanRepeatAnAddAndAddItsBucketUnderASecondName() {
+    for (Store store : List.of(STORE, OTHER_NAME, OTHER_NAME, STORE)) {
+      assertThat(real.run(new StoreRequest.Add(store)).detail()).startsWith("Added");
+      Cluster.sleep(ROUND);
+    }
+    real.upload("new");
+    assertThat(real.isBehind()).isFalse();
+  }
+
+  public void storeThatWasRemovedInAnOutageCanBeAddedOnceItsRecordsAreDeleted() {
+    real.bucket.outages.add(Errno.EHOSTDOWN);
+    real.removeStore();
+    real.bucket.outages.clear();
+    String records = STORE.key(real.id() + "/progress/cold.");
+    assertThat(real.run(new StoreRequest.Add(STORE)).detail()).contains(records + "*");
+
+    real.bucket.objects.keySet().removeIf(key -> key.startsWith(records));
+    Map<String, ByteString> left = real.objects();
+    assertThat(real.run(new StoreRequest.Add(STORE)).detail()).startsWith("Added");
+    real.runFor(AGE);
+    real.runFor(DAY);
+    assertThat(real.isBehind()).isFalse();
+    assertThat(left).isNotEmpty();
+    assertThat(real.objects()).containsAllEntriesOf(left);
   }
 }

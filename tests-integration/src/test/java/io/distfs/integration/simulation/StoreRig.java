@@ -153,6 +153,14 @@ final class StoreRig {
     onMount(kernel -> kernel.unlink(InodeId.ROOT, name));
   }
 
+  /** With the file "old", which must be the only one in it. */
+  void removeStore() {
+    set(Setting.CLASS, Setting.INHERIT);
+    remove("old");
+    Cluster.awaitTrue(() -> !queued().isEmpty(), "the queue");
+    assertThat(run(new StoreRequest.Remove(STORE.id())).detail()).startsWith("Removed");
+  }
+
   void assertReadable(String... names) {
     onMount(
         kernel -> {
