@@ -17,20 +17,32 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.file.DirectoryTree;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.maintenance.DiskRequest;
+import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.FreePort;
+import io.distfs.shared.transport.Lane;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
+import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.MaintenanceCodec;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -220,6 +232,115 @@ class RolledBackServerTest {
     copy(folder.resolve("newest"), data());
     start();
     assertReadable(old, "old");
+  }
+
+  @Test
+  void blockThatAWriterAbandonsUnderOlderMetadataStays() throws IOException {
+    BlockId newer = startImageWithoutItsDisk();
+    mountDisk();
+    try (TestClient client = new TestClient(List.of(address))) {
+      client.open();
+      assertThat(client.grantBlock()).isEqualTo(newer);
+      client.abandon(address, newer);
+    }
+    assertDiskIsUnharmed(newer);
+  }
+
+  @Test
+  void drainUnderOlderMetadataMovesNoBlock() throws IOException {
+    BlockId newer = startImageWithoutItsDisk();
+    mountDisk();
+    drainDisk();
+    assertDiskIsUnharmed(newer);
+  }
+
+  @Test
+  void blockIsNoSecondCopyOfOneThatOlderMetadataHasGivenItsId() throws IOException {
+    BlockId newer = startImageWithoutItsDisk();
+    assertThat(write("alt")).isEqualTo(newer);
+    mountDisk();
+    drainDisk(); // ends only when the second copies are dealt with
+    assertDiskIsUnharmed(newer);
+  }
+
+  /** The image gets a second disk. Returns the block "new", which it does not know. */
+  private BlockId startImageWithoutItsDisk() throws IOException {
+    format(Level.HIGHEST, true);
+    runAndWrite("old");
+    copy(data(), folder.resolve("image"));
+    BlockId newer = runAndWrite("new");
+    copy(data(), folder.resolve("newest"));
+    copy(folder.resolve("image"), data());
+    copy(disks.getFirst(), folder.resolve("unharmed"));
+    Files.move(disks.getFirst(), folder.resolve("away"));
+    disks = List.of(disks.getFirst(), Files.createDirectory(folder.resolve("spare")));
+    start();
+    await().atMost(SOON).until(() -> status(disks.getLast()), hasState(DiskStatus.State.OK));
+    return newer;
+  }
+
+  /** Waits until the server has opened or refused it. */
+  private void mountDisk() throws IOException {
+    Path disk = disks.getFirst();
+    Files.move(folder.resolve("away"), disk);
+    await()
+        .atMost(SOON)
+        .until(
+            () -> status(disk),
+            hasState(DiskStatus.State.OK)
+                .or(found -> found.stream().anyMatch(one -> one.detail().contains("rolled back"))));
+  }
+
+  private static Predicate<List<DiskStatus>> hasState(DiskStatus.State state) {
+    return found -> found.stream().anyMatch(one -> one.state() == state);
+  }
+
+  /** Empty until the server has tried to open it. */
+  private List<DiskStatus> status(Path disk) {
+    try (TestClient client = new TestClient(List.of(address))) {
+      RpcClient.Outgoing request = RpcClient.Outgoing.of(HealthCodec.encodeVitalsRequest());
+      return HealthCodec.decodeVitals(
+              client.call(address, Lane.CONTROL, MessageKind.VITALS, request).header())
+          .disks()
+          .stream()
+          .filter(status -> status.path().equals(disk.toString()))
+          .toList();
+    }
+  }
+
+  /** Waits until the drain has succeeded or failed. */
+  private void drainDisk() {
+    ByteBuffer drain =
+        MaintenanceCodec.encodeDiskRequest(
+            new DiskRequest(DiskRequest.Action.DRAIN, ONLY, disks.getFirst().toString()));
+    await()
+        .atMost(SOON)
+        .until(
+            () ->
+                MaintenanceCodec.decodeProgress(
+                    AdminCall.ask(
+                        data().resolve("admin"), MessageKind.DISK_ADMIN, drain.duplicate(), SOON)),
+            progress -> progress.state() != JobProgress.State.RUNNING);
+  }
+
+  /** Opening a block file writes to it, and so does deleting a second copy within one disk. */
+  private void assertDiskIsUnharmed(BlockId newer) throws IOException {
+    stop();
+    Path disk = disks.getFirst();
+    List<Path> changed = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(folder.resolve("unharmed/blocks"), "*.blk")) {
+      for (Path file : files) {
+        if (Files.mismatch(file, disk.resolve("blocks").resolve(file.getFileName())) >= 0) {
+          changed.add(file.getFileName());
+        }
+      }
+    }
+    disks = List.of(disk);
+    copy(folder.resolve("newest"), data());
+    start();
+    assertReadable(newer, "new");
+    assertThat(changed).isEmpty();
   }
 
   @Test

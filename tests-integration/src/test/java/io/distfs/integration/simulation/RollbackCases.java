@@ -124,6 +124,32 @@ record RollbackCases(StoreRig real) {
     assertFreedObjectStays(image -> image.run(Operation.COMPACT));
   }
 
+  @ThreeServers
+  public void deduplicationInAnImageDeletesNothing() {
+    // While the original lacks a replica its duplicate stays queued, so both reach the store.
+    SimulatedServer follower =
+        real.cluster.servers.stream()
+            .filter(server -> !server.equals(real.cluster.leader()))
+            .findFirst()
+            .orElseThrow();
+    follower.kill();
+    real.set(Setting.DEDUP, 1);
+    real.write("original");
+    real.write("duplicate", "original");
+    real.begin(Operation.MIGRATE_NOW);
+    long beforeMerge = real.lastImageWithEmptyQueue();
+    follower.start();
+    real.upload("new");
+    real.stop();
+
+    Map<String, ByteString> before = real.objects();
+    StoreRig image = real.boot(beforeMerge);
+    image.runFor(HOURS);
+    image.runFor(HOURS);
+    assertThat(image.objects()).isEqualTo(before);
+    assertThat(image.queued()).isNotEmpty();
+  }
+
   public void migrationBackInAnImageDeletesNothing() {
     assertFreedObjectStays(
         image -> {

@@ -18,6 +18,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -84,6 +85,17 @@ final class StoreRig {
     return cluster.log.end();
   }
 
+  /** Waits for a deletion to be queued, and returns the image from just before. */
+  long lastImageWithEmptyQueue() {
+    long image = image();
+    for (int millis = 0; queued().isEmpty(); millis++) {
+      assertThat(millis).as("the wait for a queued deletion").isLessThan(60_000);
+      image = cluster.witness.facts().appliedIndex();
+      Cluster.sleep(Duration.ofMillis(1));
+    }
+    return image;
+  }
+
   /** Starts an image, over a week later. */
   StoreRig boot(long image) {
     return new StoreRig(cluster.imageAt(image, OldImage.AGE));
@@ -132,11 +144,15 @@ final class StoreRig {
   }
 
   void write(String name) {
+    write(name, name);
+  }
+
+  void write(String name, String contentOf) {
     onMount(
         kernel -> {
           Vfs.OpenFile file =
               kernel.vfs.create(InodeId.ROOT, FileName.of(name), FILE, READ_WRITE, ROOT);
-          int _ = kernel.use(file, _ -> kernel.write(file, 0, content(name)));
+          int _ = kernel.use(file, _ -> kernel.write(file, 0, content(contentOf)));
         });
   }
 
@@ -173,6 +189,11 @@ final class StoreRig {
 
   JobProgress run(Operation operation) {
     return commands.complete(operation, 0);
+  }
+
+  /** Does not wait. */
+  void begin(Operation operation) {
+    JobProgress _ = commands.poll(new JobRequest(operation, 1, 0));
   }
 
   /** A subcommand of {@code distfs stores}, once. */
