@@ -94,12 +94,12 @@ public final class StoreMonitor implements Task {
         });
   }
 
-  /** Whether a class is a store whose last check has failed. */
+  /** Whether a class is a store whose last check with its present settings has failed. */
   public boolean isDown(StorageClass of) {
     return findings.entrySet().stream()
-        .anyMatch(
-            found ->
-                found.getKey().id().equals(of) && found.getValue().state != StoreStatus.State.OK);
+        .filter(found -> found.getKey().id().equals(of))
+        .filter(found -> found.getValue().state != StoreStatus.State.OK)
+        .anyMatch(found -> stores().contains(found.getKey()));
   }
 
   /** For {@code distfs stores}. */

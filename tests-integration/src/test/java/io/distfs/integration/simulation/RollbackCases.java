@@ -23,6 +23,7 @@ import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SnapshotSchedule;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreCredentials;
 import io.distfs.shared.store.StoreRequest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -387,6 +388,22 @@ record RollbackCases(StoreRig real) {
     real.restart();
     real.upload("new");
     assertThat(real.healthCodes()).doesNotContain("MAINTENANCE_FAILED", "CLUSTER_BEHIND_STORE");
+  }
+
+  public void migrationRightAfterTheCredentialsAreCorrectedMeetsNoOutage() {
+    for (int round = 0; round < 5; round++) {
+      String name = "file" + round;
+      real.write(name);
+      real.bucket.outages.add(Errno.EACCES);
+      Cluster.awaitTrue(() -> real.healthCodes().contains("STORE_UNAVAILABLE"), "the outage");
+      Cluster.sleep(Duration.ofMillis(200L * round)); // to cover the monitor's period
+      real.bucket.outages.clear();
+      var update = new StoreRequest.Update(STORE.id(), "", "", new StoreCredentials(name, name));
+      assertThat(real.run(update).detail()).startsWith("Updated");
+      List<JobProgress> reports = real.follow(Operation.MIGRATE_NOW);
+      assertThat(reports).map(JobProgress::detail).noneMatch(text -> text.contains("unavailable"));
+      assertThat(reports.getLast().state()).isEqualTo(JobProgress.State.DONE);
+    }
   }
 
   public void clockThatIsSetBackIsNoRollback() {

@@ -35,6 +35,7 @@ import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.ObjectCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -189,6 +190,20 @@ final class StoreRig {
 
   JobProgress run(Operation operation) {
     return commands.complete(operation, 0);
+  }
+
+  /** Returns all that the command would show, up to its result. */
+  List<JobProgress> follow(Operation operation) {
+    var job =
+        new JobRequest(operation, Scheduler.current().random().nextLong(1, Long.MAX_VALUE), 0);
+    List<JobProgress> reports = new ArrayList<>();
+    Cluster.awaitTrue(
+        () -> {
+          reports.add(commands.poll(job));
+          return reports.getLast().state() != JobProgress.State.RUNNING;
+        },
+        operation.toString());
+    return reports;
   }
 
   /** Does not wait. */
