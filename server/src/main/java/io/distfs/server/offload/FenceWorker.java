@@ -43,8 +43,8 @@ final class FenceWorker implements AutoCloseable {
   private final AtomicBoolean isTending = new AtomicBoolean();
   private volatile @Nullable Failing failing;
 
-  /** Confined to the thread. */
-  private @Nullable Verdict verdict;
+  /** Only the thread writes it. */
+  private volatile @Nullable Verdict verdict;
 
   private record Failing(String cause, long firstNanos, long lastNanos) {}
 
@@ -72,10 +72,18 @@ final class FenceWorker implements AutoCloseable {
 
   /**
    * Fails unless a check that ended at most so long ago has passed. Callers that wait together
-   * share one, so that the timeouts of an outage do not add up.
+   * share one, so that the timeouts of an outage do not add up. With such a check at hand it does
+   * not queue behind a record, but still heeds what any later check has found.
    */
   CompletableFuture<Boolean> requireCurrent(long ageNanosMax) {
     long askedNanos = Scheduler.current().nanos();
+    Verdict last = verdict;
+    if (last != null
+        && last.failure == null
+        && askedNanos - last.nanos <= ageNanosMax
+        && fence.cause() == null) {
+      return CompletableFuture.completedFuture(true);
+    }
     return submit(
         _ -> {
           Verdict known = verdict;

@@ -406,6 +406,26 @@ record RollbackCases(StoreRig real) {
     }
   }
 
+  public void backupWriteAfterAFreshCheckDoesNotWaitForARecord() {
+    real.write("new");
+    Cluster.sleep(ROUND);
+    SimulatedServer server = real.cluster.servers.getFirst();
+    String name = ObjectRequest.directory(real.id()) + "heads/1-0";
+    Object _ = real.send(server, new ObjectRequest.Write(name)).join();
+    real.bucket.holdsRecords = true;
+    real.begin(Operation.MIGRATE_NOW);
+    Cluster.awaitTrue(() -> real.bucket.heldRecords > 0, "a record");
+    CompletableFuture<?> write = real.send(server, new ObjectRequest.Write(name + "1"));
+    Cluster.sleep(ROUND);
+    assertThat(write).isCompleted();
+
+    CompletableFuture<?> late = real.send(server, new ObjectRequest.Write(name + "2"));
+    Cluster.sleep(ROUND);
+    assertThat(late).as("a write that needs a new check").isNotDone();
+    real.bucket.holdsRecords = false;
+    Object _ = late.join();
+  }
+
   public void clockThatIsSetBackIsNoRollback() {
     real.stop();
     real.cluster.skip(AGE.negated());

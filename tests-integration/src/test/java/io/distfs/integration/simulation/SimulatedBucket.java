@@ -25,6 +25,11 @@ final class SimulatedBucket implements ObjectStore {
   boolean garbles;
   boolean isFull;
 
+  /** While it is set, the write of a progress record hangs. */
+  boolean holdsRecords;
+
+  int heldRecords;
+
   private void travel() {
     Scheduler.current().parkNanos(Scheduler.current().random().nextLong(LATENCY_NANOS_MAX));
     if (!outages.isEmpty()) {
@@ -34,6 +39,10 @@ final class SimulatedBucket implements ObjectStore {
 
   @Override
   public void put(String key, ByteBuffer bytes) {
+    if (holdsRecords && ClassChanges.isProgressRecord(key)) {
+      heldRecords++;
+      Cluster.awaitTrue(() -> !holdsRecords, "the release of a record");
+    }
     travel();
     if (isFull) {
       throw new FsException(Errno.EACCES, "the simulated store is full");
