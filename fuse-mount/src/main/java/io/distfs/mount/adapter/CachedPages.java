@@ -138,6 +138,19 @@ final class CachedPages {
     }
   }
 
+  /**
+   * A slow read ends. Its waiters may find that the size has fallen meanwhile, and then read their
+   * pages without readahead.
+   */
+  void waitersWake(long nowNanos) {
+    lock.lock();
+    try {
+      told.add(sizeMin, nowNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The kernel has copied these bytes into its pages. Only the last page can be incomplete. */
   void written(long from, long to) {
     lock.lock();

@@ -41,6 +41,8 @@ final class PageReads {
   private final PageCallers callers;
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
 
+  private final Set<Filling> inFlight = ConcurrentHashMap.newKeySet();
+
   private record Attempt(InodeId inode, CompletableFuture<Void> over) {}
 
   PageReads(
@@ -59,11 +61,15 @@ final class PageReads {
   /** Responds to a read of pages, unless it throws. */
   void read(IoRequest request) {
     CachedFile file = files.get(request.inode());
+    Filling filling = new Filling(request, file);
+    inFlight.add(filling);
     try {
-      new Filling(request, file).run();
+      filling.run();
     } catch (RuntimeException | Error e) {
       file.pages.leftUnfilled(request.offset(), request.end());
       throw e;
+    } finally {
+      inFlight.remove(filling);
     }
   }
 
@@ -185,14 +191,16 @@ final class PageReads {
     private boolean respondInTurn(int count, boolean isOvertaken) {
       Consumer<ShortReads> end = ShortReads::endTurn;
       try {
-        if (isOvertaken && isRepeatable()) {
+        // An empty response leaves the size too large, and overtakes the reads of earlier pages.
+        boolean isInexact = count == 0 && request.offset() > 0;
+        if (isOvertaken ? isRepeatable() : isInexact && isCertainlyRepeatable()) {
           Waiting.pause(
               Duration.ofNanos(file.ask(reads -> reads.nanosUntilCalm(CachedFile.now()))));
           file.pages.leftUnfilled(request.offset(), request.end());
           request.response().error(Errno.ESTALE);
           end = reads -> reads.refused(read, CachedFile.now());
-        } else if (isOvertaken
-            && CachedFile.now() - read.origin().receivedNanos() < CORRECTION_NANOS) {
+        } else if ((isOvertaken && ageNanos() < CORRECTION_NANOS)
+            || (isInexact && followsAnother())) {
           return false;
         } else if (send(count) && !isOvertaken) {
           end = reads -> reads.sent(read, CachedFile.now());
@@ -201,6 +209,19 @@ final class PageReads {
       } finally {
         file.tell(end);
       }
+    }
+
+    private long ageNanos() {
+      return CachedFile.now() - read.origin().receivedNanos();
+    }
+
+    private boolean followsAnother() {
+      return inFlight.stream()
+          .anyMatch(other -> other.inode.equals(inode) && other.read.offset() < read.offset());
+    }
+
+    private boolean isCertainlyRepeatable() {
+      return read.isReadahead() || callers.sleepOf(request.thread()) == PageCallers.Sleep.ON_A_PAGE;
     }
 
     /** Only readahead: the error of any other read would reach the program. */
@@ -216,6 +237,9 @@ final class PageReads {
     @CanIgnoreReturnValue
     private boolean send(int count) {
       file.pages.read(request.offset(), request.length(), count, CachedFile.now());
+      if (ageNanos() > ShortReads.SETTLE_NANOS / 2) {
+        file.pages.waitersWake(CachedFile.now());
+      }
       boolean isTaken = request.response().transferred(count);
       if (!isTaken) {
         file.pages.leftUnfilled(request.offset(), request.end());
