@@ -59,7 +59,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 inAdapter("CachedPages", "exposed.add(Math.max(offset, sizeMin), end);", ""))),
         inSource(
             "AN_OVERTAKEN_READ_IS_PADDED_WITH_ZEROS",
-            List.of(inAdapter("PageReads", "isOvertaken && isRepeatable()", "false"))),
+            List.of(inAdapter("PageReads", "isOvertaken ? isRepeatable()", "isOvertaken ? false"))),
         inSource(
             "A_REFUSED_WRITE_STAYS_READABLE",
             List.of(inAdapter("FileWrites", "isWrong = true", "isWrong = false"))),
