@@ -17,6 +17,7 @@ final class FileVersions {
   private int current;
 
   /** What a call has read. A mapping also shows zeros beyond the end. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   record Seen(int since, long offset, byte[] bytes, boolean isMapped) {}
 
   FileVersions(String name) {

@@ -47,7 +47,7 @@ final class PageMaker {
   }
 
   static Scenario of(long seed, Map<Knob, Integer> knobs) {
-    PageMaker maker = new PageMaker(seed, knobs.get(Knob.MOUNTS));
+    PageMaker maker = new PageMaker(seed, new Scenario(knobs, List.of()).get(Knob.MOUNTS));
     if (maker.random.nextInt(3) > 0) {
       maker.addTurns();
       return new Scenario(knobs, maker.steps).without(Knob.CAPACITY_MIB);

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -111,7 +112,7 @@ final class PagedFiles {
     /** The program ends. */
     void closeAll() {
       for (Use use : List.copyOf(open.keySet())) {
-        open.remove(use).close();
+        Objects.requireNonNull(open.remove(use)).close();
       }
     }
 
