@@ -468,8 +468,10 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <!-- Forked, because Error Prone needs the compiler's packages opened. -->
-            <fork>true</fork>
+            <!--
+              In Maven's JVM, where each module finds the compiler warmed up by those before it. The build
+              ends before optimizing pays, so .mvn/jvm.config turns that off: a quarter less processor time.
+            -->
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -477,10 +479,6 @@
               <arg>-Werror</arg>
               <!-- Else each place that joins strings makes classes when it is first reached. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-J-Xmx768m</arg>
-              <!-- It ends before optimizing pays: half the processor time. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -668,7 +666,13 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
+                <!-- Forked, because Error Prone needs the compiler's packages opened. -->
+                <fork>true</fork>
                 <compilerArgs combine.children="append">
+                  <arg>-J-Xmx768m</arg>
+                  <!-- It ends before optimizing pays: half the processor time. -->
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.distfs -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/protobuf/.*</arg>

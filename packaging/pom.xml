@@ -32,11 +32,25 @@
       <groupId>io.distfs</groupId>
       <artifactId>distfs-cli</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.distfs</groupId>
-      <artifactId>distfs-csi</artifactId>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- -DskipCsi omits the Kubernetes driver, and with it the download of gRPC and protoc. -->
+    <profile>
+      <id>csi</id>
+      <activation>
+        <property>
+          <name>!skipCsi</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.distfs</groupId>
+          <artifactId>distfs-csi</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 
   <build>
     <plugins>

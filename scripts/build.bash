@@ -1,5 +1,7 @@
 # shellcheck shell=bash
-# Building, only where something changed. Sourced by ./quickstart.
+# Building, only where something changed. Needs setup.bash.
+
+readonly BUILD_ERROR_LINES_MAX=30
 
 # Succeeds where every source is older than what was assembled from it. Packaging makes the folder
 # `native` anew each time, last, so its time is the time of the build.
@@ -11,15 +13,51 @@ is_built() {
   [[ -z $newer ]]
 }
 
-# Builds what the launchers run, without tests.
-build_if_needed() {
-  is_built && return 0
+has_csi_driver() { compgen -G "$root/target/distfs/lib/distfs-csi-*.jar" >/dev/null; }
+
+# Builds what a mount and `distfs` need, without tests and lint; with argument `csi` also the CSI driver.
+# A driver or benchmarks from an earlier build are rebuilt too, so that they neither vanish nor go stale.
+build_if_needed() { # mount|csi
+  local log=$root/target/quickstart-build.log modules=packaging began=$SECONDS
+  local -a options=(-B -T 2 -DskipLint -Dmaven.test.skip=true)
+  if has_csi_driver || [[ $1 == mount ]]; then
+    is_built && return 0
+  fi
+  has_csi_driver || [[ $1 == csi ]] || options+=(-DskipCsi)
+  [[ ! -d $root/benchmarks/target/classes ]] || modules+=,benchmarks
   ensure_maven
-  local log=$root/target/quickstart-build.log
   mkdir -p "$root/target"
-  say "Building (the first time takes some minutes; $log)"
-  (cd "$root" && mvn -B -Dmaven.test.skip=true -pl packaging,benchmarks -am package) >"$log" 2>&1 || {
-    tail -n 40 "$log" >&2
+  say "Building; Maven downloads missing libraries first. The whole output is in $log"
+  (cd "$root" && mvn "${options[@]}" -pl "$modules" -am package) 2>&1 | tee "$log" | show_module_progress || {
+    show_build_errors "$log" >&2
     die "the build failed; the whole output is in $log"
   }
+  say "Built in $((SECONDS - began)) s."
 }
+
+# Filters the output of `mvn -B` to a line for each module that starts, with the seconds since the
+# filter did: "   12 s  [3/8] rules". Not awk, because Debian's holds its input back until a buffer is full.
+show_module_progress() {
+  local line began=$SECONDS start='^\[INFO\] Building (DistFS )?(.+) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$'
+  while IFS= read -r line; do
+    if [[ $line =~ $start ]]; then
+      printf '%5d s  %s %s\n' $((SECONDS - began)) "${BASH_REMATCH[3]}" "${BASH_REMATCH[2]}"
+    fi
+  done
+}
+
+# Prints why the Maven run with log $1 failed: its errors without the advice on Maven's options, or the
+# end of the log where Maven did not get as far.
+show_build_errors() {
+  if grep -aq '^\[ERROR\]' "$1"; then
+    # With -Werror the cause is a warning of the compiler.
+    awk -v most="$BUILD_ERROR_LINES_MAX" '/^\[ERROR\] (To see the full stack trace|Re-run Maven)/ { exit }
+      /^\[ERROR\] [^ ]|^\[ERROR\]  +[^ ]|^\[WARNING\] .*\.java:/ && !seen[$0]++ && shown++ < most' "$1"
+  else
+    tail -n "$BUILD_ERROR_LINES_MAX" "$1"
+  fi
+}
+
+# Makes the next build compile every source. Call it before a build whose lint must see them all: Maven
+# keeps classes that are newer than their sources, even if they were compiled with -DskipLint.
+invalidate_compiled_classes() { rm -rf "$root"/*/target/maven-status; }

@@ -12,7 +12,7 @@ simulate() {
   if [[ ! -f $libraries || -n $(find "$root"/{,*/}pom.xml "$root"/*/src -newer "$libraries" -print -quit) ]]; then
     ensure_maven
     say "Compiling the simulation."
-    (cd "$root" && mvn -B -q -T 2 -pl tests-integration -am test-compile dependency:build-classpath \
+    (cd "$root" && mvn -B -q -T 2 -DskipLint -pl tests-integration -am test-compile dependency:build-classpath \
       -Dmdep.outputFile=target/simulation-classpath.txt -DexcludeTypes=pom) >&2
     touch "$libraries"
   fi

@@ -128,6 +128,10 @@ launch() {
     exit 1
   }
   folder=$(distribution_folder) || exit 1
+  if [[ ${more_jars-} && ! -d $folder/lib/$more_jars ]]; then
+    echo "$name is not built: ./quickstart leaves it out. Run mvn -DskipLint -Dmaven.test.skip=true package." >&2
+    exit 1
+  fi
 
   # jnr and Netty reach native memory; Java $DISTFS_JAVA_MIN would warn of each or refuse.
   options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
