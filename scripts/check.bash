@@ -7,6 +7,8 @@
 readonly BUILD_MIB=300
 readonly DOWNLOAD_MIB=700
 readonly SERVER_MIB=300
+# A JDK from conda-forge, the largest, with its packages before they are removed.
+readonly JDK_MIB=800
 
 # CAP_SYS_ADMIN, as /proc/PID/status counts capabilities; see capabilities(7).
 readonly MOUNT_CAPABILITY=21
@@ -71,6 +73,7 @@ refuse_small_disk() {
     expect_space "$root" "$BUILD_MIB"
     [[ -d ~/.m2/repository/org/rocksdb ]] || expect_space ~/.m2 "$DOWNLOAD_MIB"
   fi
+  find_java_home javac >/dev/null || expect_space "$(own_jdk_cache)" "$JDK_MIB"
   local disk free
   for disk in "${!mebibytes[@]}"; do
     free=$(df --output=avail -B1M "${folders[$disk]}" | tail -n 1)

@@ -4,6 +4,8 @@
 
 # shellcheck source=bin/lib/java.bash
 source "$root/bin/lib/java.bash"
+# shellcheck source=scripts/jdk.bash
+source "$root/scripts/jdk.bash"
 
 say() { printf '%s\n' "$*"; }
 
@@ -104,15 +106,16 @@ ensure_libfuse() {
   fi
 }
 
-# A JDK to build and run with; exports JAVA_HOME, because the formatter runs in Maven's own JVM.
+# A JDK to build and run with: one that is there, else apt's, else one fetched into the user's cache.
+# Exports JAVA_HOME, by which Maven, the formatter in Maven's own JVM and the tests find it.
 ensure_jdk() {
-  local home
+  local home package=openjdk-$DISTFS_JAVA_MIN-jdk-headless
   if ! home=$(find_java_home javac); then
-    if command -v apt-get >/dev/null; then
-      local package=openjdk-$DISTFS_JAVA_MIN-jdk-headless
+    if command -v apt-get >/dev/null && may_install; then
       can_install "$package" || update_package_lists
       ! can_install "$package" || install_packages "$package"
     fi
+    find_java_home javac >/dev/null || fetch_jdk
     home=$(find_java_home javac) || {
       explain_missing_java javac
       exit 1
@@ -121,10 +124,19 @@ ensure_jdk() {
   export JAVA_HOME=$home
 }
 
+# Call ensure_jdk first: Debian's Maven brings an older Java along, and runs on that without JAVA_HOME.
 ensure_maven() {
-  command -v mvn >/dev/null && return 0
-  require_apt "Maven (mvn)"
-  install_packages maven
+  if ! command -v mvn >/dev/null; then
+    require_apt "Maven (mvn)"
+    install_packages maven
+  fi
+  # A fetched JDK has its own certificate authorities, without those that the site added for its proxy or
+  # mirror. Debian keeps the system's list in this file.
+  local authorities=/etc/ssl/certs/java/cacerts
+  if [[ -r $authorities && ${MAVEN_OPTS-} != *javax.net.ssl.trustStore=* ]] &&
+    [[ ${JAVA_HOME-} -ef $(find_fetched_jdk javac) ]]; then
+    export MAVEN_OPTS="-Djavax.net.ssl.trustStore=$authorities ${MAVEN_OPTS-}"
+  fi
 }
 
 # Installs SeaweedFS and Garage where S3Server.java looks for them. Says why and fails if it cannot.

@@ -2,7 +2,7 @@
 # Taking back what ./quickstart did to a machine, but for the data. Sourced by ./quickstart.
 
 uninstall() {
-  local helper packages=$state_home/quickstart.packages
+  local helper cache packages=$state_home/quickstart.packages
   local -a all=() kept=() absent=()
   [[ ! -e $(instances_file) ]] || mapfile -t all <"$(instances_file)"
   for data in ${all[@]+"${all[@]}"}; do
@@ -34,6 +34,9 @@ uninstall() {
   done
   [[ ! -s $packages ]] ||
     say "These packages were installed for it: apt-get remove $(sort -u "$packages" | tr '\n' ' ')"
+  # It stays, like the packages: other checkouts may run on it.
+  cache=$(own_jdk_cache)
+  [[ ! -d $cache ]] || say "A JDK was fetched for it: rm -r ${cache@Q}"
   if ((${#kept[@]} + ${#absent[@]} == 0)); then
     rm -f "$packages" "$(instances_file)" "$state_home/quickstart.lock"
     rmdir "$state_home" 2>/dev/null || true # others' files are there
