@@ -67,8 +67,7 @@ lock_jdk_cache() { # CACHE
 # shared with others.
 install_conda_jdk() { # PROGRAM FILES WORK
   say "Fetching OpenJDK $DISTFS_JAVA_MIN (500 MiB on disk) from conda-forge with ${1##*/} into $2"
-  CONDA_PKGS_DIRS=$3/packages CONDA_REGISTER_ENVS=false MAMBA_REGISTER_ENVS=false \
-    "$1" create -y -q -p "$2" --override-channels -c conda-forge "openjdk=$DISTFS_JAVA_MIN" \
+  CONDA_PKGS_DIRS=$3/packages "$1" create -y -q -p "$2" --override-channels -c conda-forge "openjdk=$DISTFS_JAVA_MIN" \
     </dev/null >"$3/conda.log" 2>&1 || {
     tail -n 20 "$3/conda.log" >&2
     jdk_failed "${1##*/} could not install openjdk=$DISTFS_JAVA_MIN from conda-forge"
