@@ -5,7 +5,7 @@
 # What a build leaves in the checkout, what Maven downloads for the first, and what a server with
 # nothing in it takes; measured, with some room.
 readonly BUILD_MIB=300
-readonly DOWNLOAD_MIB=700
+readonly DOWNLOAD_MIB=300
 readonly SERVER_MIB=300
 # A JDK from conda-forge, the largest, with its packages before they are removed.
 readonly JDK_MIB=800
