@@ -439,6 +439,9 @@ public final class FileContent {
       dirty.place(committed.size());
       if (failure == null && !batch.isAppend()) {
         reservations.written(batch.ranges(), batch.written().time());
+      } else if (failure != null && batch.isUnacknowledged) {
+        long _ = loseBehind(batch, failure);
+        errors.addRefusal(failure);
       } else if (failure != null) {
         errors.add(failure, batch.bytes() + loseBehind(batch, failure));
       }

@@ -56,6 +56,9 @@ public final class FlushBatch {
   /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
   boolean surrendered;
 
+  /** See {@link #noteUnacknowledged}. */
+  volatile boolean isUnacknowledged;
+
   /** How its command ended. Its own thread looks at its turn, when another may have set it. */
   volatile @Nullable Outcome outcome;
 
@@ -110,6 +113,11 @@ public final class FlushBatch {
   /** It left the buffer under a write lease, so its writers have not waited for it. */
   public void noteLeased() {
     leased = true;
+  }
+
+  /** Its writers get its failure themselves, so that is no loss. */
+  public void noteUnacknowledged() {
+    isUnacknowledged = true;
   }
 
   /** See {@link #noteLeased}. */

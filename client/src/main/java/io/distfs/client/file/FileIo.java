@@ -112,9 +112,6 @@ final class FileIo {
           });
       taken.run();
       file.publish(errorsBefore);
-    } catch (FsException e) {
-      descriptor.refused(e, errorsBefore);
-      throw e;
     } finally {
       shared.unlock();
       opens.flushForgotten(file);
@@ -128,6 +125,7 @@ final class FileIo {
     OpenInode file = descriptor.file();
     Lock shared = changes.acquire(file.order().readLock());
     try {
+      file.noteWriteBack();
       buffer(file, offset, source, _ -> {});
     } finally {
       shared.unlock();

@@ -122,6 +122,11 @@ public final class OpenDescriptor {
     }
   }
 
+  /** Internal: the size as this client last saw it, with its own writes. */
+  public long lastKnownSize() {
+    return file.content().size();
+  }
+
   /** Internal: see {@link OpenInode#directory}. */
   public void foundIn(@Nullable InodeId directory) {
     file.foundIn(directory);
@@ -189,29 +194,6 @@ public final class OpenDescriptor {
       lock.unlock();
     }
     throw earlier(error);
-  }
-
-  /**
-   * A write has failed. If a quota refused it, no acknowledged byte is lost, so close(2) and
-   * fsync(2) have nothing to report.
-   *
-   * @param before the point in the file's errors at which the write began
-   */
-  void refused(FsException failure, long before) {
-    lock.lock();
-    try {
-      if (failure.errno() == Errno.EDQUOT
-          && errorsSeen == before
-          && file.errors().now() == before + 1) {
-        errorsSeen = file.errors().tell(before, true).now();
-        errorsTold = errorsSeen;
-        errorsBefore = errorsSeen;
-        errorsWriteTold = errorsSeen;
-        record();
-      }
-    } finally {
-      lock.unlock();
-    }
   }
 
   /** A gap that nobody is to be told of any more is one that was wanted. */

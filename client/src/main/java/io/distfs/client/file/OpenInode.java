@@ -61,6 +61,7 @@ final class OpenInode implements WriteBehind.Gathering {
   private final AtomicLong writeCount = new AtomicLong();
   private volatile boolean closedAhead;
   private volatile boolean rescued;
+  private volatile boolean hasWriteBack;
   private volatile @Nullable InodeId directory;
 
   /**
@@ -339,6 +340,11 @@ final class OpenInode implements WriteBehind.Gathering {
     parts.behind().written(this, isSmall());
   }
 
+  /** Pages of a mapping are about to be buffered, which are acknowledged even without a lease. */
+  void noteWriteBack() {
+    hasWriteBack = true;
+  }
+
   long writeCount() {
     return writeCount.get();
   }
@@ -364,6 +370,8 @@ final class OpenInode implements WriteBehind.Gathering {
     WriteLeases leases = parts.behind().leases();
     if (leases.areRequired() && !leases.isHeld(inode())) {
       flushWhole(before);
+    } else {
+      requireNoRefusal(before); // of a full block, which has left before the lease came
     }
   }
 
@@ -461,6 +469,21 @@ final class OpenInode implements WriteBehind.Gathering {
     if (lost != null) {
       throw new FsException(lost.errno(), "written bytes of inode " + inode() + " are lost", lost);
     }
+    requireNoRefusal(before);
+  }
+
+  private void requireNoRefusal(long before) {
+    FsException refusal = errors.refusalSince(before);
+    if (refusal != null) {
+      throw new FsException(
+          refusal.errno(), "a write to inode " + inode() + " is refused", refusal);
+    }
+  }
+
+  /** Whether all writers of a batch are still in {@link #publish}, or on their way there. */
+  private boolean isAwaited(FlushBatch batch) {
+    WriteLeases leases = parts.behind().leases();
+    return leases.areRequired() && !hasWriteBack && !batch.wasLeased() && !leases.has(inode());
   }
 
   private void start(FlushBatch batch) {
@@ -506,6 +529,9 @@ final class OpenInode implements WriteBehind.Gathering {
     try {
       if (failure != null && batch.isPatient() && (closedAhead || !batch.session().alive())) {
         parts.behind().losses().add(failure);
+      }
+      if (failure != null && failure.errno() == Errno.EDQUOT && isAwaited(batch)) {
+        batch.noteUnacknowledged();
       }
       content.over(batch, failure);
       batch.release();

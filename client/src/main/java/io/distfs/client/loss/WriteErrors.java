@@ -20,8 +20,16 @@ public final class WriteErrors {
   private final StateJournal journal;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
+  /** Of losses and refusals. */
   @GuardedBy("lock")
   private long count;
+
+  /** The count at the newest loss. */
+  @GuardedBy("lock")
+  private long lastNumber;
+
+  @GuardedBy("lock")
+  private News refusal = new News(0, null);
 
   /** Whether an fsync(2) was told of the newest. */
   @GuardedBy("lock")
@@ -60,6 +68,7 @@ public final class WriteErrors {
     lock.lock();
     try {
       count = left.count();
+      lastNumber = count;
       reported = left.isReported();
       inPages = true;
       last = new FsException(left.last(), "changes were lost before this daemon took over");
@@ -92,7 +101,7 @@ public final class WriteErrors {
     boolean changes = !reported || !isReported;
     reported = isReported;
     if (changes && last != null) {
-      journal.put(new StateRecord.Errors(inode, count, last.errno(), reported));
+      journal.put(new StateRecord.Errors(inode, lastNumber, last.errno(), reported));
     }
   }
 
@@ -109,7 +118,7 @@ public final class WriteErrors {
     lock.lock();
     try {
       last = error;
-      count++;
+      lastNumber = ++count;
       lostBytes += bytes;
       setReported(false);
       told = false;
@@ -119,11 +128,35 @@ public final class WriteErrors {
     }
   }
 
+  /**
+   * Bytes were refused whose writers still wait for the outcome. Nothing acknowledged is lost, so
+   * no descriptor reports it.
+   */
+  public void addRefusal(FsException error) {
+    lock.lock();
+    try {
+      refusal = new News(++count, error);
+      inPages = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The newest refusal after that point, or null. */
+  public @Nullable FsException refusalSince(long seen) {
+    lock.lock();
+    try {
+      return refusal.now > seen ? refusal.error : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Where a descriptor opened now begins: an error no fsync(2) was told of is told to its own. */
   public long begin() {
     lock.lock();
     try {
-      return reported ? count : count - 1;
+      return reported ? count : lastNumber - 1;
     } finally {
       lock.unlock();
     }
@@ -194,7 +227,7 @@ public final class WriteErrors {
   public News newsSince(long seen) {
     lock.lock();
     try {
-      return new News(count, count == seen ? null : last);
+      return new News(count, lastNumber > seen ? last : null);
     } finally {
       lock.unlock();
     }

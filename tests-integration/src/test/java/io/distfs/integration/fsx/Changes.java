@@ -51,20 +51,13 @@ record Changes(SharedFile file, FileView view, RandomGenerator random) {
     }
     ballast.empty();
     file.log(view, "it wrote %d of %d bytes".formatted(count, range.length()));
-    view.descriptors().forEach(each -> checkNoErrorIsLeft(each, each.equals(descriptor)));
+    view.descriptors().forEach(this::checkNoErrorIsLeft);
     return count < range.length();
   }
 
-  private void checkNoErrorIsLeft(Descriptor descriptor, boolean isWriter) {
+  private void checkNoErrorIsLeft(Descriptor descriptor) {
     file.log(view, "fsync " + descriptor.mode());
-    try {
-      Data.fsync(descriptor.fd());
-    } catch (FailedCall e) {
-      boolean isExempt = !isWriter && Exemption.EDQUOT_ON_OTHER_DESCRIPTORS.isInForce();
-      if (e.errno() != LinuxError.EDQUOT.number() || !isExempt) {
-        throw e;
-      }
-    }
+    Data.fsync(descriptor.fd());
   }
 
   private boolean canAppend() {

@@ -1,7 +1,7 @@
 package io.distfs.integration.fsx;
 
 /**
- * A tolerated deviation from a local file, mostly because the kernel uses its cached size without
+ * A tolerated deviation from a local file, because the kernel uses its cached size without
  * revalidating it. No exemption permits wrong bytes. Each one in force belongs in
  * docs/reference/posix.md; {@code -Ddistfs.fsx.exempt.NAME=true} or {@code false} overrides it.
  */
@@ -19,10 +19,7 @@ enum Exemption {
   APPEND_OFFSET_AFTER_GROWTH,
 
   /** That offset is too large after another mount has truncated the file. */
-  APPEND_OFFSET_AFTER_TRUNCATION,
-
-  /** No limit of FUSE, but a known issue: other descriptors of the file report a refused write. */
-  EDQUOT_ON_OTHER_DESCRIPTORS;
+  APPEND_OFFSET_AFTER_TRUNCATION;
 
   boolean isInForce() {
     return Boolean.parseBoolean(System.getProperty("distfs.fsx.exempt." + name(), "true"));

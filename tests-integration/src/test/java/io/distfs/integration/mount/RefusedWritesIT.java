@@ -4,6 +4,7 @@ import static io.distfs.integration.syscall.Flags.F_WRLCK;
 import static io.distfs.integration.syscall.Flags.O_CREAT;
 import static io.distfs.integration.syscall.Flags.O_RDWR;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -81,6 +82,22 @@ final class RefusedWritesIT {
         .hasMessageEndingWith("EDQUOT");
 
     assertThat(Data.preadText(file, length, 0).replace('\0', '_')).isEqualTo("_".repeat(length));
+  }
+
+  @Test
+  void onlyTheRefusedWriteReportsTheQuota() throws IOException {
+    Path limited = Files.createTempDirectory(mount.point(), "limited");
+    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), "quota=4KiB"));
+    int writer = open(limited.resolve("full"));
+    int other = open(limited.resolve("full"));
+    Data.pwrite(writer, "a".repeat(PAGE_BYTES), 0);
+
+    assertThatThrownBy(() -> Data.pwrite(writer, "b".repeat(PAGE_BYTES), PAGE_BYTES))
+        .hasMessageEndingWith("EDQUOT");
+
+    for (int descriptor : List.of(other, writer, open(limited.resolve("full")))) {
+      assertThatCode(() -> Data.fsync(descriptor)).doesNotThrowAnyException();
+    }
   }
 
   /** On a mount of its own, whose later calls may report the loss. */
