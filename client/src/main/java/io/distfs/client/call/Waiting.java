@@ -80,6 +80,11 @@ public final class Waiting {
     Void _ = over.join();
   }
 
+  /** Until the future is over, or the time has passed, which is no error. */
+  public static void upTo(CompletableFuture<Void> over, Duration limit) {
+    until(Scheduler.current().completeOnTimeout(over.copy(), null, limit));
+  }
+
   /** Takes the lock, in turn if it is a fair one; false if it is not to be had within the limit. */
   public static boolean toLock(Lock lock, Duration limit) {
     long end = CLOCK.runningNanos() + limit.toNanos();

@@ -12,7 +12,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ final class FileSync {
     if (file != null) {
       file.flushSoon();
       var flushed = parts.metadata().uplink().demand().until(file.content().flushed());
-      Waiting.until(Scheduler.current().completeOnTimeout(flushed.copy(), null, limit));
+      Waiting.upTo(flushed, limit);
     }
   }
 

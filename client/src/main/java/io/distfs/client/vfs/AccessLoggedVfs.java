@@ -340,6 +340,11 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public long lastKnownSize(OpenFile file) {
+    return inner.lastKnownSize(file);
+  }
+
+  @Override
   public boolean takeLostPages(OpenFile file) {
     return inner.takeLostPages(file);
   }

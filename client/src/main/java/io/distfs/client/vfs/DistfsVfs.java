@@ -429,6 +429,11 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
+  public long lastKnownSize(OpenFile file) {
+    return opened.lastKnownSize(file);
+  }
+
+  @Override
   public boolean takeLostPages(OpenFile file) {
     return opened.takeLostPages(file);
   }

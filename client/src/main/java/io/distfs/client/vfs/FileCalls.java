@@ -40,6 +40,10 @@ final class FileCalls {
     return handle.mayRead() && handle.descriptor().awaitsRead(access);
   }
 
+  long lastKnownSize(Vfs.OpenFile file) {
+    return handle(file).descriptor().lastKnownSize();
+  }
+
   boolean takeLostPages(Vfs.OpenFile file) {
     return handle(file).descriptor().takeLostPages();
   }

@@ -292,6 +292,14 @@ public interface Vfs extends AutoCloseable {
   }
 
   /**
+   * A file's size as this client last saw it, without a request; 0 if that is not known. Right
+   * after a change through this client, it is the size that the change has left.
+   */
+  default long lastKnownSize(OpenFile file) {
+    return 0;
+  }
+
+  /**
    * Whether a front end's own cache may hold written bytes of a file that were lost; true once, so
    * who asks drops them.
    */

@@ -72,6 +72,7 @@ final class FileResizes {
       vfs.allocate(handle, range.mode(), range.offset(), range.length());
       writes.dropExposed(inode, file);
       long end = range.offset() + range.length();
+      writes.refreshSize(handle, file, extendsFile ? end : 0, 0);
       // The kernel zeroes beyond its size after the response. Unless those bytes are new, a read
       // until then has to raise the size itself, so the lower bound stays.
       if (knewSize && vfs.mayKeepContent(inode, begun)) {
@@ -83,11 +84,13 @@ final class FileResizes {
     }
   }
 
-  void copy(InodeId target, int thread, LongSupplier call, LongPredicate response) {
+  void copy(Vfs.OpenFile handle, int thread, LongSupplier call, LongPredicate response) {
+    InodeId target = handle.inode();
     CachedFile file = files.get(target);
     try (var _ = file.beginChange(new Origin(thread, CachedFile.now()))) {
       long end = call.getAsLong();
       writes.dropExposed(target, file);
+      writes.refreshSize(handle, file, end, 0);
       file.extended(end);
       responded(target, response.test(end));
     }

@@ -61,6 +61,7 @@ final class FileWrites {
         }
         dropExposed(file, request);
       }
+      refreshSize(request.file(), file, request.end(), PageSet.ceiling(request.end()));
       acknowledge(request, file, count);
     }
   }
@@ -78,6 +79,7 @@ final class FileWrites {
     try (var _ = file.beginChange(origin)) {
       count = storePastPages(write, file);
       dropExposed(request.inode(), file);
+      refreshSize(request.file(), file, request.end(), 0);
       if (!isPaged.getAsBoolean()) {
         acknowledge(request, file, count);
         return;
@@ -177,7 +179,7 @@ final class FileWrites {
     try {
       long size = vfs.getAttributes(inode).size();
       if (file.pages.mayExceedSize(size)) {
-        kernel.raiseSize(inode, size, ShortReads.ENTRY_NANOS);
+        kernel.raiseSizeInChange(inode, size, false);
       }
     } catch (FsException e) {
       LOG.warn("the kernel may truncate inode {} to a stale size: {}", inode, e.getMessage());
@@ -203,6 +205,21 @@ final class FileWrites {
       policy.mayBeStale(handle.inode());
     }
     return areLost;
+  }
+
+  /**
+   * Before the response to a change: raises the kernel's size if another mount has extended the
+   * file. The next read would ask for it, but the kernel ignores the answer if a recall overtakes
+   * it, and near a quota a recall follows each change at once.
+   *
+   * @param end up to here the kernel extends its size by itself
+   * @param lockedEnd the end of the page that the request may have locked, or 0
+   */
+  void refreshSize(Vfs.OpenFile handle, CachedFile file, long end, long lockedEnd) {
+    long size = vfs.lastKnownSize(handle);
+    if (size > end && file.pages.mayExceedSize(size) && vfs.hasLeases()) {
+      kernel.raiseSizeInChange(handle.inode(), size, size <= lockedEnd);
+    }
   }
 
   /** Before the response to a change that has no page locked. */

@@ -323,7 +323,7 @@ public final class KernelFiles implements AutoCloseable {
    * @param response receives that result; returns false if the caller is gone
    */
   public void copy(OpenFile target, int thread, LongSupplier call, LongPredicate response) {
-    resizes.copy(target.inode(), thread, call, response);
+    resizes.copy(target, thread, call, response);
   }
 
   /** Has the kernel ask for the attributes of an inode in use before it relies on them again. */

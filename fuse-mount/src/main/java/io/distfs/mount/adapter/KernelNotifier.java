@@ -7,7 +7,6 @@ import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +36,9 @@ final class KernelNotifier implements AutoCloseable {
    * holds back until writes have their responses; that read gets the new bytes.
    */
   private static final Duration RESPONSE_DELAY_MAX = Duration.ofSeconds(1);
+
+  /** A notification that blocks on the caller's own page has no end to wait for. */
+  private static final long OWN_PAGE_NANOS = 200_000;
 
   private final KernelCache kernel;
   private final ToldNames told;
@@ -107,7 +109,7 @@ final class KernelNotifier implements AutoCloseable {
 
   /** As {@link #dropBriefly}, and also waits for the reads in flight, whose bytes may be older. */
   void dropOverwritten(InodeId inode, long offset, long length) {
-    awaitUpTo(dropSoon(inode, offset, length), RESPONSE_DELAY_MAX);
+    Waiting.upTo(dropSoon(inode, offset, length), RESPONSE_DELAY_MAX);
   }
 
   /**
@@ -126,21 +128,45 @@ final class KernelNotifier implements AutoCloseable {
    * Raises the kernel's cached size of an open file. {@link CachedPages#mayExceedSize} tells
    * whether that is certain to have happened.
    *
-   * @param lingerNanos how long to wait if the file's last page is locked
+   * @param isOwnPage whether the caller's request may have the file's last page locked
    */
-  void raiseSize(InodeId inode, long size, long lingerNanos) {
+  void raiseSize(InodeId inode, long size, boolean isOwnPage) {
+    CachedFile file = mayGrow(inode, size);
+    sendAndLinger(
+        isOwnPage ? OWN_PAGE_NANOS : ShortReads.ENTRY_NANOS,
+        entering -> {
+          boolean _ = raise(inode, file, size, entering);
+        });
+  }
+
+  /**
+   * As {@link #raiseSize} during a change. The notification may outlast the change and overtake a
+   * read, so it counts as an invalidation.
+   */
+  void raiseSizeInChange(InodeId inode, long size, boolean isOwnPage) {
+    CachedFile file = mayGrow(inode, size);
+    sendAndLinger(
+        isOwnPage ? OWN_PAGE_NANOS : ShortReads.SETTLE_NANOS,
+        entering -> {
+          boolean _ = file.invalidate(0, 0, () -> raise(inode, file, size, entering));
+        });
+  }
+
+  private CachedFile mayGrow(InodeId inode, long size) {
     CachedFile file = files.get(inode);
     file.mayGrow(size);
     file.pages.leftUnfilled(size - 1, size);
-    sendAndLinger(
-        lingerNanos,
-        entering -> {
-          entering.run();
-          if (kernel.raiseSize(inode, size)) {
-            file.pages.raised(size, CachedFile.now());
-          }
-          file.mayGrow(size); // a truncation may have come in between
-        });
+    return file;
+  }
+
+  private boolean raise(InodeId inode, CachedFile file, long size, Runnable entering) {
+    entering.run();
+    boolean isRaised = kernel.raiseSize(inode, size);
+    if (isRaised) {
+      file.pages.raised(size, CachedFile.now());
+    }
+    file.mayGrow(size); // a truncation may have come in between
+    return isRaised;
   }
 
   /** Waits until a notification has returned, or has been in the kernel for so long. */
@@ -149,15 +175,11 @@ final class KernelNotifier implements AutoCloseable {
     try {
       CompletableFuture<Void> done =
           submit(() -> notification.accept(() -> entered.complete(null)));
-      awaitUpTo(CompletableFuture.anyOf(entered, done).thenRun(() -> {}), RESPONSE_DELAY_MAX);
-      awaitUpTo(done, Duration.ofNanos(nanos));
+      Waiting.upTo(CompletableFuture.anyOf(entered, done).thenRun(() -> {}), RESPONSE_DELAY_MAX);
+      Waiting.upTo(done, Duration.ofNanos(nanos));
     } catch (FsException e) {
       LOG.warn("the kernel was not notified: {}", e.getMessage());
     }
-  }
-
-  private static void awaitUpTo(CompletableFuture<Void> end, Duration limit) {
-    Waiting.until(Scheduler.current().completeOnTimeout(end.copy(), null, limit));
   }
 
   void expire(InodeId parent, FileName name) {

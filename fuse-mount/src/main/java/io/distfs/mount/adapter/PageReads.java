@@ -7,7 +7,6 @@ import io.distfs.mount.adapter.ShortReads.Read;
 import io.distfs.mount.adapter.ShortReads.Verdict;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +25,6 @@ final class PageReads {
   /** So long a recall waits for reads: beside a busy writer none would end under its lease. */
   private static final Duration READ_MAX = Duration.ofMillis(30);
 
-  /** Raising the size blocks on the read's own page, so its end cannot be waited for. */
-  private static final long OWN_PAGE_NANOS = 200_000;
-
   /**
    * So long an overtaken read that cannot be refused waits for another call to correct the size.
    */
@@ -39,11 +35,7 @@ final class PageReads {
   private final CachedFiles files;
   private final WritesUnderWay writes;
   private final PageCallers callers;
-  private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
-
   private final Set<Filling> inFlight = ConcurrentHashMap.newKeySet();
-
-  private record Attempt(InodeId inode, CompletableFuture<Void> over) {}
 
   PageReads(
       Vfs vfs,
@@ -83,12 +75,11 @@ final class PageReads {
   /** Before a recall: returns when the reads in flight have their responses, or after a moment. */
   void awaitReads(InodeId inode) {
     CompletableFuture<?>[] ends =
-        attempts.stream()
-            .filter(attempt -> attempt.inode.equals(inode))
-            .map(Attempt::over)
+        inFlight.stream()
+            .filter(filling -> filling.inode.equals(inode))
+            .map(filling -> filling.attempt)
             .toArray(CompletableFuture<?>[]::new);
-    Waiting.until(
-        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, READ_MAX));
+    Waiting.upTo(CompletableFuture.allOf(ends), READ_MAX);
   }
 
   /** One request. Confined to its worker. */
@@ -100,6 +91,9 @@ final class PageReads {
 
     /** Whether it may not be readahead. Judged on arrival, when the kernel has just sent it. */
     private final boolean isShielded;
+
+    /** The end of its latest attempt, which recalls wait for. */
+    private volatile CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
 
     Filling(IoRequest request, CachedFile file) {
       this.request = request;
@@ -138,14 +132,12 @@ final class PageReads {
 
     private boolean attempt() {
       long begun = CachedFile.now();
-      Attempt attempt = new Attempt(inode, new CompletableFuture<>());
-      attempts.add(attempt);
+      attempt = new CompletableFuture<>();
       try {
         int count = readBytes();
         long size = sizeToRaise(count);
         if (size > 0 && vfs.mayKeepContent(inode, begun)) {
-          kernel.raiseSize(
-              inode, size, size <= request.end() ? OWN_PAGE_NANOS : ShortReads.ENTRY_NANOS);
+          kernel.raiseSize(inode, size, size <= request.end());
         }
         return respond(
             count,
@@ -153,8 +145,7 @@ final class PageReads {
                 vfs.mayKeepContent(inode, begun)
                     || (isShielded && file.shielded.borrowLease(begun)));
       } finally {
-        attempts.remove(attempt);
-        attempt.over.complete(null);
+        attempt.complete(null);
       }
     }
 

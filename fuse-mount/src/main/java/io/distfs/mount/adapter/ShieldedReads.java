@@ -62,8 +62,7 @@ final class ShieldedReads {
             .filter(read -> read.offset < size)
             .map(Read::over)
             .toArray(CompletableFuture<?>[]::new);
-    Waiting.until(
-        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(ends), null, READ_MAX));
+    Waiting.upTo(CompletableFuture.allOf(ends), READ_MAX);
   }
 
   /** Runs a recall's invalidation of all pages, and repeats it if a read was served meanwhile. */

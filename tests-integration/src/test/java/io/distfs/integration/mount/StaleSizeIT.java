@@ -51,7 +51,7 @@ final class StaleSizeIT {
   @Parameter String adapter = "";
   private TwoMounts.Seen work;
 
-  /** The call that extends the file. */
+  /** A call that can extend the file. */
   enum Extension {
     WRITE,
     FALLOCATE
@@ -137,6 +137,27 @@ final class StaleSizeIT {
     assertThat(Attributes.fstat(reader).size()).isEqualTo(12);
     assertThat(Data.sendfile(pipe.getLast(), reader, 6, 100)).isEqualTo(6);
     assertThat(Data.readText(pipe.getFirst(), 100)).isEqualTo("first second");
+  }
+
+  /**
+   * A read could not rely on its own refresh of the size, which a recall may overtake. sendfile
+   * shows the cached size without such a race.
+   */
+  @ParameterizedTest
+  @EnumSource
+  void aChangeWithinTheCachedSizeBringsItUpToDate(Extension call) {
+    List<Integer> tables = openOnBoth("table", O_RDWR);
+    Data.pwrite(tables.getFirst(), header(0), 0);
+    Data.pwrite(tables.getLast(), "record", 10_000);
+
+    switch (call) {
+      case WRITE -> Data.pwrite(tables.getFirst(), header(1), 0);
+      case FALLOCATE -> Data.fallocate(tables.getFirst(), 0, 0, HEADER_BYTES);
+    }
+
+    List<Integer> pipe = Descriptors.pipe();
+    assertThat(Data.sendfile(pipe.getLast(), tables.getFirst(), 10_000, 100)).isEqualTo(6);
+    assertThat(Data.readText(pipe.getFirst(), 100)).isEqualTo("record");
   }
 
   /** The remedy that posix.md gives: the kernel computes the offset before its request. */
