@@ -47,7 +47,12 @@ public final class ReportBoard {
     this.startedNanos = nanoClock.getAsLong();
   }
 
-  private record Entry(ServerReport report, long arrivedNanos) {}
+  private record Entry(ServerReport report, long arrivedNanos) {
+    ClusterState.Member asOf(long nowNanos) {
+      return new ClusterState.Member(
+          report, Math.max(0, (nowNanos - arrivedNanos) / NANOS_PER_MILLI));
+    }
+  }
 
   /** Takes a report; the caller has checked that the server is one of the cluster's. */
   public void put(ServerReport report) {
@@ -106,8 +111,7 @@ public final class ReportBoard {
     try {
       List<ClusterState.Member> members = new ArrayList<>(entries.size());
       for (Entry entry : entries.values()) {
-        long age = (now - entry.arrivedNanos()) / NANOS_PER_MILLI;
-        members.add(new ClusterState.Member(entry.report(), Math.max(0, age)));
+        members.add(entry.asOf(now));
       }
       return members;
     } finally {
@@ -134,9 +138,20 @@ public final class ReportBoard {
     return newest;
   }
 
-  /** A leadership begins: servers report to this one from now on. */
+  /**
+   * A leadership begins: servers report to this one from now on. The stale reports of an earlier
+   * one are removed, since their age says for how long this server did not lead, and nothing of
+   * their senders.
+   */
   public void restart() {
-    startedNanos = nanoClock.getAsLong();
+    long now = nanoClock.getAsLong();
+    startedNanos = now;
+    lock.lock();
+    try {
+      entries.values().removeIf(entry -> !entry.asOf(now).alive());
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**

@@ -104,6 +104,18 @@ final class ReportBoardTest {
     assertThat(board.isComplete(map)).isTrue();
   }
 
+  @Test
+  void timeUnderAnotherLeaderDoesNotCountAsSilence() {
+    board.put(report(1, 1000, 100));
+    now += 600 * SECOND;
+    board.put(report(2, 1000, 100));
+    board.restart();
+
+    assertThat(board.members())
+        .extracting(each -> each.report().server().value())
+        .containsExactly(2);
+  }
+
   private static ServerReport summed(int server, long index, long hash) {
     return report(server, 100, 0).withProgram(Program.FIRST, new StateSum(index, hash));
   }
