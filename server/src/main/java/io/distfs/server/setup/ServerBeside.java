@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,13 +68,28 @@ public record ServerBeside(HostPort address) implements Entry {
 
   @Override
   public ClusterId cluster(NodeKey key) {
-    return state(address).map().cluster();
+    return downIfTransient(() -> state(address)).map().cluster();
   }
 
-  /** Where another server of this machine leads, that one's socket is to be asked. */
   @Override
   public EnrolReply ask(NodeKey key, String machine, ServerWish wish) {
     ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key.id(), machine, wish));
+    return downIfTransient(() -> askLeader(request));
+  }
+
+  /** An election shows as EAGAIN or ETIMEDOUT, but {@code join} waits only on EHOSTDOWN. */
+  private static <T> T downIfTransient(Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (FsException e) {
+      throw e.errno() == Errno.EAGAIN || e.errno() == Errno.ETIMEDOUT
+          ? new FsException(Errno.EHOSTDOWN, e.detail(), e)
+          : e;
+    }
+  }
+
+  /** Where another server of this machine leads, that one's socket is to be asked. */
+  private EnrolReply askLeader(ByteBuffer request) {
     ClusterState state = state(address);
     try {
       return ask(state, request);
