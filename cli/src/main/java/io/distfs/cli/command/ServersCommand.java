@@ -3,6 +3,7 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.ClusterView;
 import io.distfs.client.admin.AccessClient;
 import io.distfs.client.admin.AdminClient;
+import io.distfs.client.admin.HealthClient;
 import io.distfs.shared.message.MemberChange;
 import java.io.IOException;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class ServersCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (AdminClient client = options.client()) {
-      ClusterView view = new ClusterView(client.clusterState());
+      ClusterView view = new ClusterView(HealthClient.summaryOrState(client));
       options.print(view::serversJson, view::serversText);
       return ExitCodes.OK;
     }

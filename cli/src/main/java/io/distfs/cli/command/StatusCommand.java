@@ -3,17 +3,11 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.ClusterView;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.HealthClient;
-import io.distfs.client.admin.MaintenanceClient;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.health.Health;
-import io.distfs.shared.health.Observations;
-import io.distfs.shared.maintenance.Activity;
-import io.distfs.shared.maintenance.MaintenanceStatus;
-import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.health.ClusterSummary;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,9 +18,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Show the cluster's health; exit with status 1 if it is degraded.")
 final class StatusCommand implements Callable<Integer> {
-  /** A server that starts after a crash may read its disks for minutes. */
-  private static final Duration WAIT_MAX = Duration.ofMinutes(10);
-
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   @Mixin private ClusterOptions options = new ClusterOptions();
@@ -39,50 +30,32 @@ final class StatusCommand implements Callable<Integer> {
   private boolean wait;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     try (AdminClient client = options.client()) {
-      if (wait) {
-        await(client);
-      }
-      ClusterView view = view(client);
-      options.print(view::statusJson, view::statusText);
-      return view.problems().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
+      return wait ? await(client) : print(HealthClient.summaryOrState(client));
     }
   }
 
-  private static ClusterView view(AdminClient client) {
-    ClusterState state = client.clusterState();
-    try {
-      MaintenanceStatus work =
-          state.hasLeader() ? new MaintenanceClient(client).status() : MaintenanceStatus.UNKNOWN;
-      return new ClusterView(
-          state, work.activities(), HealthClient.ask(client, state), work.storage());
-    } catch (FsException e) {
-      // What could not be checked must not pass for healthy.
-      List<Activity> failure =
-          List.of(
-              new Activity(
-                  "leader",
-                  "the leader did not report its health and background work: " + e.detail(),
-                  0,
-                  -1,
-                  true));
-      return new ClusterView(state, failure, Health.evaluate(state, failure, Observations.NONE));
+  private int await(AdminClient client) {
+    StatusWatch.Outcome outcome =
+        new StatusWatch(
+                () -> HealthClient.summary(client),
+                System::nanoTime,
+                () -> LockSupport.parkNanos(PAUSE.toNanos()))
+            .await();
+    int status = print(outcome.summary());
+    if (outcome.isSafe()) {
+      return status;
     }
+    options.tell(
+        "distfs: it is still not safe to stop a server after %d minutes"
+            .formatted(StatusWatch.WAIT_MAX.toMinutes()));
+    return ExitCodes.PROBLEMS;
   }
 
-  private static void await(AdminClient client) throws InterruptedException {
-    Progress progress = new Progress(System.nanoTime());
-    while (!isWell(client, progress) && progress.age(System.nanoTime()).compareTo(WAIT_MAX) < 0) {
-      Thread.sleep(PAUSE);
-    }
-  }
-
-  private static boolean isWell(AdminClient client, Progress progress) {
-    try {
-      return progress.isComplete(client.clusterState(), System.nanoTime());
-    } catch (FsException e) {
-      return false; // whoever answered last may just be starting; at the end it is told
-    }
+  private int print(ClusterSummary summary) {
+    ClusterView view = new ClusterView(summary);
+    options.print(view::statusJson, view::statusText);
+    return view.problems().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
   }
 }

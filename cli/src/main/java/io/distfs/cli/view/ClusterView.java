@@ -5,7 +5,7 @@ import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthReport;
-import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.Liveness;
 import io.distfs.shared.health.ServerNames;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.maintenance.Activity;
@@ -35,20 +35,19 @@ public final class ClusterView {
 
   /** The view of one server's answer, best the leader's, with the health that it alone shows. */
   public ClusterView(ClusterState state) {
-    this(state, List.of(), Health.evaluate(state, List.of(), Observations.NONE));
+    this(ClusterSummary.of(state, List.of()));
   }
 
   /** The same with the background work of the cluster and the findings of {@code distfs health}. */
   public ClusterView(ClusterState state, List<Activity> activities, HealthReport health) {
-    this(state, activities, health, StorageUsage.UNKNOWN);
+    this(new ClusterSummary(state, activities, health));
   }
 
-  /** With the storage classes too. */
-  public ClusterView(
-      ClusterState state, List<Activity> activities, HealthReport health, StorageUsage storage) {
-    this.state = state.asOthersReachIt();
-    this.activities = List.copyOf(activities);
-    this.summary = new ClusterSummary(state, activities, health, storage);
+  /** The view of a summary. */
+  public ClusterView(ClusterSummary summary) {
+    this.state = summary.state();
+    this.activities = summary.activities();
+    this.summary = summary;
     this.names = new ServerNames(state);
   }
 
@@ -74,7 +73,7 @@ public final class ClusterView {
     line(text, "epoch", Long.toString(state.map().epoch()));
     line(text, "replicas", Integer.toString(state.map().replicas()));
     line(text, "leader", leader());
-    line(text, "servers", summary.aliveCount() + " alive of " + state.map().servers().size());
+    line(text, "servers", servers());
     if (summary.voters().size() < state.local().servers().size()) {
       line(text, "voters", summary.votersAliveCount() + " alive of " + summary.voters().size());
     }
@@ -116,6 +115,14 @@ public final class ClusterView {
       text.append("  ").append(Health.sentence(check)).append('\n');
     }
     return text.toString();
+  }
+
+  private String servers() {
+    long unknown = summary.unknownCount();
+    return summary.aliveCount()
+        + " alive of "
+        + state.map().servers().size()
+        + (unknown == 0 ? "" : ", " + unknown + " unknown");
   }
 
   private String leader() {
@@ -231,10 +238,11 @@ public final class ClusterView {
   }
 
   private String unreported(ServerInfo server) {
-    if (summary.isAlive(server.id())) {
-      return "alive";
-    }
-    return state.observation(server.id()).responds() == null ? "unknown" : "dead";
+    return switch (Liveness.of(state, server.id())) {
+      case REPORTING, RESPONDING -> "alive";
+      case DEAD -> "dead";
+      case UNKNOWN -> "unknown";
+    };
   }
 
   private static String condition(ClusterState.Member member, boolean isSlow) {

@@ -1,22 +1,28 @@
 package io.distfs.client.admin;
 
+import io.distfs.client.meta.Retry;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.ClusterEvent;
-import io.distfs.shared.health.Health;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
-import io.distfs.shared.health.Observations;
+import io.distfs.shared.inspect.SummaryQuery;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.wire.EventCodec;
-import io.distfs.shared.wire.HealthCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** Asks a cluster for its health. Internal: not part of the supported client API. Stateless. */
 public final class HealthClient {
+  /**
+   * One for a leader that fails meanwhile, one for a follower in the election, one for the next.
+   */
+  private static final int ATTEMPTS_MAX = 3;
+
   private HealthClient() {}
 
   /**
@@ -48,31 +54,61 @@ public final class HealthClient {
     }
   }
 
-  /**
-   * The leader's findings, or without one those of any server.
-   *
-   * @throws FsException EHOSTDOWN if no server responds
-   */
+  /** The findings of {@link #summary}. */
   public static HealthReport ask(AdminClient client) {
-    return ask(client, client.clusterState());
+    return summary(client).health();
   }
 
-  /** The findings of the server that has just returned this state. */
-  public static HealthReport ask(AdminClient client, ClusterState state) {
-    ServerInfo server = state.map().server(state.answering());
-    try {
-      if (server != null) {
-        return HealthCodec.decodeReport(
-            client.ask(server.address(), MessageKind.HEALTH, ByteBuffer.allocate(0)));
-      }
-    } catch (FsException e) {
-      // The state suffices for older servers, and to say that there is no leader.
-      if (e.errno() != Errno.EOPNOTSUPP && state.hasLeader()) {
-        throw e;
+  /**
+   * The leader's view of the cluster, or without one that of any server.
+   *
+   * @throws FsException EHOSTDOWN if no server responds; or why the leader sent no summary
+   */
+  public static ClusterSummary summary(AdminClient client) {
+    return summary(
+        client,
+        (_, failure) -> {
+          throw failure;
+        });
+  }
+
+  /** As {@link #summary}, but a leader that sends only its state is a finding, not a failure. */
+  public static ClusterSummary summaryOrState(AdminClient client) {
+    return summary(
+        client,
+        (state, failure) -> {
+          // What could not be checked must not pass for healthy.
+          String detail =
+              "the leader did not report its health and background work: " + failure.detail();
+          return ClusterSummary.of(state, List.of(new Activity("leader", detail, 0, -1, true)));
+        });
+  }
+
+  private static ClusterSummary summary(
+      AdminClient client, BiFunction<ClusterState, FsException, ClusterSummary> ofFailingLeader) {
+    for (int attempt = 1; ; attempt++) {
+      boolean isLast = attempt == ATTEMPTS_MAX;
+      ClusterState found = client.clusterState();
+      try {
+        ClusterSummary summary = summaryOfSender(client, found);
+        if (isLast || !summary.namesAnotherLeaderThan(found)) {
+          return summary;
+        }
+      } catch (FsException e) {
+        if (isLast || !Retry.isWorthwhile(e.errno())) {
+          // The state suffices to say that there is no leader.
+          return found.hasLeader()
+              ? ofFailingLeader.apply(found, e)
+              : ClusterSummary.of(found, List.of());
+        }
       }
     }
-    List<Activity> activities =
-        state.hasLeader() ? new MaintenanceClient(client).status().activities() : List.of();
-    return Health.evaluate(state, activities, Observations.NONE);
+  }
+
+  private static ClusterSummary summaryOfSender(AdminClient client, ClusterState state) {
+    ServerInfo sender = state.map().server(state.answering());
+    return sender == null // it has not joined yet
+        ? ClusterSummary.of(state, List.of())
+        : new SummaryQuery((kind, request) -> client.ask(sender.address(), kind, request)).ask();
   }
 }

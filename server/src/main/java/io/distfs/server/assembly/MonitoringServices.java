@@ -34,6 +34,7 @@ import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.SummaryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,6 @@ import java.util.stream.Stream;
 public final class MonitoringServices {
   private static final Duration PERIOD = Duration.ofSeconds(2);
   private static final Duration EVENTS_PERIOD = Duration.ofMillis(500);
-  private static final String HEALTH_PATH = "/api/v1/health";
 
   private final ServerCore core;
   private final DiskArray blocks;
@@ -79,6 +79,7 @@ public final class MonitoringServices {
         new HealthMonitor(
             new HealthMonitor.Parts(
                 cluster::state,
+                () -> core.board().isComplete(core.state().clusterMap()),
                 () -> core.raft().group().voters(),
                 core.maintenance()::status,
                 figures,
@@ -86,7 +87,6 @@ public final class MonitoringServices {
                 core.rpc(),
                 Scheduler.current()::nanos));
     cluster.observeWith(state -> health.observations(state, core.peers()::host));
-    core.routes().put(HEALTH_PATH, _ -> WebResponse.json(health.report().json()));
     events =
         new EventService(
             new EventService.Parts(
@@ -96,7 +96,7 @@ public final class MonitoringServices {
                 core.rpc(),
                 core.folder().layout().events(),
                 core.folder().map().cluster()));
-    dashboard = new Dashboard(cluster::state, health::report, events::events, core.rpc());
+    dashboard = new Dashboard(cluster::state, health::summary, events::events, core.rpc());
     core.routes().putAll(dashboard.routes());
     ClusterMetrics.export(core.metrics(), health);
     exportRaft(core.metrics(), core.raft());
@@ -117,7 +117,7 @@ public final class MonitoringServices {
   public static void reportNoLeader(DataFolder folder, Metrics metrics, Map<String, Route> routes) {
     ClusterState alone = new ClusterState(folder.map(), folder.self().id(), null, List.of());
     routes.put(
-        HEALTH_PATH,
+        Dashboard.HEALTH_PATH,
         _ -> WebResponse.json(Health.evaluate(alone, List.of(), Observations.NONE).json()));
     exportLeadership(metrics, () -> false); // the later value is added to it
   }
@@ -220,6 +220,6 @@ public final class MonitoringServices {
         PooledHandler.ofHeaders(core.pools().readers(), events::respond),
         MessageKind.HEALTH,
         PooledHandler.ofHeaders(
-            core.pools().readers(), _ -> HealthCodec.encodeReport(health.ownReport())));
+            core.pools().readers(), request -> SummaryCodec.encode(health.summary(), request)));
   }
 }

@@ -50,9 +50,9 @@ public final class ClusterService {
 
   /** The cluster as this server sees it, with the addresses that work on this machine. */
   public ClusterState state() {
-    List<ClusterState.Member> reports = raft.isLeader() ? board.members() : List.of();
-    ClusterState state =
-        new ClusterState(map.seenHere(), self, raft.leader(), reports, exchange.local());
+    ServerId leader = raft.leader(); // once, or a follower's state could have reports
+    List<ClusterState.Member> reports = self.equals(leader) ? board.members() : List.of();
+    ClusterState state = new ClusterState(map.seenHere(), self, leader, reports, exchange.local());
     return state.withObservations(observer.apply(state));
   }
 

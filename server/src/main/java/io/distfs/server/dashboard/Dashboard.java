@@ -5,7 +5,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.ClusterSummary;
-import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.id.SessionId;
@@ -33,6 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /** The routes of the page and of the JSON API. Thread-safe. */
 public final class Dashboard {
+  /** The one route that a server also has while it waits for the others of a new cluster. */
+  public static final String HEALTH_PATH = "/api/v1/health";
 
   private static final Logger LOG = LoggerFactory.getLogger(Dashboard.class);
   private static final int LOCKS_MAX = 1000;
@@ -56,17 +57,17 @@ public final class Dashboard {
   private final Cached<DiskSurvey> disks;
   private final Map<String, Cached<Object>> figures;
 
-  /** {@code own} is this server's view of the cluster. */
+  /** {@code own} is this server's view of the cluster, and {@code ownSummary} adds its health. */
   public Dashboard(
       Supplier<ClusterState> own,
-      Supplier<HealthReport> health,
+      Supplier<ClusterSummary> ownSummary,
       Supplier<List<ClusterEvent>> events,
       RpcClient rpc) {
     this.events = events;
     LeaderReader reader = new LeaderReader(own, rpc);
     this.leader = reader;
 
-    this.summary = cached(() -> reader.summary(health));
+    this.summary = cached(() -> reader.summary(ownSummary));
     this.mounts = cached(() -> reader.inspector().mounts());
     this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
     this.quotas =
@@ -110,6 +111,7 @@ public final class Dashboard {
   public Map<String, Route> routes() {
     Map<String, Route> routes = new HashMap<>(StaticFiles.routes());
     routes.put("/api/v1/status", _ -> WebResponse.json(summary.get().statusJson()));
+    routes.put(HEALTH_PATH, _ -> WebResponse.json(summary.get().health().json()));
     routes.put("/api/v1/servers", _ -> WebResponse.json(summary.get().serversJson()));
     routes.put("/api/v1/disks", _ -> WebResponse.json(disks.get().json()));
     routes.put(

@@ -7,12 +7,10 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.health.ClusterSummary;
-import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Printable;
-import io.distfs.shared.maintenance.Activity;
-import io.distfs.shared.maintenance.MaintenanceStatus;
+import io.distfs.shared.inspect.SummaryQuery;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
@@ -21,8 +19,6 @@ import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.AnswerCodec;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.QueryCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -30,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,27 +42,28 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
 
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** The leader's view, or this server's own if there is none. */
-  ClusterSummary summary(Supplier<HealthReport> health) {
-    try {
-      ClusterState state =
-          ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion()));
-      MaintenanceStatus work = work();
-      return new ClusterSummary(state, work.activities(), health.get(), work.storage());
-    } catch (FsException _) {
-      return new ClusterSummary(own.get(), List.of(), health.get());
+  /** One more after a change of the leader. */
+  private static final int ATTEMPTS_MAX = 2;
+
+  /** The leader's view, or this server's own if no other leads and responds. */
+  ClusterSummary summary(Supplier<ClusterSummary> ownSummary) {
+    for (int attempt = 1; ; attempt++) {
+      ClusterState before = own.get();
+      ClusterSummary summary = leadersSummary(before).orElseGet(ownSummary);
+      if (attempt == ATTEMPTS_MAX || !summary.namesAnotherLeaderThan(before)) {
+        return summary;
+      }
     }
   }
 
-  private MaintenanceStatus work() {
+  private Optional<ClusterSummary> leadersSummary(ClusterState state) {
+    if (state.hasLeader()) {
+      return Optional.empty();
+    }
     try {
-      return MaintenanceCodec.decodeStatus(
-          ask(MessageKind.ACTIVITIES, MaintenanceCodec.encodeStatusRequest()));
-    } catch (FsException e) {
-      return new MaintenanceStatus(
-          List.of(
-              new Activity("leader", "background work not reported: " + e.detail(), 0, -1, false)),
-          -1);
+      return Optional.of(new SummaryQuery((kind, request) -> ask(state, kind, request)).ask());
+    } catch (FsException _) {
+      return Optional.empty();
     }
   }
 
@@ -146,7 +144,10 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   private ByteBuffer ask(MessageKind kind, ByteBuffer request) {
-    ClusterState state = own.get();
+    return ask(own.get(), kind, request);
+  }
+
+  private ByteBuffer ask(ClusterState state, MessageKind kind, ByteBuffer request) {
     ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
     if (leader == null) {
       throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader");

@@ -1,17 +1,18 @@
 package io.distfs.server.monitor;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Finding;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.HealthReport;
+import io.distfs.shared.health.Liveness;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.ServerNames;
@@ -24,7 +25,6 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.WaitingServer;
-import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
@@ -34,15 +34,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,27 +64,27 @@ public final class HealthMonitor {
   private static final Set<String> SLOW_CODES =
       Set.of(HealthCode.DISK_SLOW.name(), HealthCode.SERVER_SLOW.name());
   private static final int DISK_LINES_MAX = 8;
-  private static final long RELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ReentrantLock lock = Scheduler.current().newLock();
+  /** One more after a change of the leader. */
+  private static final int ATTEMPTS_MAX = 2;
+
+  /** Over the usual time between two rounds, even if each waits for a server that hangs. */
+  private static final long ROUND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
   private final Parts parts;
   private final SlowPeers slowPeers = new SlowPeers();
   private long repairBusyNanos;
   private volatile @Nullable Sample last;
 
-  @GuardedBy("lock")
-  private @Nullable CompletableFuture<HealthReport> relayed;
-
-  @GuardedBy("lock")
-  private long relayedNanos;
-
   /**
    * What it works with.
    *
+   * @param hasAllReports whether each server has reported to this leader, or has had the time to
    * @param maintenance asked only while this server leads, like {@code figures}
    */
   public record Parts(
       Supplier<ClusterState> state,
+      BooleanSupplier hasAllReports,
       Supplier<Set<ServerId>> voters,
       Supplier<MaintenanceStatus> maintenance,
       Supplier<LeaderFigures> figures,
@@ -105,14 +104,11 @@ public final class HealthMonitor {
       long takenNanos,
       ClusterState state,
       MaintenanceStatus maintenance,
+      VitalsPoll poll,
       Observations observed,
       @Nullable LeaderFigures figures,
       HealthReport report,
-      List<Finding> findings) {
-    boolean hasPolled() {
-      return !observed.servers().isEmpty();
-    }
-  }
+      List<Finding> findings) {}
 
   /** Over these parts, which stay the caller's. */
   public HealthMonitor(Parts parts) {
@@ -122,45 +118,92 @@ public final class HealthMonitor {
 
   /** One round, every few seconds. */
   public void run() {
+    Sample sample = acrossElection(this::round);
+    last = sample != null && missedLeader(sample) ? acrossElection(this::round) : sample;
+  }
+
+  /**
+   * Whether a follower has no report of a leader that responds to its poll. That one was elected
+   * during the round, or was busy with its first checks, and is asked again before it is blamed.
+   */
+  private static boolean missedLeader(Sample sample) {
+    ServerId leader = sample.state().leader();
+    return leader != null
+        && sample.report().has(HealthCode.NO_LEADER)
+        && Liveness.of(sample.state(), leader).isAlive();
+  }
+
+  /** Null if the leader changed during each attempt. */
+  private static @Nullable Sample acrossElection(Supplier<Sample> attempt) {
+    for (int attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
+      try {
+        return attempt.get();
+      } catch (NotLeaderException e) {
+        LOG.debug("the leader changed to {} during a health check", e.leader());
+      }
+    }
+    return null;
+  }
+
+  private Sample round() {
     ClusterState state = parts.state().get();
     Duration repairIdle = repairIdle(state.local().repair());
     HealthReport leaders = leadersReport(state);
-    try {
-      last =
-          leaders == null
-              ? sample(state, repairIdle, REQUEST_LIMIT, polled -> compare(state, polled))
-              : new Sample(
-                  parts.nanoClock().getAsLong(),
-                  state,
-                  MaintenanceStatus.UNKNOWN,
-                  Observations.NONE,
-                  null,
-                  leaders,
-                  List.of());
-    } catch (NotLeaderException _) {
-      last = null;
+    if (leaders != null) {
+      return new Sample(
+          parts.nanoClock().getAsLong(),
+          state,
+          MaintenanceStatus.UNKNOWN,
+          VitalsPoll.NONE,
+          Observations.NONE,
+          null,
+          leaders,
+          List.of());
     }
+    VitalsPoll poll = VitalsPoll.take(state, parts.own(), parts.rpc(), REQUEST_LIMIT);
+    return sample(poll, repairIdle, compare(state, poll.vitals()));
   }
 
-  private Sample sample(
-      ClusterState state, Duration repairIdle, Duration limit, Comparison comparison) {
-    LeaderFigures figures = leads(state) ? parts.figures().get() : null;
-    MaintenanceStatus maintenance =
-        leads(state) ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN;
-    Observations observed = observe(state, repairIdle, figures, limit, comparison);
+  private Sample sample(VitalsPoll poll, Duration repairIdle, List<Slowness> slow) {
+    LeaderFigures figures = parts.state().get().hasLeader() ? parts.figures().get() : null;
+    Observations observed =
+        new Observations(
+            poll.vitals(),
+            poll.unreachable(),
+            parts.voters().get(),
+            repairIdle,
+            figures == null ? 0 : figures.totalBytes(),
+            figures == null ? 0 : figures.freeBytes(),
+            slow);
+    return evaluate(poll, observed, figures);
+  }
+
+  /**
+   * Reads the state after all that may wait for another server, so that it is the newest part.
+   *
+   * @param figures null unless this server led when they were wanted
+   * @throws NotLeaderException if it has gained or lost the leadership since
+   */
+  private Sample evaluate(VitalsPoll poll, Observations observed, @Nullable LeaderFigures figures) {
+    boolean led = figures != null;
+    MaintenanceStatus maintenance = led ? parts.maintenance().get() : MaintenanceStatus.UNKNOWN;
+    // Before the state, or a report that arrives between the two would be missed for good.
+    boolean reportsDecide = led && parts.hasAllReports().getAsBoolean();
+    ClusterState state = (reportsDecide ? VitalsPoll.NONE : poll).addTo(parts.state().get());
+    if (state.hasLeader() != led) {
+      throw new NotLeaderException(state.leader());
+    }
     List<Finding> findings = Health.findings(state, maintenance.activities(), observed);
     return new Sample(
         parts.nanoClock().getAsLong(),
         state,
         maintenance,
+        poll,
         observed,
         figures,
         new HealthReport(findings.stream().map(Finding::check).toList()),
         findings);
   }
-
-  /** Finds what is slow among the servers that have responded. */
-  private interface Comparison extends Function<List<Observations.Polled>, List<Slowness>> {}
 
   private List<Slowness> compare(ClusterState state, List<Observations.Polled> polled) {
     Map<ServerId, List<OperationTimes>> totals = new HashMap<>();
@@ -179,10 +222,6 @@ public final class HealthMonitor {
     return slowPeers.update(totals, parts.nanoClock().getAsLong());
   }
 
-  private static boolean leads(ClusterState state) {
-    return state.answering().equals(state.leader());
-  }
-
   private Duration repairIdle(@Nullable RepairStatus repair) {
     long now = parts.nanoClock().getAsLong();
     if (repair == null
@@ -191,59 +230,6 @@ public final class HealthMonitor {
       repairBusyNanos = now;
     }
     return Duration.ofNanos(now - repairBusyNanos);
-  }
-
-  private Observations observe(
-      ClusterState state,
-      Duration repairIdle,
-      @Nullable LeaderFigures figures,
-      Duration limit,
-      Comparison comparison) {
-    Map<ServerId, CompletableFuture<Observations.Polled>> polls = new TreeMap<>();
-    state
-        .map()
-        .servers()
-        .forEach(
-            server ->
-                polls.put(server.id(), poll(server, server.id().equals(state.answering()), limit)));
-    List<Observations.Polled> polled = new ArrayList<>();
-    Set<ServerId> unreachable = new HashSet<>();
-    polls.forEach(
-        (server, poll) -> {
-          try {
-            polled.add(poll.join());
-          } catch (CompletionException e) {
-            boolean isOlder =
-                e.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
-            if (!isOlder) {
-              unreachable.add(server);
-            }
-          }
-        });
-
-    return new Observations(
-        polled,
-        unreachable,
-        parts.voters().get(),
-        repairIdle,
-        figures == null ? 0 : figures.totalBytes(),
-        figures == null ? 0 : figures.freeBytes(),
-        comparison.apply(polled));
-  }
-
-  private CompletableFuture<Observations.Polled> poll(
-      ServerInfo server, boolean isSelf, Duration limit) {
-    long asked = Scheduler.current().millis();
-    CompletableFuture<Vitals> vitals =
-        isSelf
-            ? CompletableFuture.completedFuture(parts.own().get())
-            : parts
-                .rpc()
-                .question(
-                    server.address(), MessageKind.VITALS, HealthCodec.encodeVitalsRequest(), limit)
-                .thenApply(HealthCodec::decodeVitals);
-    return vitals.thenApply(
-        told -> new Observations.Polled(server.id(), told, asked, Scheduler.current().millis()));
   }
 
   /** A line for each disk that was not ok in the last round. */
@@ -274,20 +260,10 @@ public final class HealthMonitor {
   /** What this server knows of the servers of a state, as of the last round. Does not block. */
   public List<ServerObservation> observations(
       ClusterState state, Function<ServerId, String> hosts) {
-    Sample sample = last;
-    Map<ServerId, Boolean> responds = new HashMap<>();
-    if (sample != null && !state.hasLeader() && sample.hasPolled()) {
-      sample
-          .state()
-          .map()
-          .servers()
-          .forEach(
-              server ->
-                  responds.put(
-                      server.id(), !sample.observed().unreachable().contains(server.id())));
-    }
+    Sample sample = current(state);
+    VitalsPoll poll = sample == null || state.hasLeader() ? VitalsPoll.NONE : sample.poll();
     List<Finding> slow =
-        sample == null || !state.hasLeader()
+        sample == null
             ? List.of()
             : sample.findings().stream()
                 .filter(finding -> SLOW_CODES.contains(finding.check().code()))
@@ -301,7 +277,7 @@ public final class HealthMonitor {
                 new ServerObservation(
                     id,
                     hosts.apply(id),
-                    responds.get(id),
+                    poll.responds().get(id),
                     slow.stream()
                         .filter(finding -> id.equals(finding.server()))
                         .map(Finding::object)
@@ -310,79 +286,74 @@ public final class HealthMonitor {
         .toList();
   }
 
-  /** Null before the first round, and for a round after losing the leadership. */
+  /** Null before the first round, and after one during which the leader kept changing. */
   @Nullable Sample last() {
     return last;
   }
 
-  /** This server's own view, as {@code HEALTH} returns it. May block for a second. */
-  public HealthReport ownReport() {
-    ClusterState state = parts.state().get();
+  /**
+   * The last round, if its poll holds for this state. One from before an election lacks what a
+   * leader checks, or which server caused the election.
+   */
+  private @Nullable Sample current(ClusterState state) {
     Sample sample = last;
-    try {
-      // A round from before an election lacks what a leader checks, or who is down without one.
-      boolean isCurrent =
-          sample != null && sample.hasPolled() && (sample.figures() != null) == leads(state);
-      if (!isCurrent && (leads(state) || state.leader() == null)) {
-        return sample(state, Duration.ZERO, FIRST_POLL_LIMIT, _ -> List.of()).report();
-      }
-      return Health.evaluate(
-          state,
-          leads(state) ? parts.maintenance().get().activities() : List.of(),
-          sample == null ? Observations.NONE : sample.observed());
-    } catch (NotLeaderException _) {
-      return Health.evaluate(
-          new ClusterState(state.map(), state.answering(), null, List.of(), state.local()),
-          List.of(),
-          Observations.NONE);
-    }
+    return sample != null
+            && !sample.poll().responds().isEmpty()
+            && Objects.equals(sample.state().leader(), state.leader())
+            && parts.nanoClock().getAsLong() - sample.takenNanos() <= ROUND_NANOS_MAX
+        ? sample
+        : null;
   }
 
   /**
-   * The leader's report, asked for at most once a second; this server's own if none responds.
-   * Blocks.
+   * This server's own view: a state, and the findings that were made from it. May block for
+   * seconds.
+   *
+   * @throws FsException EAGAIN if the leader keeps changing
    */
-  public HealthReport report() {
-    HealthReport leaders = leadersReport(parts.state().get());
-    return leaders == null ? ownReport() : leaders;
+  public ClusterSummary summary() {
+    Sample sample = acrossElection(this::sampleNow);
+    if (sample == null) {
+      throw new FsException(Errno.EAGAIN, "the leader has just changed; try again");
+    }
+    MaintenanceStatus work = sample.maintenance();
+    return new ClusterSummary(sample.state(), work.activities(), sample.report(), work.storage());
+  }
+
+  private Sample sampleNow() {
+    ClusterState state = parts.state().get();
+    Sample round = current(state);
+    if (round != null) {
+      return evaluate(round.poll(), round.observed(), round.figures());
+    }
+    VitalsPoll poll = VitalsPoll.take(state, parts.own(), parts.rpc(), FIRST_POLL_LIMIT);
+    return sample(poll, Duration.ZERO, List.of());
   }
 
   /** Null unless another server leads and responds. */
   private @Nullable HealthReport leadersReport(ClusterState state) {
     ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
-    if (leader == null || leads(state)) {
+    if (leader == null || state.hasLeader()) {
       return null;
     }
     try {
-      return relay(leader.address()).join();
+      return reportOf(leader.address()).join();
     } catch (CompletionException e) {
       LOG.debug("the leader does not report its health: {}", Reasons.of(e.getCause()));
       return null;
     }
   }
 
-  private CompletableFuture<HealthReport> relay(HostPort leader) {
-    lock.lock();
-    try {
-      long now = parts.nanoClock().getAsLong();
-      if (relayed == null || now - relayedNanos >= RELAY_NANOS) {
-        relayedNanos = now;
-        relayed =
-            parts
-                .rpc()
-                .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
-                .thenApply(HealthCodec::decodeReport)
-                .exceptionallyCompose(
-                    failure ->
-                        failure.getCause() instanceof FsException known
-                                && known.errno() == Errno.EOPNOTSUPP
-                            ? ofOlderLeader(leader)
-                            : CompletableFuture.failedFuture(failure));
-      }
-      return relayed;
-    } finally {
-      lock.unlock();
-    }
+  private CompletableFuture<HealthReport> reportOf(HostPort leader) {
+    return parts
+        .rpc()
+        .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
+        .thenApply(HealthCodec::decodeReport)
+        .exceptionallyCompose(
+            failure ->
+                failure.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP
+                    ? ofOlderLeader(leader)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<HealthReport> ofOlderLeader(HostPort leader) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Totals and JSON of a cluster's state, for the command line and the HTTP API. Immutable.
  *
- * @param health the only source of the verdict
+ * @param health the only source of the verdict; found in this very state, or the two may disagree
  */
 public record ClusterSummary(
     ClusterState state, List<Activity> activities, HealthReport health, StorageUsage storage) {
@@ -30,6 +30,12 @@ public record ClusterSummary(
   public ClusterSummary {
     state = state.asOthersReachIt();
     activities = List.copyOf(activities);
+  }
+
+  /** With the health that a state and these activities alone show. */
+  public static ClusterSummary of(ClusterState state, List<Activity> activities) {
+    return new ClusterSummary(
+        state, activities, Health.evaluate(state, activities, Observations.NONE));
   }
 
   /** Without the storage classes. */
@@ -48,6 +54,7 @@ public record ClusterSummary(
     json.put("leaderAddress", leader == null ? null : leader.address().toString());
     json.put("leaderHost", leader == null ? null : host(leader.id()));
     json.put("serversAlive", aliveCount());
+    json.put("serversUnknown", unknownCount());
     json.put("servers", state.map().servers().size());
     json.put("votersAlive", voters().isEmpty() ? null : votersAliveCount());
     json.put("voters", voters().isEmpty() ? null : voters().size());
@@ -135,14 +142,18 @@ public record ClusterSummary(
     return leader == null ? null : state.map().server(leader);
   }
 
+  /**
+   * Whether this is the view of a follower whose leader was elected after an earlier state. It says
+   * that the leader does not respond, but that one has yet to be asked.
+   */
+  public boolean namesAnotherLeaderThan(ClusterState earlier) {
+    ServerId leader = state.leader();
+    return leader != null && !state.hasLeader() && !leader.equals(earlier.leader());
+  }
+
   /** A server's last report. */
   public ClusterState.@Nullable Member member(ServerId id) {
-    for (ClusterState.Member member : state.reports()) {
-      if (member.report().server().equals(id)) {
-        return member;
-      }
-    }
-    return null;
+    return Liveness.member(state, id);
   }
 
   /** Leader, follower, or learner for a server without a vote. */
@@ -163,14 +174,16 @@ public record ClusterSummary(
     return voters().stream().filter(ServerStatus::isUp).count();
   }
 
-  /** Whether a server has reported recently, or without a leader, has responded. */
+  /** Whether a server is known to run. */
   public boolean isAlive(ServerId id) {
-    ClusterState.Member member = member(id);
-    return member == null
-        ? !state.hasLeader()
-            && (id.equals(state.answering())
-                || Boolean.TRUE.equals(state.observation(id).responds()))
-        : member.alive();
+    return Liveness.of(state, id).isAlive();
+  }
+
+  /** The number of servers that have not been checked, and so are neither alive nor dead. */
+  public long unknownCount() {
+    return state.map().servers().stream()
+        .filter(server -> Liveness.of(state, server.id()) == Liveness.UNKNOWN)
+        .count();
   }
 
   /** The number of servers known to be alive. */

@@ -189,12 +189,13 @@ public final class Health {
   }
 
   private void server(ServerId id) {
-    ClusterState.Member member =
-        state.reports().stream()
-            .filter(each -> each.report().server().equals(id))
-            .findFirst()
-            .orElse(null);
-    if (member == null) {
+    ClusterState.Member member = Liveness.member(state, id);
+    if (Liveness.of(state, id) == Liveness.RESPONDING) {
+      // Not down, but not healthy either: only its report says whether its disks are usable.
+      add(
+          HealthCode.SERVER_STARTING,
+          name(id) + " responds, but has yet to report to the new leader");
+    } else if (member == null) {
       add(HealthCode.SERVER_DOWN, name(id) + " has not reported to the leader");
     } else if (!member.alive()) {
       add(HealthCode.SERVER_DOWN, name(id) + " has not reported for " + time(member.ageMillis()));

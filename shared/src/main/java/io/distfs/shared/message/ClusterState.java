@@ -61,7 +61,7 @@ public record ClusterState(
 
   /** Whether this is the view of a leader, which alone has reports. */
   public boolean hasLeader() {
-    return leader != null && !reports.isEmpty();
+    return answering.equals(leader);
   }
 
   /** What has been observed of a server; nothing if the responding one is older than 0.3.0. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * What the responding server knows of a server, with or without a leader.
  *
  * @param host the name of its machine; empty if unknown
- * @param responds whether it answered the last poll; null unless polled for want of a leader
+ * @param responds whether it answered the last poll; null unless polled for want of a leader, or by
+ *     a new leader for want of its report
  * @param slowParts the paths of the block disks that the leader finds slow; an empty one stands for
  *     the server itself or its metadata disk
  */

@@ -48,15 +48,13 @@ public final class HealthCodec {
 
   /** Reverses {@link #encodeReport}. */
   public static HealthReport decodeReport(ByteBuffer bytes) {
-    return Decoding.decode(
-        "health report",
-        bytes,
-        reader ->
-            new HealthReport(
-                Decoding.readAll(
-                    reader,
-                    reader.count8("checks", CHECKS_MAX, CHECK_BYTES_MIN),
-                    HealthCodec::readCheck)));
+    return Decoding.decode("health report", bytes, HealthCodec::readReport);
+  }
+
+  static HealthReport readReport(WireReader reader) {
+    return new HealthReport(
+        Decoding.readAll(
+            reader, reader.count8("checks", CHECKS_MAX, CHECK_BYTES_MIN), HealthCodec::readCheck));
   }
 
   private static HealthCheck readCheck(WireReader reader) {

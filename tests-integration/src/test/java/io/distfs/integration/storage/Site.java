@@ -147,9 +147,7 @@ final class Site implements AutoCloseable {
   }
 
   List<String> healthCodes() {
-    return ask(admin -> HealthClient.ask(admin, admin.clusterState())).checks().stream()
-        .map(HealthCheck::code)
-        .toList();
+    return ask(HealthClient::ask).checks().stream().map(HealthCheck::code).toList();
   }
 
   static String metrics(ServerProcess server) {
