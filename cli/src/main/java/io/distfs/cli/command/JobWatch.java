@@ -7,7 +7,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.TimeToGo;
 import java.time.Duration;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,8 +31,6 @@ record JobWatch(
 
   private static final Duration REPORT_PERIOD_MIN = Duration.ofSeconds(2);
   private static final Duration REPORT_PERIOD_MAX = Duration.ofSeconds(30);
-  private static final Set<Errno> TRANSIENT =
-      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
 
   /** Starts the job and returns its first progress. */
   JobProgress start() {
@@ -93,7 +90,7 @@ record JobWatch(
   }
 
   private boolean mayPass(FsException failure, boolean reached) {
-    return TRANSIENT.contains(failure.errno())
+    return LeaderRetry.isTransient(failure)
         && (reached || failure.errno() == Errno.EAGAIN || hasAdminSocket.getAsBoolean());
   }
 

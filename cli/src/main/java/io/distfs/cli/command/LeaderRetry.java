@@ -10,31 +10,39 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Repeats an idempotent request while the leader responds with EAGAIN, as it does just after an
- * election.
+ * Repeats an idempotent request through an election. A cluster that does not respond at all is an
+ * error at once, but after EAGAIN the command waits, and the leader may fail meanwhile.
  */
 final class LeaderRetry {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(300);
+  private static final Set<Errno> TRANSIENT =
+      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
 
   private LeaderRetry() {}
 
   static <T> T get(Supplier<T> request) throws InterruptedException {
-    return retry(Set.of(Errno.EAGAIN), request);
+    return retry(false, request);
   }
 
-  /** Also repeats it while no leader responds, for a command that has reached one before. */
+  /** For a command that waits already, having reached a leader before. */
   static <T> T acrossFailover(Supplier<T> request) throws InterruptedException {
-    return retry(Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT), request);
+    return retry(true, request);
   }
 
-  private static <T> T retry(Set<Errno> retried, Supplier<T> request) throws InterruptedException {
+  /** Whether a request may fail like this merely because the leader changes. */
+  static boolean isTransient(FsException failure) {
+    return TRANSIENT.contains(failure.errno());
+  }
+
+  private static <T> T retry(boolean wasWaiting, Supplier<T> request) throws InterruptedException {
     long began = System.nanoTime();
-    while (true) {
+    for (boolean isWaiting = wasWaiting; ; isWaiting = true) {
       try {
         return request.get();
       } catch (FsException e) {
-        if (!retried.contains(e.errno()) || System.nanoTime() - began > LIMIT.toNanos()) {
+        boolean mayPass = isWaiting ? isTransient(e) : e.errno() == Errno.EAGAIN;
+        if (!mayPass || System.nanoTime() - began > LIMIT.toNanos()) {
           throw e;
         }
       }

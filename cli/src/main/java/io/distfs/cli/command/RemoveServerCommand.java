@@ -59,7 +59,14 @@ final class RemoveServerCommand implements Callable<Integer> {
   }
 
   private String retire(AdminClient client, ServerId id) throws InterruptedException {
-    LeaderRetry.send(client, new ServerRequest.Remove(id, lost));
+    try {
+      LeaderRetry.send(client, new ServerRequest.Remove(id, lost));
+    } catch (FsException e) {
+      // It was a member just before, so a leader that failed before its response has removed it.
+      if (e.errno() != Errno.ENODEV) {
+        throw e;
+      }
+    }
     return LeaderRetry.get(() -> outcome(client, id));
   }
 

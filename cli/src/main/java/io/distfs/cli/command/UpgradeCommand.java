@@ -36,27 +36,47 @@ final class UpgradeCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient client = options.client()) {
       LevelPlan plan = client.upgrade(now);
-      ClusterState state = now ? begun(client, plan.level()) : client.clusterState();
+      ClusterState state = now ? begun(client, plan) : client.clusterState();
       UpgradeView view = new UpgradeView(state, plan, ZoneId.systemDefault());
       options.print(view::json, view::text);
       return view.laggards().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
     }
   }
 
-  private static ClusterState begun(AdminClient client, int level) throws InterruptedException {
+  /** Waits until a leader has enabled the level, and returns that leader's state. */
+  private static ClusterState begun(AdminClient client, LevelPlan plan)
+      throws InterruptedException {
     long until = System.nanoTime() + BEGIN_MAX.toNanos();
-    ClusterState state = client.clusterState();
-    while (state.local().level() < level) {
-      if (System.nanoTime() - until > 0) {
-        throw new FsException(
-            Errno.ETIMEDOUT,
-            "the feature level was requested, but is not enabled after "
-                + BEGIN_MAX.toSeconds()
-                + " s");
+    String obstacle = "";
+    while (System.nanoTime() - until < 0) {
+      try {
+        ClusterState state = client.clusterState();
+        if (state.local().level() < plan.level()) {
+          renew(client, state, plan);
+        } else if (!state.reports().isEmpty()) { // they name the version, and only a leader has any
+          return state;
+        }
+      } catch (FsException e) {
+        if (!LeaderRetry.isTransient(e)) {
+          throw e;
+        }
+        obstacle = ": " + e.detail();
       }
       Thread.sleep(PAUSE);
-      state = client.clusterState();
     }
-    return state;
+    throw new FsException(
+        Errno.ETIMEDOUT,
+        "the feature level was requested, but no leader has enabled it after "
+            + BEGIN_MAX.toSeconds()
+            + " s"
+            + obstacle);
+  }
+
+  /** A plan is not in the log, so it is lost with a leader that had no time to pass it on. */
+  private static void renew(AdminClient client, ClusterState state, LevelPlan wanted) {
+    LevelPlan known = state.local().plan();
+    if (state.hasLeader() && (known == null || known.beginsSeconds() > wanted.beginsSeconds())) {
+      LevelPlan _ = client.upgrade(true);
+    }
   }
 }

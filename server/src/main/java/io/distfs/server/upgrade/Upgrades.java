@@ -124,8 +124,11 @@ public final class Upgrades {
     }
     Readiness ready = Readiness.of(announced.get(), board.members());
     if (!ready.silent().isEmpty()) {
-      throw new FsException(
-          Errno.EAGAIN, "not all servers respond: " + String.join(", ", ready.silent()));
+      String cause =
+          board.isComplete(announced.get())
+              ? "not all servers respond: "
+              : "the leader is new; try again when it has heard from ";
+      throw new FsException(Errno.EAGAIN, cause + String.join(", ", ready.silent()));
     }
     if (ready.level() <= state.level()) {
       LevelPlan there = new LevelPlan(state.level(), 0);
