@@ -1,4 +1,4 @@
-package io.distfs.shared.inspect;
+package io.distfs.shared.status;
 
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
