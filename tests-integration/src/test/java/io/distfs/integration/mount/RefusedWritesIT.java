@@ -1,8 +1,11 @@
 package io.distfs.integration.mount;
 
 import static io.distfs.integration.syscall.Flags.F_WRLCK;
+import static io.distfs.integration.syscall.Flags.MAP_SHARED;
 import static io.distfs.integration.syscall.Flags.O_CREAT;
 import static io.distfs.integration.syscall.Flags.O_RDWR;
+import static io.distfs.integration.syscall.Flags.PROT_READ;
+import static io.distfs.integration.syscall.Flags.PROT_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +18,7 @@ import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.syscall.Data;
 import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.Locks;
+import io.distfs.integration.syscall.Mapping;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +101,21 @@ final class RefusedWritesIT {
 
     for (int descriptor : List.of(other, writer, open(limited.resolve("full")))) {
       assertThatCode(() -> Data.fsync(descriptor)).doesNotThrowAnyException();
+    }
+  }
+
+  /** Unlike a write, a store has returned before the quota refuses it. */
+  @Test
+  void aRefusedStoreToAMappingIsReported() throws IOException {
+    Path limited = Files.createTempDirectory(mount.point(), "limited");
+    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), "quota=4KiB"));
+    int file = open(limited.resolve("sparse"));
+    Data.pwrite(file, "a".repeat(PAGE_BYTES), PAGE_BYTES);
+
+    try (Mapping hole = Mapping.mmap(file, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, 0)) {
+      hole.put(0, "stored");
+
+      assertThatThrownBy(() -> Data.fsync(file)).hasMessageMatching(".*(EDQUOT|EIO)");
     }
   }
 
