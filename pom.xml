@@ -76,6 +76,9 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Tests tagged `full` are the long forms: the profile long-tests runs a selection of them. -->
     <distfs.excludedTags>full</distfs.excludedTags>
+    <!-- Which short integration tests run, and how their reports' directories begin: see run-tests. -->
+    <distfs.includedTags>!none</distfs.includedTags>
+    <distfs.reports/>
     <distfs.longTests>none</distfs.longTests>
     <distfs.rotatingIntegrationTests>none</distfs.rotatingIntegrationTests>
     <distfs.longIntegrationForms>none</distfs.longIntegrationForms>

@@ -67,13 +67,19 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <!--
-        `*Test` runs on classes; `*IT` runs the launchers and real mounts, after packaging, three
-        classes at a time: they wait more than they work. Those tagged `alone` measure time.
+        `*Test` runs on classes; `*IT` runs the launchers and real mounts, after packaging, in three
+        JVMs; LoadLimit leaves one of them to classes that mostly wait. Those tagged `alone` measure time,
+        or inject faults of their own.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -96,8 +102,10 @@
               <goal>verify</goal>
             </goals>
             <configuration>
+              <groups>${distfs.includedTags}</groups>
               <excludedGroups>${distfs.excludedTags},alone</excludedGroups>
               <forkCount>3</forkCount>
+              <reportsDirectory>${project.build.directory}/${distfs.reports}failsafe-reports</reportsDirectory>
             </configuration>
           </execution>
           <execution>
@@ -106,7 +114,8 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; ${distfs.includedTags}</groups>
+              <reportsDirectory>${project.build.directory}/${distfs.reports}alone-reports</reportsDirectory>
             </configuration>
           </execution>
         </executions>

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** While no server answers, every call ends in bounded time; when one returns, work goes on. */
+@Tag("idle")
 final class OutageIT {
   // The operation deadline of these mounts is 10 s; what is above is slack for a busy machine.
   private static final Duration BOUND = Duration.ofSeconds(30);

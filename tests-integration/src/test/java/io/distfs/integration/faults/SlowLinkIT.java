@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers and a mount on separate hosts, with links of 5 Mbit/s. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("idle")
 final class SlowLinkIT {
   private static final int MEGABITS = 5;
   private static final int CLIENT = 3;

@@ -134,6 +134,7 @@ public final class ServerProcess {
 
   /** Starts it; returns at once. */
   public void start() {
+    KeptLogs.watch(log());
     List<String> command = new ArrayList<>(prefix);
     command.addAll(List.of(bin("distfs-server"), "--config", config().toString()));
     try {

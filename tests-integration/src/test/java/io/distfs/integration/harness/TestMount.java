@@ -135,6 +135,7 @@ public final class TestMount implements AutoCloseable {
       List<String> prefix, String launcher, Path folder, List<String> arguments) {
 
     TestMount mount = new TestMount(folder);
+    KeptLogs.watch(mount.logFile);
     try {
       Files.createDirectories(mount.point);
     } catch (IOException e) {

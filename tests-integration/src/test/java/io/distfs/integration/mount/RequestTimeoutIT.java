@@ -8,6 +8,7 @@ import io.distfs.integration.harness.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Daemons that find {@code fs.fuse.default_request_timeout} set. The sysctl is global, so they see
  * a fake one in a mount namespace of their own.
  */
+@Tag("idle")
 final class RequestTimeoutIT {
   private static final String SCRIPT =
       """

@@ -25,12 +25,14 @@ final class NemesisIT {
   @TempDir private Path folder;
 
   @Test
+  @Tag("alone")
   void everyAnswerIsExplainedWhateverGoesWrong() {
     play(DEFAULT_SEED, 1);
   }
 
   /** ./run-tests takes the seed from the commit's hash, or from {@code --nemesis SEED}. */
   @Test
+  @Tag("alone")
   void everyAnswerIsExplainedInTheChosenRound() {
     play(Long.getLong("distfs.nemesis.seed", 1), 1);
   }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Metrics, probes, health codes and the shipped rules, on real servers and with a real Prometheus.
  */
+@Tag("idle")
 final class MonitoringIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path SHIPPED = Checkout.file("conf/monitoring");
