@@ -35,15 +35,19 @@ build_if_needed() { # mount|csi
   say "Built in $((SECONDS - began)) s."
 }
 
-# Filters the output of `mvn -B` to a line for each module that starts, with the seconds since the
-# filter did: "   12 s  [3/8] rules". Not awk, because Debian's holds its input back until a buffer is full.
+# Filters the output of `mvn -B` to a line for each module that starts. Not awk, because Debian's holds
+# its input back until a buffer is full.
 show_module_progress() {
-  local line began=$SECONDS start='^\[INFO\] Building (DistFS )?(.+) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$'
+  local line began=$SECONDS
   while IFS= read -r line; do
-    if [[ $line =~ $start ]]; then
-      printf '%5d s  %s %s\n' $((SECONDS - began)) "${BASH_REMATCH[3]}" "${BASH_REMATCH[2]}"
-    fi
+    show_module_start "$line" $((SECONDS - began))
   done
+}
+
+# show_module_start LINE SECONDS: prints "   12 s  [3/8] rules" if Maven starts a module with that line.
+show_module_start() {
+  local start='^\[INFO\] Building (DistFS )?(.+) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$'
+  [[ ! $1 =~ $start ]] || printf '%5d s  %s %s\n' "$2" "${BASH_REMATCH[3]}" "${BASH_REMATCH[2]}"
 }
 
 # Prints why the Maven run with log $1 failed: its errors without the advice on Maven's options, or the

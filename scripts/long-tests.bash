@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# Cuts scripts/long-tests.txt into the parts of --full and the slices of the default run. Sourced by
+# Cuts scripts/long-tests.txt into the parts of --full and the slices of --extended. Sourced by
 # ./run-tests. Its functions pass lines of that file.
 
 # Stands for all tests without the tag `full`. They keep both cores busy for half an hour.
 readonly short_tests=short-tests short_tests_seconds=3600
 
-# Long tests run two at a time, so these sums take an hour and ten minutes.
-readonly part_seconds=7200 slice_seconds=1200
+# Parts and slices are as few as these limits allow.
+readonly part_minutes_max=70 slice_minutes_max=15
 
 all_tests() {
   grep '^[0-9]' "$root/scripts/long-tests.txt"
@@ -15,11 +15,6 @@ all_tests() {
 
 rotating_tests() {
   awk '/^[0-9]/ && NF == 2' "$root/scripts/long-tests.txt"
-}
-
-# share_count SECONDS: prints how many shares of that length the tests of standard input fill.
-share_count() {
-  awk -v size="$1" '{ total += $1 } END { print int((total + size - 1) / size) }'
 }
 
 # share K N: prints the Kth of N shares of standard input. Shares are consecutive lines, so a new test
@@ -37,12 +32,30 @@ maven_selection() {
     END { print list == "" ? "none" : list }'
 }
 
-# Prints how long the tests of standard input take. The tests of one class run one after the other.
+# Prints how long the tests of standard input take, two at a time. The tests of one class run one after the other.
 minutes_of() {
   awk -v short="$short_tests" '
     { total += $1; sub(/#.*/, "", $2); if ($2 != short && (class[$2] += $1) > longest) longest = class[$2] }
     END { printf "%d\n", ((total / 2 > longest ? total / 2 : longest) + 59) / 60 }'
 }
+
+# share_count MINUTES: prints the least number of shares of standard input of which none takes longer.
+share_count() {
+  local tests count k
+  tests=$(cat)
+  for ((count = 1; count < 100; count++)); do
+    for ((k = 1; k <= count; k++)); do
+      (($(share "$k" "$count" <<<"$tests" | minutes_of) <= $1)) || continue 2
+    done
+    printf '%d\n' "$count"
+    return
+  done
+  die "a test in scripts/long-tests.txt takes over $1 minutes; split it"
+}
+
+part_count() { all_tests | share_count "$part_minutes_max"; }
+
+slice_count() { rotating_tests | share_count "$slice_minutes_max"; }
 
 # list_shares OPTION N: prints the N shares of standard input, each under the option that runs it.
 list_shares() {

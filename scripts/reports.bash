@@ -1,16 +1,73 @@
 # shellcheck shell=bash
-# Counting what Maven's test reports say. Sourced by ./run-tests.
+# What ./run-tests prints of Maven's output and of its test reports. Needs build.bash.
+
+readonly PROGRESS_SECONDS=30 FAILURE_LINES_MAX=25 DETAILED_FAILURES_MAX=10 SLOWEST_CLASSES=20
 
 remove_old_reports() {
-  rm -rf "$root"/*/target/*-reports
+  rm -rf "$root"/*/target/*-reports "$root/target/failed-tests"
+}
+
+# Only reports from now on count. Those of the plain run stay beside those of --extended.
+begin_reports() {
+  mkdir -p "$root/target"
+  touch "$root/target/reports-begin"
+}
+
+# Prints this run's reports. An argument limits it to the directories whose names begin so.
+reports() {
+  find "$root"/*/target -maxdepth 2 -path "$root/*/target/${1-}*-reports/TEST-*.xml" \
+    -newer "$root/target/reports-begin" -print0 2>/dev/null | xargs -0 -r cat
+}
+
+# Filters the output of `mvn -B` to the modules, the count of finished tests, and each failed class.
+show_test_progress() {
+  local line began=$SECONDS shown=$SECONDS tests=0
+  local ended='^\[[A-Z]+\] Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), .* -- in .*\.([A-Za-z0-9]+)$'
+  while IFS= read -r line; do
+    [[ $line == \[* ]] || continue
+    show_module_start "$line" $((SECONDS - began))
+    [[ $line =~ $ended ]] || continue
+    ((tests += BASH_REMATCH[1])) || true
+    if ((BASH_REMATCH[2] + BASH_REMATCH[3] > 0)); then
+      printf '%5d s  FAILED %s; details follow at the end\n' $((SECONDS - began)) "${BASH_REMATCH[4]}"
+    elif ((SECONDS - shown >= PROGRESS_SECONDS)); then
+      printf '%5d s  %d tests, up to %s\n' $((SECONDS - began)) "$tests" "${BASH_REMATCH[4]}"
+      shown=$SECONDS
+    fi
+  done
+}
+
+# Maven's summary before this has the time of each module.
+report_times() {
+  printf '\nThe slowest classes, in seconds:\n'
+  reports | sed -nE 's/^<testsuite .* name="[^"]*\.([^".]+)" time="([0-9]+)[^"]*".*/\2 \1/p' |
+    sort -rn | sed -n "1,${SLOWEST_CLASSES}p"
+}
+
+# Prints the beginning of each failure's text, and what KeptLogs.java has added to it.
+failure_details() {
+  reports | awk -v lines="$FAILURE_LINES_MAX" -v most="$DETAILED_FAILURES_MAX" '
+    !cdata && /^ *<testcase / {
+      test = $0
+      sub(/^ *<testcase name="/, "", test)
+      sub(/" classname="([^"]*\.)?/, " of ", test)
+      sub(/".*/, "", test)
+    }
+    !cdata && /^ *<(failure|error)[ >].*<!\[CDATA\[/ && failures++ < most {
+      print "---- " test
+      isFailure = 1; shown = 0; isEvidence = 0
+    }
+    /<!\[CDATA\[/ { cdata = 1; sub(/.*<!\[CDATA\[/, "") }
+    /\]\]>/ { cdata = 0; sub(/\]\]>.*/, "") }
+    /^Caused by: |^\t*Suppressed: / { isEvidence = sub(/.*KeptLogs\$Evidence: /, "") }
+    isFailure && NF && !/^\t+at (java|jdk|org)\./ && (isEvidence || shown++ < lines) { print "  " substr($0, 1, 300) }
+    !cdata { isFailure = 0 }'
 }
 
 # Prints one line per test of all reports: passed, failed or skipped, a tab, CLASS#METHOD, and but for
-# those that passed another tab and the beginning of why. An argument limits it to the report
-# directories whose names begin so.
+# those that passed another tab and the beginning of why. The argument is that of `reports`.
 test_results() {
-  find "$root" -path "$root/*/target/${1-}*-reports/TEST-*.xml" -print0 |
-    xargs -0 -r cat |
+  reports "${1-}" |
     awk '
       function attribute(line, name,    rest) {
         if (!match(line, " " name "=\"[^\"]*\"")) return ""
@@ -52,14 +109,13 @@ test_results() {
 }
 
 # Prints those tests of standard input that neither scripts/skipped-tests.txt gives a reason for nor who
-# runs them: an ordinary user cannot do what RootCondition.java is about. Tests of object stores are
-# excused where ./run-tests could not install their servers.
+# runs them: an ordinary user cannot do what RootCondition.java is about. Nor those that --without
+# has left out (OptionalTool.java).
 without_reason() {
   local test reason
   while IFS=$'\t' read -r test reason; do
     if [[ $reason == 'needs root' ]] && ((EUID != 0)); then continue; fi
-    if [[ $reason == *'needs an S3 server'* && -n ${s3_servers_missing-} ]]; then continue; fi
-    if [[ $reason == *'needs cgroup v1 and micromamba'* ]]; then continue; fi
+    if [[ $reason == *'left out by --without '* ]]; then continue; fi
     grep -v '^#' "$root/scripts/skipped-tests.txt" | grep -qF -- "$test " || printf '%s\n' "$test"
   done
 }
@@ -88,8 +144,10 @@ report_counts() {
   failed=$(grep -c '^failed' <<<"$results") || true
   skipped=$(grep -c '^skipped' <<<"$results") || true
   unexplained=$(sed -n 's/^skipped\t//p' <<<"$results" | without_reason)
+  ((failed == 0)) || failure_details
   ((failed == 0)) || sed -nE 's/^failed\t([^\t]*)\t/FAILED  \1\n        /p' <<<"$results"
-  ((skipped == 0)) || sed -nE 's/^skipped\t([^\t]*)\t?/SKIPPED \1  /p' <<<"$results"
+  ((skipped == 0)) || sed -nE 's/^skipped\t[^\t]*\t?//p' <<<"$results" | sort | uniq -c |
+    sed -E 's/^ *([0-9]+) (.*Assumption failed: )?/Skipped \1: /'
   [[ -z $unexplained ]] ||
     printf 'Skipped without a reason in scripts/skipped-tests.txt, which counts as failed:\n%s\n' "$unexplained"
   printf '%s passed, %s failed, %s skipped\n' "$passed" "$failed" "$skipped"

@@ -139,22 +139,6 @@ ensure_maven() {
   fi
 }
 
-# Installs SeaweedFS and Garage where S3Server.java looks for them. Says why and fails if it cannot.
-ensure_s3_servers() {
-  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/distfs-tests/s3
-  local skipped="The tests of object stores are skipped"
-  [[ ! -x $prefix/bin/weed || ! -x $prefix/bin/garage ]] || return 0
-  if ! command -v micromamba >/dev/null; then
-    say "$skipped: micromamba, which installs SeaweedFS and Garage, is not on PATH."
-    return 1
-  fi
-  say "Installing SeaweedFS and Garage in $prefix"
-  if ! micromamba create -y -q -p "$prefix" --override-channels -c conda-forge seaweedfs=4.18 garage=2.2; then
-    say "$skipped: micromamba could not install SeaweedFS and Garage from conda-forge."
-    return 1
-  fi
-}
-
 # What mount(8) and umount(8) look for in /sbin. Type fuseblk.distfs is that of -o blkdev.
 readonly MOUNT_HELPERS=(mount.fuse.distfs umount.fuse.distfs umount.fuseblk.distfs)
 

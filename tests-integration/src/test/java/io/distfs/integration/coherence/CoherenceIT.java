@@ -22,6 +22,7 @@ final class CoherenceIT {
   @TempDir private Path folder;
 
   @Test
+  @Tag("core")
   void nothingIsSeenThatWasReplaced() throws Exception {
     try (TestCluster cluster = TestCluster.start(folder, 1);
         TestMount one = TestMount.of(cluster, folder.resolve("one"));

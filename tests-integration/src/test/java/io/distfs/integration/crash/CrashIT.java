@@ -66,6 +66,7 @@ final class CrashIT {
   }
 
   @Test
+  @Tag("core")
   void aKilledMountLeavesOneMoment() throws Exception {
     play(1, 0, 1);
   }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.csi.proto.Volume;
 import io.distfs.integration.harness.BuiltPackages;
+import io.distfs.integration.harness.OptionalTool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class KubernetesIT {
   @BeforeAll
   static void install() throws IOException {
     cluster = new OneNodeKubernetes(directory.resolve("k"));
-    Assumptions.assumeTrue(OneNodeKubernetes.isAvailable(), "needs cgroup v1 and micromamba");
+    OptionalTool.KUBERNETES.require(OneNodeKubernetes.isAvailable());
     Path image = BuiltPackages.in(directory.resolve("packages"), "--image").image();
     cluster.start();
     cluster.run("ctr images import '%s'; make_disks; release install; healthy".formatted(image));

@@ -26,6 +26,7 @@ final class KillIT {
   @TempDir private Path folder;
 
   @Test
+  @Tag("core")
   void allThreeServersKilledLoseNothingAcknowledged() throws Exception {
     killRounds(3, ROUNDS);
   }

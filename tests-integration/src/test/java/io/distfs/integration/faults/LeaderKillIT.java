@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader dies in the middle of a copy: the copy finishes and is right. */
-@Tag("full")
+@Tag("core")
 final class LeaderKillIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration COPY_LIMIT = Duration.ofMinutes(4);

@@ -13,7 +13,6 @@ import io.distfs.integration.harness.TestMount;
 import io.distfs.shared.cluster.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BiConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -32,14 +31,14 @@ final class ConstantCompactionIT {
         TestMount mount = TestMount.of(cluster, folder, "-o", "noatime");
         ConstantMaintenance compaction = ConstantMaintenance.compact(cluster)) {
       ext4.remountWith("noatime");
-      List<String> _ =
+      int _ =
           OwnThread.run(
               () ->
                   new Differential(
                           ext4.mountPoint(),
                           Differential.Subject.mounted(mount.point()),
                           Choice.of("direct"))
-                      .run(1, Duration.ofMinutes(1), Duration.ZERO));
+                      .runFor(Duration.ofMinutes(1)));
       assertCompacted(cluster, compaction);
     }
   }

@@ -11,11 +11,16 @@ import java.util.TreeSet;
 
 /** How often each operation gave each result. Not thread-safe. */
 final class Counts {
-  /** How often in a long run an operation succeeds at least; half of what a busy machine does. */
-  static final int SUCCESSES_MIN = 50;
-
-  /** And fails with each of its errors. */
-  static final int ERRORS_MIN = 5;
+  /**
+   * How often each operation has to succeed, and to fail with each of its errors.
+   *
+   * @param isOfCrowds whether that includes the operations of a {@link Crowd}, whose results depend
+   *     on the order of its processes
+   */
+  record Minimum(int successes, int errors, boolean isOfCrowds) {
+    static final Minimum SHORT_RUN = new Minimum(1, 0, false);
+    static final Minimum LONG_RUN = new Minimum(50, 5, true);
+  }
 
   private static final String SUCCESS = "ok";
 
@@ -50,13 +55,16 @@ final class Counts {
     return column.length() <= 8 ? column : column.substring(0, 8);
   }
 
-  /** What a long run of these operations should have seen more often, a line each. */
-  List<String> tooSeldom(Set<Operation> operations) {
+  /** What a run of these operations should have seen more often, a line each. */
+  List<String> tooSeldom(Set<Operation> operations, Minimum minimum) {
     List<String> missing = new ArrayList<>();
     for (Operation operation : operations) {
-      check(missing, operation, SUCCESS, SUCCESSES_MIN);
+      if (operation.weight() == 0 && !minimum.isOfCrowds) {
+        continue;
+      }
+      check(missing, operation, SUCCESS, minimum.successes);
       for (LinuxError error : operation.errors()) {
-        check(missing, operation, error.name(), ERRORS_MIN);
+        check(missing, operation, error.name(), minimum.errors);
       }
     }
     return missing;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,22 +68,36 @@ final class Differential {
   }
 
   /**
-   * Runs the sequences of as many seeds as there is time for.
+   * Runs seeds from 1 on, for a test whose sequences have to overlap with background work.
    *
-   * @param more as much time again, where a busy machine has not got far enough
-   * @return what was made too seldom all the same
+   * @return how many
    */
-  List<String> run(long firstSeed, Duration time, Duration more) {
-    long begin = System.nanoTime();
-    long end = begin + time.toNanos();
+  int runFor(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    run(LongStream.iterate(1, seed -> seed == 1 || System.nanoTime() - end < 0, seed -> seed + 1));
+    return Math.toIntExact(sequences);
+  }
+
+  /**
+   * Runs the first seeds, and a quarter as many that {@code ./run-tests --extended} chooses. Goes
+   * on while something was compared too seldom, up to four times the count.
+   *
+   * @return what still was, a line each
+   */
+  List<String> run(int count, Counts.Minimum minimum) {
+    long fresh = Long.getLong("distfs.fuzz.seed", 4L * count + 1);
+    LongStream further =
+        LongStream.rangeClosed(count + 1L, 4L * count).filter(_ -> !tooSeldom(minimum).isEmpty());
+    run(
+        LongStream.concat(
+            LongStream.rangeClosed(1, count),
+            LongStream.concat(LongStream.range(fresh, fresh + count / 4), further)));
+    return tooSeldom(minimum);
+  }
+
+  private void run(LongStream seeds) {
     try {
-      for (long seed = firstSeed; System.nanoTime() < end; seed++) {
-        run(seed);
-        if (System.nanoTime() >= end && !tooSeldom().isEmpty()) {
-          end = begin + time.plus(more).toNanos();
-        }
-      }
-      return tooSeldom();
+      seeds.forEachOrdered(this::run);
     } finally {
       System.out.println(table());
       Descriptors.closeAll();
@@ -119,9 +134,9 @@ final class Differential {
             counts.table());
   }
 
-  /** What was compared less often than a long run should, a line each. */
-  List<String> tooSeldom() {
-    return counts.tooSeldom(choice.everyOperation());
+  /** What was compared less often than that, a line each. */
+  List<String> tooSeldom(Counts.Minimum minimum) {
+    return counts.tooSeldom(choice.everyOperation(), minimum);
   }
 
   private @Nullable String difference(Play play, List<Step> steps, Counts counted) {

@@ -23,6 +23,6 @@ final class FuzzMain {
       }
     }
     System.out.println(differential.table());
-    differential.tooSeldom().forEach(System.out::println);
+    differential.tooSeldom(Counts.Minimum.LONG_RUN).forEach(System.out::println);
   }
 }

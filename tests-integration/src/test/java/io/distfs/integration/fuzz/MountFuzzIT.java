@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.harness.TestMount;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,25 +14,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A mount by each adapter beside ext4, by random system calls. */
 class MountFuzzIT {
   private static final int MEBIBYTES = 512;
-  private static final long FIRST_SEED = 1;
-  private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
+  private static final int SEQUENCES = 24;
+  private static final int LONG_RUN_SEQUENCES = 2000;
 
   @TempDir private Path folder;
 
   @ParameterizedTest
   @ValueSource(strings = {"direct", "jnr"})
-  void fifteenSecondsOfRandomCallsAgreeWithExt4(String adapter) throws InterruptedException {
-    List<String> _ = agrees(adapter, Duration.ofSeconds(15), Duration.ZERO);
+  void fixedAndFreshSeedsAgreeWithExt4(String adapter) throws InterruptedException {
+    assertThat(agrees(adapter, SEQUENCES, Counts.Minimum.SHORT_RUN))
+        .as("calls made too seldom")
+        .isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"direct", "jnr"})
   @Tag("full")
-  void tenMinutesOfRandomCallsAgreeWithExt4(String adapter) throws InterruptedException {
-    assertThat(agrees(adapter, TEN_MINUTES, TEN_MINUTES)).as("calls made too seldom").isEmpty();
+  void manyMoreSeedsAgreeWithExt4(String adapter) throws InterruptedException {
+    assertThat(agrees(adapter, LONG_RUN_SEQUENCES, Counts.Minimum.LONG_RUN))
+        .as("calls made too seldom")
+        .isEmpty();
   }
 
-  private List<String> agrees(String adapter, Duration time, Duration more)
+  private List<String> agrees(String adapter, int sequences, Counts.Minimum minimum)
       throws InterruptedException {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         TestMount mount = TestMount.embedded(folder, "--adapter", adapter, "-o", "noatime")) {
@@ -46,7 +49,7 @@ class MountFuzzIT {
                       ext4.mountPoint(),
                       Differential.Subject.mounted(mount.point()),
                       Choice.of(adapter))
-                  .run(FIRST_SEED, time, more));
+                  .run(sequences, minimum));
     }
   }
 }

@@ -8,7 +8,6 @@ import io.distfs.integration.harness.EmbeddedSystem;
 import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.kernel.VfsKernel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,27 +17,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The client and a server alone, without FUSE, beside ext4, by random system calls. */
 class VfsFuzzIT {
   private static final int MEBIBYTES = 512;
-  private static final long FIRST_SEED = 1;
-  private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
+  private static final int SEQUENCES = 24;
+  private static final int LONG_RUN_SEQUENCES = 2000;
 
   @TempDir private Path folder;
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void tenSecondsOfRandomCallsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
-    List<String> _ = agrees(writesBehind, Duration.ofSeconds(10), Duration.ZERO);
+  void fixedAndFreshSeedsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
+    assertThat(agrees(writesBehind, SEQUENCES, Counts.Minimum.SHORT_RUN))
+        .as("calls made too seldom")
+        .isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("full")
-  void tenMinutesOfRandomCallsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
-    assertThat(agrees(writesBehind, TEN_MINUTES, TEN_MINUTES))
+  void manyMoreSeedsAgreeWithExt4(boolean writesBehind) throws InterruptedException {
+    assertThat(agrees(writesBehind, LONG_RUN_SEQUENCES, Counts.Minimum.LONG_RUN))
         .as("calls made too seldom")
         .isEmpty();
   }
 
-  private List<String> agrees(boolean writesBehind, Duration time, Duration more)
+  private List<String> agrees(boolean writesBehind, int sequences, Counts.Minimum minimum)
       throws InterruptedException {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         EmbeddedSystem system = EmbeddedSystem.start(folder)) {
@@ -49,16 +50,16 @@ class VfsFuzzIT {
               ? system.connectLikeAMount(AccessTimePolicy.NONE)
               : system.connect(AccessTimePolicy.NONE);
       try {
-        return OwnThread.run(() -> compare(ext4.mountPoint(), vfs, time, more));
+        return OwnThread.run(() -> compare(ext4.mountPoint(), vfs, sequences, minimum));
       } finally {
         EmbeddedSystem.end(vfs);
       }
     }
   }
 
-  private static List<String> compare(Path judge, Vfs vfs, Duration time, Duration more) {
+  private static List<String> compare(Path judge, Vfs vfs, int sequences, Counts.Minimum minimum) {
     Differential.Subject subject = new Differential.Subject("", new VfsKernel(vfs).newProcess());
     Choice choice = Choice.all().withoutLocks().withoutPages();
-    return new Differential(judge, subject, choice).run(FIRST_SEED, time, more);
+    return new Differential(judge, subject, choice).run(sequences, minimum);
   }
 }

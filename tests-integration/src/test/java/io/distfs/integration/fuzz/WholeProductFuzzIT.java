@@ -42,6 +42,7 @@ final class WholeProductFuzzIT {
   @TempDir private Path folder;
 
   @Test
+  @Tag("alone")
   void twentySecondsOfRandomCallsAgreeWithExt4() throws IOException, InterruptedException {
     agrees(Duration.ofSeconds(20));
   }
@@ -102,7 +103,7 @@ final class WholeProductFuzzIT {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         DataServices services = new DataServices(addresses)) {
       ext4.remountWith("noatime");
-      List<String> _ =
+      int _ =
           OwnThread.run(
               () ->
                   new Differential(
@@ -110,7 +111,7 @@ final class WholeProductFuzzIT {
                           Differential.Subject.mounted(mount.point()),
                           Choice.all(),
                           _ -> new WithSnapshots(services))
-                      .run(1, time, Duration.ZERO));
+                      .runFor(time));
     }
   }
 }

@@ -38,6 +38,8 @@ public final class Browser implements AutoCloseable {
 
   /** Starts the browser with its files in this directory. */
   public Browser(Path directory) throws IOException {
+    OptionalTool.BROWSER.require(
+        Shell.run(Shell.LIMIT, List.of("sh", "-c", "command -v chromium")).status() == 0);
     this.directory = directory;
     process = new ProcessBuilder("sh", "-c", LAUNCH, directory.toString()).start();
     String tab =

@@ -1,7 +1,6 @@
 package io.distfs.integration.harness;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distfs.integration.harness.TestHosts.Host;
 import io.distfs.server.object.S3ObjectStore;
@@ -65,10 +64,7 @@ public final class S3Server implements AutoCloseable {
 
   private static S3Server start(Kind kind, Path folder, @Nullable Host host) {
     Path program = programs().resolve(kind == Kind.GARAGE ? "garage" : "weed");
-    // scripts/reports.bash knows these words.
-    assumeTrue(
-        Files.isExecutable(program),
-        "needs an S3 server: ./run-tests installs " + program + " if micromamba is on PATH");
+    OptionalTool.S3.require(Files.isExecutable(program));
     var server = new S3Server(program, folder.toAbsolutePath(), host);
     try {
       Files.createDirectories(folder);

@@ -14,25 +14,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One SQLite database, written for an hour through two mounts. */
-@Tag("full")
 final class SqliteHourIT {
-  private static final Duration HOUR = Duration.ofHours(1);
-  private static final Duration LIMIT = HOUR.plusMinutes(15);
-
   @TempDir private Path folder;
 
   @Test
+  void sqliteOnTwoMountsKeepsItsBooks() throws IOException {
+    keepBooks(Duration.ofSeconds(5));
+  }
+
+  @Test
+  @Tag("full")
   void sqliteOnTwoMountsKeepsItsBooksForAnHour() throws IOException {
+    keepBooks(Duration.ofHours(1));
+  }
+
+  private void keepBooks(Duration time) throws IOException {
     TestMount first = TestMount.embedded(folder);
     TestMount second = TestMount.beside(first, folder.resolve("second"));
     try (first;
         second) {
       Shell.bash(
-          LIMIT,
+          time.plusMinutes(15),
           "python3 '%1$s' delete %2$d '%3$s' '%4$s' '%3$s' '%4$s'"
               .formatted(
                   Checkout.file("tests-integration/src/test/resources/tools/bank.py"),
-                  HOUR.toSeconds(),
+                  time.toSeconds(),
                   first.path("base"),
                   second.path("base")));
     } catch (AssertionError e) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ordinary programs do their ordinary work on a mount, each in a folder of its own. */
+@Tag("core")
 final class ToolsIT {
   @TempDir private static Path folder;
   private static TestMount mount;

@@ -20,7 +20,7 @@ final class PlantedBugsIT {
   /** Who leads, and what is under way just then, is chance. */
   private static final int ROUNDS = 5;
 
-  /** Two tests, so that each fits into a slice of the default run. */
+  /** Two tests, so that each fits into a slice. */
   private static final String OF_BLOCKS = ".*_(COPY|REPACK|COMPACTION)_.*";
 
   @TempDir private Path folder;

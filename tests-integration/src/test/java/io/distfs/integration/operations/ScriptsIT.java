@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -64,6 +65,8 @@ class ScriptsIT {
           </testcase>
         </testsuite>
         """);
+    Path begin = Files.createDirectory(folder.resolve("target")).resolve("reports-begin");
+    Files.setLastModifiedTime(Files.createFile(begin), FileTime.fromMillis(0));
     Files.createFile(Files.createDirectory(folder.resolve("scripts")).resolve("skipped-tests.txt"));
     Shell.ok(List.of("chmod", "755", folder.toString()));
     String report = "root=$1; source \"$0\"; report_counts";
@@ -78,7 +81,7 @@ class ScriptsIT {
     Shell.Output forOthers = Shell.run(Shell.LIMIT, asNobody);
 
     assertThat(forOthers.text())
-        .isEqualTo("SKIPPED AnIT#mounts  needs root\n1 passed, 0 failed, 1 skipped\n");
+        .isEqualTo("Skipped 1: needs root\n1 passed, 0 failed, 1 skipped\n");
     assertThat(forOthers.status()).isZero();
   }
 

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.SourceEdit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,11 +27,19 @@ final class InjectedBugsIT {
       Pattern.compile(
           "(\\d+) at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
 
+  /** A test for each, which fits into a slice. */
+  private static final int SHARES = 6;
+
   @TempDir private Path directory;
 
+  private Path classesOf(InjectedBug bug) {
+    return directory.resolve(bug.name());
+  }
+
   private void inject(InjectedBug bug) throws IOException {
+    Files.createDirectory(classesOf(bug));
     if (!bug.edits().isEmpty()) {
-      SourceEdit.compile(bug.edits(), directory);
+      SourceEdit.compile(bug.edits(), classesOf(bug));
     }
   }
 
@@ -36,9 +48,11 @@ final class InjectedBugsIT {
         Stream.concat(Stream.of("--bug", bug.name(), seeds), Stream.of(options)).toList();
     String text =
         SimulationJvm.withoutPasses(
-            new SimulationJvm(directory).run(SEARCH_MAX, SimulationMain.class, arguments).text());
+            new SimulationJvm(classesOf(bug))
+                .run(SEARCH_MAX, SimulationMain.class, arguments)
+                .text());
     System.out.println(bug + ": " + text);
-    assertThat(text).containsPattern(FAILURE);
+    assertThat(text).as(bug.name()).containsPattern(FAILURE);
     return text;
   }
 
@@ -63,9 +77,51 @@ final class InjectedBugsIT {
   }
 
   @Tag("full")
-  @ParameterizedTest
-  @MethodSource("io.distfs.integration.simulation.InjectedBug#all")
-  void eachBugIsFound(InjectedBug bug) throws IOException {
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare1AreFound() {
+    return searches(1);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare2AreFound() {
+    return searches(2);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare3AreFound() {
+    return searches(3);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare4AreFound() {
+    return searches(4);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare5AreFound() {
+    return searches(5);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare6AreFound() {
+    return searches(6);
+  }
+
+  /** Every sixth bug, so that the slow subjects spread over all shares. */
+  private Stream<DynamicTest> searches(int share) {
+    List<InjectedBug> bugs = InjectedBug.all();
+    return IntStream.range(0, bugs.size())
+        .filter(index -> index % SHARES + 1 == share)
+        .mapToObj(bugs::get)
+        .map(bug -> DynamicTest.dynamicTest(bug.name(), () -> assertFound(bug)));
+  }
+
+  private void assertFound(InjectedBug bug) throws IOException {
     inject(bug);
     assertThat(search(bug, bug.seeds())).contains("To repeat it");
   }

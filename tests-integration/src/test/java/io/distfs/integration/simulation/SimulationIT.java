@@ -26,28 +26,42 @@ final class SimulationIT {
 
   @TempDir private Path directory;
 
-  private String passing(Duration limit, List<String> arguments) {
-    Shell.Output output = new SimulationJvm(directory).run(limit, SimulationMain.class, arguments);
+  private void assertPass(Duration limit, List<String> runs, int count) {
+    Shell.Output output = new SimulationJvm(directory).run(limit, SimulationMain.class, runs);
     assertThat(output.status()).as(() -> SimulationJvm.withoutPasses(output.text())).isZero();
-    return output.text();
+    assertThat(output.text().lines().filter(line -> line.contains(": passed after ")).count())
+        .isEqualTo(count);
   }
 
-  /** ./run-tests takes the first of the fresh seeds from the commit's hash. */
-  @Test
-  void fixedAndFreshSeedsKeepAllInvariants() {
-    long fresh = Long.getLong("distfs.simulation.seed", SEEDS + 1);
-    String text = passing(SHORT_MAX, List.of("1.." + SEEDS, fresh + ".." + (fresh + SEEDS - 1)));
-
-    assertThat(text.lines().filter(line -> line.startsWith("trace hash: "))).hasSize(2 * SEEDS);
-  }
-
-  @Test
-  void faultsThatSeedsHaveFoundStayFixed() throws IOException {
+  private static List<String> storedScenarios() throws IOException {
     try (Stream<Path> files = Files.list(SimulationJvm.RESOURCES.resolve("regressions"))) {
-      List<String> scenarios = files.map(Path::toString).sorted().toList();
-
-      assertThat(passing(SHORT_MAX, scenarios)).contains(scenarios.getLast() + ":50: passed");
+      return files.map(Path::toString).sorted().toList();
     }
+  }
+
+  /** Seeds of every subject share a JVM, because its warm-up takes longer than most of them. */
+  @Test
+  @Tag("core")
+  void fixedSeedsAndStoredScenariosKeepAllInvariants() throws IOException {
+    List<String> seeds = List.of("1..50", "10001..10025", "12001..12025", "13001..13050");
+    List<String> scenarios = storedScenarios().stream().map(file -> file + ":1").toList();
+
+    assertPass(
+        SHORT_MAX,
+        Stream.concat(seeds.stream(), scenarios.stream()).toList(),
+        150 + scenarios.size());
+  }
+
+  /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
+  @Test
+  void freshSeedsAndEveryOrderOfStoredScenariosKeepAllInvariants() throws IOException {
+    long fresh = Long.getLong("distfs.simulation.seed", SEEDS + 1);
+    List<String> scenarios = storedScenarios();
+
+    assertPass(
+        SHORT_MAX,
+        Stream.concat(Stream.of(fresh + ".." + (fresh + SEEDS - 1)), scenarios.stream()).toList(),
+        SEEDS + SimulationMain.ORDERS * scenarios.size());
   }
 
   /** In the opposite order, so that nothing may be left over from the run before. */
@@ -98,45 +112,30 @@ final class SimulationIT {
   @Test
   @Tag("full")
   void seeds1To5000KeepAllInvariants() {
-    assertThat(passing(LONG_MAX, List.of("1..5000"))).contains("5000: passed");
+    assertPass(LONG_MAX, List.of("1..5000"), 5000);
   }
 
   @Test
   @Tag("full")
   void seeds5001To10000KeepAllInvariants() {
-    assertThat(passing(LONG_MAX, List.of("5001..10000"))).contains("10000: passed");
-  }
-
-  @Test
-  void changingClassesKeepAllInvariants() {
-    assertThat(passing(SHORT_MAX, List.of("10001..10025"))).contains("10025: passed");
+    assertPass(LONG_MAX, List.of("5001..10000"), 5000);
   }
 
   @Test
   @Tag("full")
   void seeds10001To12000KeepAllInvariants() {
-    assertThat(passing(LONG_MAX, List.of("10001..12000"))).contains("12000: passed");
+    assertPass(LONG_MAX, List.of("10001..12000"), 2000);
   }
 
   @Test
-  void replacedDaemonsKeepAllInvariants() {
-    assertThat(passing(SHORT_MAX, List.of("12001..12025"))).contains("12025: passed");
-  }
-
   @Tag("full")
-  @Test
   void seeds12001To13000KeepAllInvariants() {
-    assertThat(passing(LONG_MAX, List.of("12001..13000"))).contains("13000: passed");
+    assertPass(LONG_MAX, List.of("12001..13000"), 1000);
   }
 
   @Test
-  void pageCachesKeepAllInvariants() {
-    assertThat(passing(SHORT_MAX, List.of("13001..13050"))).contains("13050: passed");
-  }
-
   @Tag("full")
-  @Test
   void seeds13001To15000KeepAllInvariants() {
-    assertThat(passing(LONG_MAX, List.of("13001..15000"))).contains("15000: passed");
+    assertPass(LONG_MAX, List.of("13001..15000"), 2000);
   }
 }

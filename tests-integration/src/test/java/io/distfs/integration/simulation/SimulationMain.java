@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description = "See docs/internals/simulation.md.")
 final class SimulationMain implements Callable<Integer> {
   /** A scenario outlasts its commit, and the order of threads that showed its fault does not. */
-  private static final int ORDERS = 50;
+  static final int ORDERS = 50;
 
   /** Most runs of the shrinker that wait in vain would otherwise wait for half an hour. */
   private static final Duration SHRINKING_PATIENCE = Duration.ofMinutes(3);

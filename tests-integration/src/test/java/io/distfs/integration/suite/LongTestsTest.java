@@ -2,6 +2,7 @@ package io.distfs.integration.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
 import java.io.IOException;
@@ -13,7 +14,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,25 +31,30 @@ import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 
-/** Every test tagged {@code full} is in one part, and in a slice unless it has a short form. */
+/**
+ * CI runs every test method: in each run, in a slice, or in a shorter form. Each run is {@code
+ * ./run-tests}, with the unit tests and those tagged {@code core}, and {@code --extended}, with all
+ * others that are not tagged {@code full}.
+ */
 final class LongTestsTest {
   /** As CLASS#METHOD. */
   private static final List<String> LONG = new ArrayList<>();
 
   private static final List<String> SHORT = new ArrayList<>();
 
+  /** By the class's simple name. */
+  private static final Map<String, Path> CLASS_FILES = new HashMap<>();
+
   @BeforeAll
   static void findTests() throws IOException, ClassNotFoundException {
-    List<Path> roots;
-    try (Stream<Path> modules = Files.list(Checkout.file(""))) {
-      roots = modules.map(one -> one.resolve("target/test-classes")).filter(Files::exists).toList();
-    }
-    for (Path root : roots) {
+    for (Path root : inModules("target/test-classes")) {
       try (URLClassLoader loader = new URLClassLoader(new URL[] {root.toUri().toURL()});
           Stream<Path> files = Files.walk(root)) {
         for (Path file : files.filter(f -> f.toString().matches(".*(Test|IT)\\.class")).toList()) {
           String name = root.relativize(file).toString().replace(".class", "").replace('/', '.');
-          addTestsOf(loader.loadClass(name));
+          Class<?> type = loader.loadClass(name);
+          addTestsOf(type);
+          CLASS_FILES.put(type.getSimpleName(), file);
         }
       }
     }
@@ -77,23 +89,108 @@ final class LongTestsTest {
 
   @Test
   void onlyATestWithAShortFormIsInNoSlice() throws IOException {
-    List<String> covered = new ArrayList<>(listed(""));
+    List<String> covered = new ArrayList<>(testsInSlices());
+    covered.addAll(shortForms().keySet());
+
+    assertThat(covered).containsExactlyInAnyOrderElementsOf(LONG);
+  }
+
+  @Test
+  void aShortFormRunsInCiAndCallsAllThatItsLongFormCalls() throws IOException {
+    List<String> inCi = Stream.concat(SHORT.stream(), testsInSlices().stream()).toList();
+
+    assertThat(shortForms())
+        .allSatisfy(
+            (longForm, shortForm) -> {
+              assertThat(inCi).contains(shortForm);
+              Set<String> ofShortForm = new HashSet<>(callsOf(shortForm));
+              ofShortForm.add(shortForm);
+              assertThat(callsOf(longForm)).as(longForm).isNotEmpty().isSubsetOf(ofShortForm);
+            });
+  }
+
+  /** By the long test. */
+  private static Map<String, String> shortForms() throws IOException {
+    Map<String, String> forms = new HashMap<>();
     for (String line : Files.readAllLines(Checkout.file("scripts/long-tests.txt"))) {
-      List<String> fields = List.of(line.split(" "));
+      List<String> fields = List.of(line.split(" ", -1));
       if (!line.startsWith("#") && fields.size() > 2) {
-        assertThat(SHORT).contains(fields.get(2));
-        covered.add(fields.get(1));
+        testsOf(fields.get(1)).forEach(test -> forms.put(test, fields.get(2)));
       }
     }
-    assertThat(covered.stream().flatMap(entry -> testsOf(entry).stream()))
-        .containsExactlyInAnyOrderElementsOf(LONG);
+    return forms;
+  }
+
+  /** The project's methods that a test calls directly, as CLASS#METHOD. */
+  private static List<String> callsOf(String test) {
+    List<String> names = List.of(test.split("#", -1));
+    Path classFile = Objects.requireNonNull(CLASS_FILES.get(names.getFirst()));
+    return new ClassFileImporter()
+        .importPath(classFile).stream()
+            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+            .filter(call -> call.getOrigin().getName().equals(names.getLast()))
+            .filter(call -> call.getTargetOwner().getPackageName().startsWith("io.distfs"))
+            .map(call -> call.getTargetOwner().getSimpleName() + "#" + call.getName())
+            .toList();
+  }
+
+  private static List<String> testsInSlices() {
+    return listed("--extended").stream().flatMap(entry -> testsOf(entry).stream()).toList();
+  }
+
+  /** Maven finds tests by these endings, and so does this class. */
+  @Test
+  void noClassWithTestsEscapesByItsName() throws IOException {
+    Pattern test = Pattern.compile("(?m)^  @(Test|ParameterizedTest|TestFactory|ArchTest)\\b");
+    List<Path> escaping = new ArrayList<>();
+    for (Path root : inModules("src/test/java")) {
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file :
+            files.filter(f -> f.toString().matches(".*(?<!Test|IT)\\.java")).toList()) {
+          String source = Files.readString(file);
+          if (test.matcher(source).find() && !source.contains("abstract class ")) {
+            escaping.add(file);
+          }
+        }
+      }
+    }
+    assertThat(escaping)
+        .as("only a program that scripts/record-log runs through JUnit")
+        .containsExactly(
+            Checkout.file("server/src/test/java/io/distfs/server/metadata/LogRecorder.java"));
+  }
+
+  private static List<Path> inModules(String directory) throws IOException {
+    try (Stream<Path> modules = Files.list(Checkout.file(""))) {
+      return modules.map(module -> module.resolve(directory)).filter(Files::exists).toList();
+    }
+  }
+
+  @Test
+  void noSliceTakesMoreThanAQuarterOfAnHour() {
+    assertThat(minutesOfShares("--extended")).isNotEmpty().allMatch(minutes -> minutes <= 15);
   }
 
   @Test
   void noPartTakesMuchMoreThanAnHour() {
-    assertThat(list("--full").lines().filter(line -> line.startsWith("./run-tests")))
-        .isNotEmpty()
-        .allMatch(line -> Integer.parseInt(line.replaceAll(".*about | min", "")) <= 70);
+    assertThat(minutesOfShares("--full")).isNotEmpty().allMatch(minutes -> minutes <= 70);
+  }
+
+  private static List<Integer> minutesOfShares(String options) {
+    return list(options)
+        .lines()
+        .filter(line -> line.startsWith("./run-tests"))
+        .map(line -> Integer.parseInt(line.replaceAll(".*about | min", "")))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--without", "--without docker", "--without s3,", "--without s3,,browser"})
+  void onlyKnownToolsCanBeLeftOut(String options) {
+    Shell.Output refused = Shell.run(Shell.LIMIT, command(options));
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.text()).startsWith("run-tests: --without wants s3, kubernetes or browser");
   }
 
   @ParameterizedTest

@@ -34,6 +34,7 @@ final class TakeOverIT {
   }
 
   @Test
+  @Tag("core")
   void programsNoticeNoUpgrade() throws IOException {
     try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.replaceUnderLoad("upgrade", 2, other);
