@@ -7,7 +7,9 @@ import io.distfs.mount.adapter.ShortReads.Read;
 import io.distfs.mount.adapter.ShortReads.Verdict;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,9 @@ final class PageReads {
   private final WritesUnderWay writes;
   private final PageCallers callers;
   private final Set<Filling> inFlight = ConcurrentHashMap.newKeySet();
+
+  /** What to do with the so many bytes in a request's buffer. */
+  private record Decision(Verdict verdict, int count) {}
 
   PageReads(
       Vfs vfs,
@@ -131,6 +136,10 @@ final class PageReads {
     }
 
     private boolean attempt() {
+      Optional<Decision> repetition = file.ask(this::decideOnRepetition);
+      if (repetition.isPresent()) {
+        return carryOut(repetition.get());
+      }
       long begun = CachedFile.now();
       attempt = new CompletableFuture<>();
       try {
@@ -147,6 +156,17 @@ final class PageReads {
       } finally {
         attempt.complete(null);
       }
+    }
+
+    private Optional<Decision> decideOnRepetition(ShortReads reads) {
+      long now = CachedFile.now();
+      ByteBuffer bytes = reads.bytesToRepeat(read, now);
+      if (bytes == null) {
+        return Optional.empty();
+      }
+      int count = bytes.remaining();
+      request.buffer().duplicate().put(bytes);
+      return Optional.of(new Decision(reads.decide(read, count, false, now), count));
     }
 
     private int readBytes() {
@@ -172,15 +192,21 @@ final class PageReads {
     private boolean respond(int count, BooleanSupplier isLeased) {
       Verdict verdict =
           file.ask(reads -> reads.decide(read, count, isLeased.getAsBoolean(), CachedFile.now()));
-      if (verdict == Verdict.SEND) {
-        send(count);
+      return carryOut(new Decision(verdict, count));
+    }
+
+    private boolean carryOut(Decision decision) {
+      if (decision.verdict == Verdict.SEND) {
+        send(decision.count);
         return true;
       }
-      return verdict != Verdict.WAIT && respondInTurn(count, verdict == Verdict.OVERTAKEN);
+      return decision.verdict != Verdict.WAIT
+          && respondInTurn(decision.count, decision.verdict == Verdict.OVERTAKEN);
     }
 
     private boolean respondInTurn(int count, boolean isOvertaken) {
       Consumer<ShortReads> end = ShortReads::endTurn;
+      boolean isRefused = false;
       try {
         // An empty response leaves the size too large, and overtakes the reads of earlier pages.
         boolean isInexact = count == 0 && request.offset() > 0;
@@ -188,18 +214,24 @@ final class PageReads {
           Waiting.pause(
               Duration.ofNanos(file.ask(reads -> reads.nanosUntilCalm(CachedFile.now()))));
           file.pages.leftUnfilled(request.offset(), request.end());
-          request.response().error(Errno.ESTALE);
-          end = reads -> reads.refused(read, CachedFile.now());
+          // A copy, because the buffer is the adapter's.
+          ByteBuffer bytes =
+              ByteBuffer.allocate(count).put(request.buffer().slice().limit(count)).flip();
+          end = reads -> reads.refused(read, bytes, CachedFile.now());
+          isRefused = true;
         } else if ((isOvertaken && ageNanos() < CORRECTION_NANOS)
             || (isInexact && followsAnother())) {
           return false;
         } else if (send(count) && !isOvertaken) {
           end = reads -> reads.sent(read, CachedFile.now());
         }
-        return true;
       } finally {
         file.tell(end);
       }
+      if (isRefused) {
+        request.response().error(Errno.ESTALE); // only now: the repetition follows at once
+      }
+      return true;
     }
 
     private long ageNanos() {

@@ -1,6 +1,7 @@
 package io.distfs.mount.adapter;
 
 import io.distfs.shared.libc.RawFile;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,9 @@ final class ShortReads {
     }
   }
 
+  /** A refused read, and the bytes up to the end of the file that it has found. */
+  private record Refusal(long offset, int length, ByteBuffer bytes) {}
+
   private record Event(Origin cause, long nanos) {}
 
   private enum Phase {
@@ -88,7 +92,7 @@ final class ShortReads {
   /** The request whose response the phase waits for. */
   private Origin pending = Origin.UNKNOWN;
 
-  private @Nullable Read refused;
+  private @Nullable Refusal refused;
   private int changes;
   private int invalidations;
   private long invalidationBegunNanos;
@@ -114,6 +118,7 @@ final class ShortReads {
       sizeMax = loweredMax;
     }
     phase = Phase.OPEN;
+    refused = null;
   }
 
   private void advance(Origin request, long nowNanos) {
@@ -237,6 +242,20 @@ final class ShortReads {
     return !isRepetition && isOvertaken(read.origin, end) ? Verdict.OVERTAKEN : Verdict.LOWER;
   }
 
+  /**
+   * The bytes for a read that repeats a refused one, or null. Reading them again could outlast the
+   * turn, since a recall may have begun. None can end before the turn does, so they are current.
+   */
+  @Nullable ByteBuffer bytesToRepeat(Read read, long nowNanos) {
+    advance(read.origin, nowNanos);
+    if (phase != Phase.REFUSED || refused == null || !repeats(read)) {
+      return null;
+    }
+    int count = refused.bytes.limit();
+    int from = (int) Math.min(count, read.offset - refused.offset);
+    return refused.bytes.slice(from, Math.min(count - from, read.length));
+  }
+
   private boolean repeats(Read read) {
     return refused != null
         && read.offset >= refused.offset
@@ -274,10 +293,13 @@ final class ShortReads {
     return Math.max(0, wait);
   }
 
-  /** The read that has the turn has got an error. */
-  void refused(Read read, long nowNanos) {
-    refused = read;
+  /**
+   * The read that has the turn is about to get an error instead of these bytes, which it hands
+   * over.
+   */
+  void refused(Read read, ByteBuffer bytes, long nowNanos) {
     begin(Phase.REFUSED, Origin.UNKNOWN, nowNanos);
+    refused = new Refusal(read.offset, read.length, bytes);
   }
 
   /** The read that has the turn has got its short response. */
@@ -297,6 +319,7 @@ final class ShortReads {
   }
 
   private void begin(Phase next, Origin request, long nowNanos) {
+    refused = null;
     phase = next;
     phaseEndNanos = nowNanos + SETTLE_NANOS;
     pending = request;

@@ -11,6 +11,7 @@ import io.distfs.mount.adapter.ShortReads.Origin;
 import io.distfs.mount.adapter.ShortReads.Read;
 import io.distfs.mount.adapter.ShortReads.Verdict;
 import io.distfs.shared.libc.RawFile;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /** A file whose cached size is eight pages. */
@@ -105,11 +106,26 @@ class ShortReadsTest {
   }
 
   @Test
+  void aRepetitionGetsTheBytesOfTheRefusedReadWhileTheTurnLasts() {
+    invalidate(false);
+    byte[] found = new byte[PAGE + 1];
+    found[PAGE] = 7;
+    assertThat(decide(pages(0, 3), found.length)).isEqualTo(OVERTAKEN);
+    reads.refused(pages(0, 3), ByteBuffer.wrap(found), ++now);
+
+    assertThat(reads.bytesToRepeat(pages(0, 1), ++now)).isEqualTo(ByteBuffer.allocate(PAGE));
+    assertThat(reads.bytesToRepeat(pages(1, 1), ++now)).isEqualTo(ByteBuffer.wrap(new byte[] {7}));
+    assertThat(reads.bytesToRepeat(pages(2, 1), ++now)).isEqualTo(ByteBuffer.allocate(0));
+    assertThat(reads.bytesToRepeat(pages(3, 1), ++now)).isNull();
+    assertThat(reads.bytesToRepeat(pages(0, 1), now + ShortReads.SETTLE_NANOS)).isNull();
+  }
+
+  @Test
   void nothingOvertakesTheRepetitionOfARefusedRead() {
     invalidate(false);
     Read first = pages(0, 1);
     assertThat(decide(first, 0)).isEqualTo(OVERTAKEN);
-    reads.refused(first, ++now);
+    reads.refused(first, ByteBuffer.allocate(0), ++now);
 
     assertThat(reads.tryBeginInvalidation(++now)).isFalse();
     assertThat(reads.tryBeginChange(from(READER), ++now)).isFalse();
