@@ -239,8 +239,10 @@ final class PageReads {
     }
 
     private boolean followsAnother() {
+      long first = file.ask(ShortReads::firstOffsetInTurn);
       return inFlight.stream()
-          .anyMatch(other -> other.inode.equals(inode) && other.read.offset() < read.offset());
+          .filter(other -> other.inode.equals(inode))
+          .anyMatch(other -> other.read.offset() >= first && other.read.offset() < read.offset());
     }
 
     private boolean isCertainlyRepeatable() {

@@ -68,7 +68,7 @@ final class ShortReads {
   }
 
   /** A refused read, and the bytes up to the end of the file that it has found. */
-  private record Refusal(long offset, int length, ByteBuffer bytes) {}
+  private record Refusal(long offset, int length, ByteBuffer bytes, long endNanos) {}
 
   private record Event(Origin cause, long nanos) {}
 
@@ -256,6 +256,11 @@ final class ShortReads {
     return refused.bytes.slice(from, Math.min(count - from, read.length));
   }
 
+  /** Reads before this offset cannot take the turn, so a repetition must not yield to them. */
+  long firstOffsetInTurn() {
+    return refused == null ? 0 : refused.offset;
+  }
+
   private boolean repeats(Read read) {
     return refused != null
         && read.offset >= refused.offset
@@ -265,7 +270,7 @@ final class ShortReads {
   /** An empty page gives only an upper bound, and would overtake the read of an earlier one. */
   private boolean mayFollowAnother(Read read, long nowNanos) {
     return refused != null
-        && read.offset > refused.offset
+        && read.offset > refused.offset + refused.bytes.limit()
         && phaseEndNanos - nowNanos > SETTLE_NANOS / 2;
   }
 
@@ -299,7 +304,7 @@ final class ShortReads {
    */
   void refused(Read read, ByteBuffer bytes, long nowNanos) {
     begin(Phase.REFUSED, Origin.UNKNOWN, nowNanos);
-    refused = new Refusal(read.offset, read.length, bytes);
+    refused = new Refusal(read.offset, read.length, bytes, phaseEndNanos);
   }
 
   /** The read that has the turn has got its short response. */
@@ -313,13 +318,22 @@ final class ShortReads {
     }
   }
 
-  /** Ends a turn that neither {@link #sent} nor {@link #refused} has ended; the size stays. */
+  /**
+   * Ends a turn that neither {@link #sent} nor {@link #refused} has ended; the size stays. A
+   * repetition gives it back, for the repetition of an earlier page.
+   */
   void endTurn() {
     phase = Phase.OPEN;
+    if (refused != null) {
+      phase = Phase.REFUSED;
+      phaseEndNanos = refused.endNanos;
+    }
   }
 
   private void begin(Phase next, Origin request, long nowNanos) {
-    refused = null;
+    if (next != Phase.RESPONDING) {
+      refused = null;
+    }
     phase = next;
     phaseEndNanos = nowNanos + SETTLE_NANOS;
     pending = request;

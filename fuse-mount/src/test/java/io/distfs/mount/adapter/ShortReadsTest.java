@@ -121,6 +121,20 @@ class ShortReadsTest {
   }
 
   @Test
+  void aRepetitionThatYieldsLeavesTheTurnToThatOfAnEarlierPage() {
+    invalidate(false);
+    assertThat(decide(pages(0, 4), PAGE)).isEqualTo(OVERTAKEN);
+    reads.refused(pages(0, 4), ByteBuffer.allocate(PAGE), ++now);
+    now += ShortReads.SETTLE_NANOS * 3 / 4;
+    assertThat(reads.decide(pages(2, 1), 0, false, ++now)).isEqualTo(LOWER);
+
+    reads.endTurn();
+
+    assertThat(reads.tryBeginInvalidation(++now)).isFalse();
+    assertThat(reads.decide(pages(1, 1), 0, false, ++now)).isEqualTo(LOWER);
+  }
+
+  @Test
   void nothingOvertakesTheRepetitionOfARefusedRead() {
     invalidate(false);
     Read first = pages(0, 1);
