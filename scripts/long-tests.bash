@@ -43,7 +43,7 @@ minutes_of() {
 share_count() {
   local tests count k
   tests=$(cat)
-  for ((count = 1; count < 100; count++)); do
+  for ((count = ($(minutes_of <<<"$tests") + $1 - 1) / $1; count < 100; count++)); do
     for ((k = 1; k <= count; k++)); do
       (($(share "$k" "$count" <<<"$tests" | minutes_of) <= $1)) || continue 2
     done

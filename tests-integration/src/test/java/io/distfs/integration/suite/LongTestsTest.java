@@ -2,6 +2,8 @@ package io.distfs.integration.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
@@ -125,13 +127,21 @@ final class LongTestsTest {
   private static List<String> callsOf(String test) {
     List<String> names = List.of(test.split("#", -1));
     Path classFile = Objects.requireNonNull(CLASS_FILES.get(names.getFirst()));
-    return new ClassFileImporter()
-        .importPath(classFile).stream()
-            .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-            .filter(call -> call.getOrigin().getName().equals(names.getLast()))
-            .filter(call -> call.getTargetOwner().getPackageName().startsWith("io.distfs"))
-            .map(call -> call.getTargetOwner().getSimpleName() + "#" + call.getName())
-            .toList();
+    return importAlone(classFile).stream()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(call -> call.getOrigin().getName().equals(names.getLast()))
+        .filter(call -> call.getTargetOwner().getPackageName().startsWith("io.distfs"))
+        .map(call -> call.getTargetOwner().getSimpleName() + "#" + call.getName())
+        .toList();
+  }
+
+  /** Resolving all that a test class uses would take a second for each. */
+  private static JavaClasses importAlone(Path classFile) {
+    return ArchConfiguration.withThreadLocalScope(
+        configuration -> {
+          configuration.setResolveMissingDependenciesFromClassPath(false);
+          return new ClassFileImporter().importPath(classFile);
+        });
   }
 
   private static List<String> testsInSlices() {
