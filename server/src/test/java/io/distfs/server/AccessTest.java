@@ -3,11 +3,7 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
@@ -35,14 +31,12 @@ import io.distfs.shared.wire.AdminCodec;
 import io.distfs.shared.wire.EnrolCodec;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,33 +45,18 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessTest {
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  @TempDir private Path folder;
-  private final List<HostPort> addresses =
-      List.of(FreePort.next(), FreePort.next(), FreePort.next());
-  private final ClusterMap map =
-      Formatter.newCluster(addresses, 0, Instant.ofEpochSecond(1_700_000_000));
-  private final List<ServerAssembly> running = new ArrayList<>();
-  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  @AutoClose private InProcessCluster cluster;
+
+  @AutoClose
   private final NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody());
+
   private KeyId serversKey = key(0);
 
   @BeforeEach
-  void start() {
-    for (ServerInfo server : map.servers()) {
-      Path data = folder.resolve(server.id().toString());
-      Formatter.format(data, map, server.id());
-      if (server.id().value() == 2) {
-        serversKey = NodeKey.loadOrMake(data.resolve("key.p12")).id();
-      }
-      running.add(
-          ServerAssembly.start(ServerSettings.of(data, server.address()), failure::complete));
-    }
-  }
-
-  @AfterEach
-  void stop() {
-    rpc.close();
-    running.forEach(ServerAssembly::close);
+  void start(@TempDir Path folder) {
+    cluster = new InProcessCluster(folder).format(3, 0);
+    serversKey = NodeKey.loadOrMake(cluster.data(new ServerId(2)).resolve("key.p12")).id();
+    cluster.startAll();
   }
 
   private static KeyId key(int number) {
@@ -89,8 +68,7 @@ class AccessTest {
   }
 
   private Administrator administrator() {
-    return new Administrator(
-        map.servers().stream().map(server -> folder.resolve(server.id().toString())).toList());
+    return new Administrator(cluster.ids().stream().map(cluster::data).toList());
   }
 
   private Token token(Token.Role role, long seconds, int uses) {
@@ -121,23 +99,24 @@ class AccessTest {
   @Test
   void machineEnrolsAtAnyServerAndIsKnownByItsKey() {
     Token token = token(Token.Role.MOUNT, 3600, IssuedToken.ANY_NUMBER);
-    KeyedServer reachable = new KeyedServer(new ServerId(2), addresses.get(1), serversKey);
+    KeyedServer reachable =
+        new KeyedServer(new ServerId(2), cluster.addresses().get(1), serversKey);
     assertThat(token.servers())
         .containsExactly(Token.Server.of(reachable.address(), reachable.key()));
-    try (TestClient client = new TestClient(addresses)) {
+    try (TestClient client = new TestClient(cluster.addresses())) {
       Awaitility.await()
           .atMost(SOON)
           .untilAsserted(
               () ->
-                  assertThat(addresses)
+                  assertThat(cluster.addresses())
                       .allSatisfy(
                           server ->
                               assertThat(client.cluster(server).local().keyed())
                                   .containsExactly(reachable)));
     }
-    EnrolReply welcome = new EnrolReply(map.cluster(), List.of(reachable));
-    for (int i = 0; i < addresses.size(); i++) {
-      assertThat(enrol(addresses.get(i), token, i + 1)).isEqualTo(welcome);
+    EnrolReply welcome = new EnrolReply(cluster.map().cluster(), List.of(reachable));
+    for (int i = 0; i < cluster.addresses().size(); i++) {
+      assertThat(enrol(cluster.addresses().get(i), token, i + 1)).isEqualTo(welcome);
     }
     List<KnownKey> keys = ((AdminAnswer.Keys) ask(new AdminRequest.ListKeys(0))).keys();
     assertThat(keys).extracting(KnownKey::key).containsExactly(serversKey, key(1), key(2), key(3));
@@ -153,7 +132,7 @@ class AccessTest {
   @Test
   void whoIsRefusedIsToldTheRemedy() {
     Token once = token(Token.Role.MOUNT, 3600, 1);
-    HostPort any = addresses.getFirst();
+    HostPort any = cluster.addresses().getFirst();
     assertThat(enrol(any, once, 1).servers()).hasSize(1);
     requireRefused(any, once, "has no uses left: 'distfs token mount' creates a new one");
     Token brief = token(Token.Role.MOUNT, 1, 1);
@@ -178,11 +157,14 @@ class AccessTest {
   @Test
   void keyOfAMountDoesNotStandInForAServerToken() {
     Token token = token(Token.Role.MOUNT, 600, 5);
-    enrol(addresses.getFirst(), token, 1);
+    enrol(cluster.addresses().getFirst(), token, 1);
     HostPort closed = FreePort.next();
     ServerWish wish = new ServerWish(new UUID(9, 9), null, closed, closed, 99, null, false);
     assertThatThrownBy(
-            () -> enrol(addresses.getFirst(), EnrolRequest.of(token, "host", wish).ofKey(key(1))))
+            () ->
+                enrol(
+                    cluster.addresses().getFirst(),
+                    EnrolRequest.of(token, "host", wish).ofKey(key(1))))
         .hasMessageContaining("this token is for mounts");
   }
 
@@ -198,7 +180,7 @@ class AccessTest {
     assertThat(ask(new AdminRequest.ListTokens())).isInstanceOf(AdminAnswer.Tokens.class);
     CompletableFuture<Reply> call =
         rpc.call(
-            addresses.getFirst(),
+            cluster.addresses().getFirst(),
             Lane.CONTROL,
             MessageKind.ADMIN,
             RpcClient.Outgoing.of(AdminCodec.encode(new AdminRequest.ListTokens())),

@@ -53,7 +53,7 @@ class AdoptedDisksTest {
   @AfterEach
   void stop() {
     client.close();
-    running.reversed().forEach(ServerAssembly::close);
+    InProcessCluster.closeAll(running);
   }
 
   private void start(Path data, HostPort address, List<Path> disks) {

@@ -2,17 +2,22 @@ package io.distfs.server;
 
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.InodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /**
- * Makes and writes files without a pause until it is closed, which tells whether every change
- * succeeded. For a test's thread.
+ * Makes and writes files until it is closed, which tells whether every change succeeded. For a
+ * test's thread.
  */
 final class FileWriter implements AutoCloseable {
   private static final int FILES_MAX = 900;
+
+  /** Leaves the processors to the servers. */
+  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
   private final TestClient client;
   private final CompletableFuture<Integer> end = new CompletableFuture<>();
@@ -36,6 +41,7 @@ final class FileWriter implements AutoCloseable {
         client.writeInline(last, "content " + count);
         count++;
         changes = count;
+        LockSupport.parkNanos(PAUSE_NANOS);
       }
       end.complete(count);
     } catch (RuntimeException | Error e) { // the top of the thread

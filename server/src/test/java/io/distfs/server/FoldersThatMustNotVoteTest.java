@@ -71,7 +71,7 @@ class FoldersThatMustNotVoteTest {
 
   @AfterEach
   void stopAll() {
-    running.forEach(ServerAssembly::close);
+    InProcessCluster.closeAll(running);
   }
 
   private ServerAssembly start(Path data, ServerId place) {

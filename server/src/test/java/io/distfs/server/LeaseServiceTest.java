@@ -4,35 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.transport.FreePort;
-import io.distfs.shared.transport.OtherUsers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,53 +35,26 @@ class LeaseServiceTest {
   /** For this long a leader respects the leases of a session that it does not hear. */
   private static final Duration LAPSE = Duration.ofSeconds(10);
 
-  @TempDir private Path folder;
-  private final List<HostPort> addresses = new ArrayList<>();
-  private final TreeMap<ServerId, ServerAssembly> running = new TreeMap<>();
-  private final List<AutoCloseable> clients = new ArrayList<>();
+  @AutoClose private InProcessCluster cluster;
+
+  @BeforeEach
+  void create(@TempDir Path folder) {
+    cluster = new InProcessCluster(folder);
+  }
 
   private void start(int servers, int level, Duration session) {
-    for (int i = 0; i < servers; i++) {
-      addresses.add(FreePort.next());
-    }
-    ClusterMap map = Formatter.newCluster(addresses, 0, Instant.ofEpochSecond(1_700_000_000));
-    for (ServerInfo server : map.servers()) {
-      Path data = folder.resolve(server.id().toString());
-      Formatter.format(data, map, level, server.id());
-      ServerSettings settings =
-          new ServerSettings(
-              data, server.address(), 0, 0, StoreSettings.DEFAULT, session, OtherUsers.REFUSED);
-      running.put(server.id(), ServerAssembly.start(settings, level, _ -> {}));
-    }
+    cluster.sessionTimeout(session).format(servers, 0, level);
+    cluster.ids().forEach(id -> cluster.startKnowing(id, level));
   }
 
   private void start(int servers) {
     start(servers, Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable client : clients) {
-      client.close();
-    }
-    running.values().forEach(ServerAssembly::close);
-  }
-
-  private LeasingClient mount() {
-    LeasingClient mount = new LeasingClient(addresses);
-    clients.add(mount);
-    return mount;
-  }
-
   private TestClient oldMount() {
-    TestClient old = new TestClient(addresses);
-    clients.add(old);
+    TestClient old = cluster.newClient();
     old.open();
     return old;
-  }
-
-  private void stopLeader() {
-    RunningServers.stopLeader(running);
   }
 
   private static Query look(String name) {
@@ -121,8 +84,8 @@ class LeaseServiceTest {
   @ValueSource(ints = {1, 3})
   void whatOneMountBelievesIsTakenBackBeforeAnotherChangesIt(int servers) {
     start(servers);
-    LeasingClient reader = mount();
-    LeasingClient writer = mount();
+    LeasingClient reader = cluster.newMount();
+    LeasingClient writer = cluster.newMount();
     InodeId file = writer.plain().create("f");
     assertThat(reader.query(look("f")).leases()).containsExactly(read(InodeId.ROOT), read(file));
     assertThat(reader.query(look("absent")).leases()).containsExactly(read(InodeId.ROOT));
@@ -136,7 +99,7 @@ class LeaseServiceTest {
   @Test
   void aChangeByAMountThatKnowsNoLeasesWaitsUntilTheyAreGivenBack() throws Exception {
     start(1);
-    LeasingClient reader = mount();
+    LeasingClient reader = cluster.newMount();
     TestClient old = oldMount();
     InodeId file = old.create("f");
     reader.query(look("f"));
@@ -153,7 +116,7 @@ class LeaseServiceTest {
   @Test
   void anOlderClientsPrefetchOfTheNextChangeGetsEnodata() {
     start(1);
-    LeasingClient asker = mount();
+    LeasingClient asker = cluster.newMount();
     Query next = new Query.AfterNextChange(new Query.ReadDirectory(InodeId.ROOT, 0, 128, false));
     assertThatThrownBy(() -> asker.query(next))
         .isInstanceOfSatisfying(
@@ -163,8 +126,8 @@ class LeaseServiceTest {
   @Test
   void whatIsHeldUpDoesNotHoldUpOthersOfTheSameMountForLong() {
     start(1);
-    LeasingClient reader = mount();
-    LeasingClient writer = mount();
+    LeasingClient reader = cluster.newMount();
+    LeasingClient writer = cluster.newMount();
     writer.plain().create("f");
     reader.query(look("f"));
     reader.givesBack(false);
@@ -181,7 +144,7 @@ class LeaseServiceTest {
   void aSilentMountIsNotWaitedForLongerThanItsLeasesLast() {
     Duration session = Duration.ofSeconds(6); // leases lapse after half of it
     start(1, Level.HIGHEST, session);
-    LeasingClient reader = mount();
+    LeasingClient reader = cluster.newMount();
     TestClient old = oldMount();
     old.create("f");
     reader.query(look("f"));
@@ -195,11 +158,11 @@ class LeaseServiceTest {
   @Test
   void aNewLeaderLetsNothingChangeBeforeAllHaveForgotten() throws Exception {
     start(3);
-    LeasingClient reader = mount();
-    LeasingClient writer = mount();
+    LeasingClient reader = cluster.newMount();
+    LeasingClient writer = cluster.newMount();
     writer.plain().create("f");
     reader.query(look("f"));
-    stopLeader();
+    cluster.stop(cluster.leader());
     writer.keepAlive();
     CompletableFuture<LeasedOutcome> gone =
         CompletableFuture.supplyAsync(() -> change(writer, unlink("f")));
@@ -215,7 +178,7 @@ class LeaseServiceTest {
     TestClient old = oldMount();
     TestClient other = oldMount();
     old.create("f");
-    stopLeader();
+    cluster.stop(cluster.leader());
     other.keepAlive(); // now there is a leader
     long begin = System.nanoTime();
     old.create("g");
@@ -225,7 +188,7 @@ class LeaseServiceTest {
   @Test
   void thereAreNoLeasesBeforeAllServersKnowThem() {
     start(1, Level.LEASES - 1, ServerSettings.SESSION_DEFAULT);
-    assertThatThrownBy(this::mount)
+    assertThatThrownBy(cluster::newMount)
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EOPNOTSUPP));
     assertThat(oldMount().create("f")).isNotNull();

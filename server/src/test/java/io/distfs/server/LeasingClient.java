@@ -13,6 +13,8 @@ import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
@@ -25,10 +27,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** A session that takes leases, as a mount does, and gives them back when it is told to. */
-final class LeasingClient implements AutoCloseable {
+public final class LeasingClient implements AutoCloseable {
   private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
   private final List<HostPort> servers;
@@ -43,29 +45,31 @@ final class LeasingClient implements AutoCloseable {
   private volatile boolean closed;
   private Generation generation = Generation.NONE;
 
-  LeasingClient(List<HostPort> servers) {
+  LeasingClient(List<HostPort> servers, Supplier<RpcClient> transports) {
     this.servers = servers;
-    this.client = new TestClient(servers);
-    this.listener = new TestClient(servers);
+    this.client = new TestClient(servers, transports.get());
+    this.listener = new TestClient(servers, transports.get());
     this.session = client.open();
     keepAlive();
-    Thread.ofVirtual().name("recalls of session " + session).start(this::listen);
+    Thread _ =
+        Scheduler.current()
+            .start(ThreadKind.VIRTUAL, "recalls of session " + session, this::listen);
   }
 
-  SessionId session() {
+  public SessionId session() {
     return session;
   }
 
-  TestClient plain() {
+  public TestClient plain() {
     return client;
   }
 
   /** From now on it keeps what it is to give back, or does not. */
-  void givesBack(boolean willing) {
+  public void givesBack(boolean willing) {
     givesBack = willing;
   }
 
-  LeasedKeepAlive.Reply keepAlive() {
+  public LeasedKeepAlive.Reply keepAlive() {
     LeasedKeepAlive sign = new LeasedKeepAlive(session, generation, 0);
     LeasedKeepAlive.Reply reply =
         LeaseCodec.decodeKept(
@@ -74,21 +78,21 @@ final class LeasingClient implements AutoCloseable {
     return reply;
   }
 
-  LeasedQuery.Reply query(Query query) {
+  public LeasedQuery.Reply query(Query query) {
     return query(generation, query);
   }
 
-  LeasedQuery.Reply query(Generation sureOf, Query query) {
+  public LeasedQuery.Reply query(Generation sureOf, Query query) {
     ByteBuffer message = LeaseCodec.encodeQuery(new LeasedQuery(session, sureOf, query));
     return LeaseCodec.decodeAnswer(client.callLeader(MessageKind.LEASED_QUERY, message));
   }
 
-  LeasedOutcome mutate(Mutation mutation) {
+  public LeasedOutcome mutate(Mutation mutation) {
     ByteBuffer message = CommandCodec.encode(client.next(mutation));
     return LeaseCodec.decodeOutcome(client.callLeader(MessageKind.LEASED_MUTATE, message));
   }
 
-  void await(List<AwaitLease.Wanted> wanted) {
+  public void await(List<AwaitLease.Wanted> wanted) {
     ByteBuffer message = RecallCodec.encodeWish(new AwaitLease(session, wanted));
     client.callLeader(MessageKind.AWAIT_LEASE, message);
   }
@@ -101,7 +105,7 @@ final class LeasingClient implements AutoCloseable {
           ByteBuffer reply = call(server, MessageKind.AWAIT_RECALL, question);
           giveBack(server, RecallCodec.decodeRecalls(reply).recalls());
         } catch (NotLeaderException | FsException e) {
-          LockSupport.parkNanos(PAUSE_NANOS); // another one leads, or none now
+          Scheduler.current().parkNanos(PAUSE_NANOS); // another one leads, or none now
         }
       }
     }

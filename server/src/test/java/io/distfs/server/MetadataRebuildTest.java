@@ -42,7 +42,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -147,9 +146,9 @@ class MetadataRebuildTest {
   }
 
   private ServerId leader() {
-    Map<ServerId, ServerAssembly> servers = new HashMap<>();
-    running.keySet().forEach(id -> servers.put(id, server(id)));
-    return RunningServers.leader(servers);
+    return Polling.untilPresent(
+        Duration.ofSeconds(30),
+        () -> running.keySet().stream().filter(id -> server(id).isReady()).findFirst());
   }
 
   private void awaitEqualStates() {

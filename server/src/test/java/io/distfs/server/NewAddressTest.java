@@ -50,7 +50,7 @@ class NewAddressTest {
 
   @AfterEach
   void stop() {
-    running.forEach(ServerAssembly::close);
+    InProcessCluster.closeAll(running);
   }
 
   private Path data(int index) {
@@ -96,7 +96,7 @@ class NewAddressTest {
 
   @Test
   void allHaveMovedAndAreToldOfOne() {
-    running.forEach(ServerAssembly::close);
+    InProcessCluster.closeAll(running);
     for (int i = 0; i < addresses.size(); i++) {
       addresses.set(i, FreePort.next());
       running.set(i, server(i, i == 0 ? null : addresses.getFirst()));

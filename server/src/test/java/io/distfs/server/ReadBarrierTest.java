@@ -3,21 +3,13 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.assembly.ServerParts;
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
 import io.distfs.server.raft.RaftEngine;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.transport.FreePort;
-import io.distfs.shared.transport.OtherUsers;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -35,24 +27,11 @@ class ReadBarrierTest {
   private static final Query LOOKUP = new Query.Lookup(InodeId.ROOT, List.of(FileName.of("f")), 0);
 
   private final AtomicInteger barriers = new AtomicInteger();
-  private ServerAssembly server;
+  private InProcessCluster cluster;
   private LeasingClient mount;
 
   @BeforeAll
   void start(@TempDir Path folder) {
-    HostPort address = FreePort.next();
-    Path data = folder.resolve("data");
-    Formatter.format(
-        data, Formatter.newCluster(List.of(address), 0, Instant.EPOCH), new ServerId(1));
-    ServerSettings settings =
-        new ServerSettings(
-            data,
-            address,
-            0,
-            0,
-            StoreSettings.DEFAULT,
-            ServerSettings.SESSION_DEFAULT,
-            OtherUsers.REFUSED);
     ServerParts parts =
         new ServerParts() {
           @Override
@@ -60,8 +39,8 @@ class ReadBarrierTest {
             return counted(usual);
           }
         };
-    server = ServerAssembly.start(settings, parts, _ -> {});
-    mount = new LeasingClient(List.of(address));
+    cluster = new InProcessCluster(folder).parts(_ -> parts).format(1, 0).startAll();
+    mount = cluster.newMount();
   }
 
   private RaftEngine counted(RaftEngine usual) {
@@ -79,8 +58,7 @@ class ReadBarrierTest {
 
   @AfterAll
   void stop() {
-    mount.close();
-    server.close();
+    cluster.close();
   }
 
   private int barriersOf(Runnable question) {

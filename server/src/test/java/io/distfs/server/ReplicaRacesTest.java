@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.assembly.ServerParts;
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.RewrittenLog;
 import io.distfs.server.namespace.BlockRow;
@@ -13,9 +11,6 @@ import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.repair.CopyClient;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -34,10 +29,8 @@ import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.message.StoreReport;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.wire.AdminCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.ServerRequestCodec;
@@ -49,19 +42,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,15 +67,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReplicaRacesTest {
   private static final Duration SOON = Duration.ofSeconds(90);
   private static final int PAGE = 4096;
-  private static final long FILE_BYTES = 16L << 20;
   private static final ServerId ONE = new ServerId(1);
   private static final ServerId TWO = new ServerId(2);
 
-  @TempDir private Path folder;
-  private final List<HostPort> addresses = List.of(FreePort.next(), FreePort.next());
-  private final Map<ServerId, ServerAssembly> running = new TreeMap<>();
+  @AutoClose private InProcessCluster cluster;
+  private TestClient client;
   private final List<MetadataState> states = new CopyOnWriteArrayList<>();
-  private final TestClient client = new TestClient(addresses);
   private final byte[] bytes = new byte[20 * PAGE];
 
   /** The first server to confirm an order. The leader hears of none before {@code released}. */
@@ -98,10 +86,11 @@ class ReplicaRacesTest {
     DRAINED_WITH_AN_UNCOMMITTED_BLOCK
   }
 
-  @AfterEach
-  void stop() {
-    client.close();
-    running.values().forEach(ServerAssembly::close);
+  @BeforeEach
+  void format(@TempDir Path folder) {
+    cluster =
+        new InProcessCluster(folder).smallDisks().sessionTimeout(SOON).patience(SOON).format(2, 2);
+    client = cluster.newClient();
   }
 
   @ParameterizedTest
@@ -134,8 +123,8 @@ class ReplicaRacesTest {
     commit(block, List.of(ONE));
 
     await(() -> confirmed.isDone() && row(states.getFirst(), block).isIntactOn(TWO));
-    assertThat(client.readBlock(address(TWO), block, 0, bytes.length)).isEqualTo(bytes);
-    assertThat(Objects.requireNonNull(running.get(TWO)).metrics().scrape().lines())
+    assertThat(client.readBlock(cluster.address(TWO), block, 0, bytes.length)).isEqualTo(bytes);
+    assertThat(cluster.server(TWO).metrics().scrape().lines())
         .filteredOn(line -> line.startsWith("distfs_disk_errors_total"))
         .isNotEmpty()
         .allMatch(line -> line.endsWith(" 0.0"));
@@ -156,7 +145,7 @@ class ReplicaRacesTest {
     wantOneReplica();
     await(confirmed::isDone);
     rot(confirmed.join(), 0);
-    assertThatThrownBy(() -> client.readBlock(address(confirmed.join()), block, 0, PAGE))
+    assertThatThrownBy(() -> client.readBlock(cluster.address(confirmed.join()), block, 0, PAGE))
         .hasMessageContaining("EIO");
     await(() -> !row(states.getFirst(), block).bad().isEmpty());
     released.complete(true);
@@ -184,7 +173,7 @@ class ReplicaRacesTest {
     }
     askLeader(
         MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(new ServerRequest.Remove(TWO, false)));
-    await(() -> cluster().map().server(TWO) == null);
+    await(() -> leaderState().map().server(TWO) == null);
     if (!waits) {
       commit(block, holders);
     }
@@ -253,29 +242,16 @@ class ReplicaRacesTest {
 
   private void start(@Nullable Bug bug) {
     new Random(1).nextBytes(bytes);
-    ClusterMap map = Formatter.newCluster(addresses, 2, Instant.EPOCH);
-    for (ServerId server : List.of(ONE, TWO)) {
-      Formatter.format(data(server), map, server);
-      var settings =
-          new ServerSettings(
-              data(server),
-              address(server),
-              4 * FILE_BYTES,
-              FILE_BYTES,
-              StoreSettings.DEFAULT,
-              SOON,
-              OtherUsers.REFUSED);
-      running.put(server, ServerAssembly.start(settings, new Parts(bug), _ -> {}));
-    }
-    await(() -> running.values().stream().anyMatch(ServerAssembly::isReady));
+    cluster.parts(_ -> new Parts(bug)).startAll();
     client.open();
     await(
         () ->
-            cluster().reports().stream().filter(member -> !member.report().opening()).count() == 2);
+            leaderState().reports().stream().filter(member -> !member.report().opening()).count()
+                == 2);
   }
 
   private List<ServerId> upload(BlockId block, ServerId first, List<ServerId> chain) {
-    BlockPiece.Reply reply = client.writeBlock(block, bytes, address(first), chain);
+    BlockPiece.Reply reply = client.writeBlock(block, bytes, cluster.address(first), chain);
     assertThat(reply.failed()).isEmpty();
     return reply.forced();
   }
@@ -293,7 +269,7 @@ class ReplicaRacesTest {
 
   /** Flips a bit in one page of a server's replica. */
   private void rot(ServerId server, int page) throws IOException {
-    Path file = data(server).resolve("blocks/00000000.blk");
+    Path file = cluster.data(server).resolve("blocks/00000000.blk");
     String start = new String(bytes, page * PAGE, PAGE, StandardCharsets.ISO_8859_1);
     int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(start);
     try (FileChannel channel =
@@ -312,7 +288,9 @@ class ReplicaRacesTest {
                         state ->
                             state.clusterMap().replicas() == 1
                                 && row(state, block).info().servers().size() == 1)
-                && cluster().reports().stream().mapToLong(member -> member.report().blocks()).sum()
+                && leaderState().reports().stream()
+                        .mapToLong(member -> member.report().blocks())
+                        .sum()
                     == 1);
   }
 
@@ -329,12 +307,12 @@ class ReplicaRacesTest {
 
   /** From its one holder, or from the one server that is left. */
   private byte[] read(BlockId block) {
-    List<ServerInfo> servers = cluster().map().servers();
+    List<ServerInfo> servers = leaderState().map().servers();
     ServerId holder =
         servers.size() == 1
             ? servers.getFirst().id()
             : row(states.getFirst(), block).info().servers().getFirst();
-    return client.readBlock(address(holder), block, 0, bytes.length);
+    return client.readBlock(cluster.address(holder), block, 0, bytes.length);
   }
 
   private ByteBuffer askLeader(MessageKind kind, ByteBuffer request) {
@@ -347,7 +325,7 @@ class ReplicaRacesTest {
         .until(
             () ->
                 AdminCall.ask(
-                    data(RunningServers.leader(running)).resolve("admin"),
+                    cluster.data(cluster.leader()).resolve("admin"),
                     kind,
                     request.duplicate(),
                     SOON),
@@ -360,16 +338,8 @@ class ReplicaRacesTest {
     }
   }
 
-  private ClusterState cluster() {
-    return client.cluster(address(RunningServers.leader(running)));
-  }
-
-  private Path data(ServerId server) {
-    return folder.resolve(server.toString());
-  }
-
-  private HostPort address(ServerId server) {
-    return addresses.get(server.value() - 1);
+  private ClusterState leaderState() {
+    return client.cluster(cluster.address(cluster.leader()));
   }
 
   private static void await(Callable<Boolean> condition) {

@@ -3,9 +3,7 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.server.store.StoreSettings;
+import io.distfs.server.assembly.LiveSettings;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -17,16 +15,13 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
-import io.distfs.shared.transport.FreePort;
-import io.distfs.shared.transport.OtherUsers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,24 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** The leader's metrics follow the filesystem. */
 class ServerMetricsTest {
   @Test
-  void scrapeCountsFilesSessionsAndDataServices(@TempDir Path data) {
-    HostPort address = FreePort.next();
-    Formatter.format(
-        data, Formatter.newCluster(List.of(address), 1, Instant.now()), new ServerId(1));
-    try (ServerAssembly server =
-            ServerAssembly.start(
-                new ServerSettings(
-                    data,
-                    address,
-                    64 << 20,
-                    16 << 20,
-                    StoreSettings.DEFAULT,
-                    Duration.ofMinutes(2),
-                    OtherUsers.REFUSED),
-                _ -> {});
-        TestClient client = new TestClient(List.of(address))) {
+  void scrapeCountsFilesSessionsAndDataServices(@TempDir Path folder) {
+    try (InProcessCluster cluster = new InProcessCluster(folder)) {
+      cluster.smallDisks().sessionTimeout(Duration.ofMinutes(2)).format(1, 1).startAll();
+      ServerAssembly server = cluster.server(cluster.leader());
+      HostPort address = cluster.addresses().getFirst();
+      TestClient client = cluster.newClient();
       client.open();
-      server.blocksOpened().join();
       InodeId file = client.create("file");
       byte[] bytes = new byte[1 << 20];
       int checksum =
@@ -95,6 +79,27 @@ class ServerMetricsTest {
                           "distfs_snapshots 1.0",
                           "distfs_quotas{state=\"full\"} 1.0",
                           "distfs_saved_bytes{method=\"dedup\"} 1048576.0"));
+    }
+  }
+
+  /** In real time, because some tasks call JRaft and RocksDB. */
+  @Test
+  void everyTaskRunsOnALeader(@TempDir Path folder) {
+    Duration patience = Duration.ofMinutes(2);
+    LiveSettings live = new LiveSettings(Duration.ofHours(1), "rack", Duration.ofSeconds(2));
+    try (InProcessCluster cluster = new InProcessCluster(folder)) {
+      cluster.smallDisks().sessionTimeout(patience).live(_ -> live).format(1, 1).startAll();
+      Metrics metrics = cluster.server(cluster.leader()).metrics();
+      Polling.untilAsserted(
+          patience,
+          () ->
+              assertThat(
+                      metrics
+                          .scrape()
+                          .lines()
+                          .filter(line -> line.startsWith("distfs_task_last_success")))
+                  .hasSizeGreaterThan(40)
+                  .noneMatch(line -> line.endsWith(" 0.0")));
     }
   }
 }

@@ -5,12 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.server.assembly.LiveSettings;
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
@@ -20,10 +14,8 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
@@ -34,14 +26,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,37 +43,19 @@ class SeveralDisksTest {
   private static final int BLOCK_BYTES = 4096;
 
   @TempDir private Path folder;
-  private final List<HostPort> addresses = Stream.generate(FreePort::next).limit(2).toList();
-  private final Map<ServerId, ServerAssembly> running = new TreeMap<>();
-  private final TestClient client = new TestClient(addresses);
+  @AutoClose private InProcessCluster cluster;
+  private TestClient client;
   private final byte[] content = new byte[BLOCKS * BLOCK_BYTES];
   private final BlockRead[] ranges = new BlockRead[BLOCKS];
 
   @BeforeEach
   void start() throws IOException {
-    ClusterMap map = Formatter.newCluster(addresses, 2, Instant.EPOCH);
-    for (ServerInfo server : map.servers()) {
-      Path data = folder.resolve("data" + server.id());
-      Formatter.format(data, map, server.id());
-      LiveSettings live =
-          new LiveSettings(
-              PATIENCE,
-              "",
-              Duration.ZERO,
-              List.of(
-                  Files.createDirectory(folder.resolve("a" + server.id())),
-                  Files.createDirectory(folder.resolve("b" + server.id()))));
-      ServerSettings settings =
-          new ServerSettings(
-              data,
-              server.address(),
-              64 << 20,
-              16 << 20,
-              StoreSettings.DEFAULT,
-              PATIENCE,
-              OtherUsers.REFUSED);
-      running.put(server.id(), ServerAssembly.start(settings.withLive(() -> live), _ -> {}));
+    for (String disk : List.of("a1", "b1", "a2", "b2")) {
+      Files.createDirectory(folder.resolve(disk));
     }
+    cluster = new InProcessCluster(folder).smallDisks().sessionTimeout(PATIENCE).patience(PATIENCE);
+    cluster.live(this::withTwoDisks).format(2, 2).startAll();
+    client = cluster.newClient();
     eventually(
         () ->
             assertThat(state().reports())
@@ -93,10 +64,9 @@ class SeveralDisksTest {
     client.open();
   }
 
-  @AfterEach
-  void stop() {
-    client.close();
-    running.values().forEach(ServerAssembly::close);
+  private LiveSettings withTwoDisks(ServerId id) {
+    List<Path> disks = List.of(folder.resolve("a" + id), folder.resolve("b" + id));
+    return new LiveSettings(PATIENCE, "", Duration.ZERO, disks);
   }
 
   @Test
@@ -120,7 +90,7 @@ class SeveralDisksTest {
     assertThatThrownBy(
             () ->
                 client.call(
-                    addresses.getFirst(),
+                    cluster.addresses().getFirst(),
                     Lane.CONTROL,
                     MessageKind.DISK_ADMIN,
                     RpcClient.Outgoing.of(drain.duplicate())))
@@ -130,7 +100,7 @@ class SeveralDisksTest {
             assertThat(
                     MaintenanceCodec.decodeProgress(
                             AdminCall.ask(
-                                folder.resolve("data1/admin"),
+                                cluster.data(BOTH.getFirst()).resolve("admin"),
                                 MessageKind.DISK_ADMIN,
                                 drain.duplicate(),
                                 PATIENCE))
@@ -146,7 +116,7 @@ class SeveralDisksTest {
       BlockId block = client.grantBlock();
       assertThat(
               client
-                  .writeBlock(block, bytes, addresses.getFirst(), List.of(BOTH.getLast()))
+                  .writeBlock(block, bytes, cluster.addresses().getFirst(), List.of(BOTH.getLast()))
                   .failed())
           .isEmpty();
       assertThat(client.commit(client.create("file" + i), block, bytes, BOTH, 2).errno())
@@ -159,7 +129,8 @@ class SeveralDisksTest {
     ByteBuffer all = ByteBuffer.allocate(content.length);
     for (int done = 0; done < BLOCKS; ) {
       Reply reply =
-          client.readVector(addresses.getFirst(), Arrays.copyOfRange(ranges, done, BLOCKS));
+          client.readVector(
+              cluster.addresses().getFirst(), Arrays.copyOfRange(ranges, done, BLOCKS));
       try (Payload payload = reply.payload()) {
         Stream.of(payload.views()).forEach(all::put);
       }
@@ -169,13 +140,13 @@ class SeveralDisksTest {
   }
 
   private ClusterState state() {
-    return client.cluster(addresses.get(RunningServers.leader(running).value() - 1));
+    return client.cluster(cluster.address(cluster.leader()));
   }
 
   private void awaitMetric(String line) {
     eventually(
         () ->
-            assertThat(running.values())
+            assertThat(cluster.running().values())
                 .anyMatch(server -> server.metrics().scrape().contains(line)));
   }
 

@@ -31,6 +31,7 @@ import io.distfs.shared.message.Result;
 import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
@@ -53,15 +54,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
-import org.awaitility.Awaitility;
 
 /**
- * A plain client over real TCP: one session, one thing at a time, asking every server until one
- * leads. Not thread-safe.
+ * A plain client: one session, one thing at a time, asking every server until one leads. Not
+ * thread-safe.
  */
-final class TestClient implements AutoCloseable {
+public final class TestClient implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Timestamp MTIME = new Timestamp(1_700_000_000, 0);
 
@@ -77,12 +76,17 @@ final class TestClient implements AutoCloseable {
   }
 
   TestClient(List<HostPort> servers, Identity identity) {
+    this(servers, new NettyRpcClient(identity, ServerTrust.own()));
+  }
+
+  /** Takes ownership of the transport. */
+  TestClient(List<HostPort> servers, RpcClient rpc) {
     this.servers = servers;
-    this.rpc = new NettyRpcClient(identity, ServerTrust.own());
+    this.rpc = rpc;
   }
 
   /** The rows of the blocks that a small file lies in. */
-  List<BlockInfo> blocks(InodeId inode) {
+  public List<BlockInfo> blocks(InodeId inode) {
     Answer.Map where = (Answer.Map) query(new Query.GetFileMap(inode, 0, Extent.BLOCK_BYTES_MAX));
     return where.map().blocks();
   }
@@ -92,7 +96,7 @@ final class TestClient implements AutoCloseable {
     rpc.close();
   }
 
-  Reply call(HostPort server, Lane lane, MessageKind kind, RpcClient.Outgoing message) {
+  public Reply call(HostPort server, Lane lane, MessageKind kind, RpcClient.Outgoing message) {
     try {
       return rpc.call(server, lane, kind, message, LIMIT).join();
     } catch (CompletionException e) {
@@ -104,12 +108,8 @@ final class TestClient implements AutoCloseable {
   }
 
   /** Asks all servers in turn, again and again, until one answers as the leader. */
-  ByteBuffer callLeader(MessageKind kind, ByteBuffer header) {
-    return Awaitility.await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> tryAll(kind, header), Optional::isPresent)
-        .orElseThrow();
+  public ByteBuffer callLeader(MessageKind kind, ByteBuffer header) {
+    return Polling.untilPresent(LIMIT, () -> tryAll(kind, header));
   }
 
   private Optional<ByteBuffer> tryAll(MessageKind kind, ByteBuffer header) {
@@ -128,66 +128,67 @@ final class TestClient implements AutoCloseable {
     return Optional.empty();
   }
 
-  Outcome mutate(Mutation mutation) {
+  public Outcome mutate(Mutation mutation) {
     return OutcomeCodec.decode(callLeader(MessageKind.MUTATE, CommandCodec.encode(next(mutation))));
   }
 
   /** The session's next command. */
-  Command next(Mutation mutation) {
+  public Command next(Mutation mutation) {
     long number = mutation instanceof Mutation.OpenSession ? 0 : ++sequence;
     return new Command(session, number, number, mutation);
   }
 
-  Answer query(Query query) {
+  public Answer query(Query query) {
     return AnswerCodec.decode(callLeader(MessageKind.QUERY, QueryCodec.encode(query)));
   }
 
-  VerifyReport verify(HostPort server) {
+  public VerifyReport verify(HostPort server) {
     RpcClient.Outgoing message = RpcClient.Outgoing.of(ByteBuffer.allocate(0));
     return VerifyCodec.decode(call(server, Lane.CONTROL, MessageKind.VERIFY, message).header());
   }
 
   /** Marks an entry, as of which all servers check their states. */
-  long mark() {
+  public long mark() {
     ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.Mark());
     return VerifyCodec.decodeMarked(callLeader(MessageKind.VERIFY, question)).orElseThrow();
   }
 
   /** A server's check as of a marked entry. */
-  VerifyReport verifyAt(HostPort server, long index) {
+  public VerifyReport verifyAt(HostPort server, long index) {
     ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.At(index));
-    return Awaitility.await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(10))
-        .ignoreExceptionsMatching(
-            e -> e instanceof FsException not && not.errno() == Errno.EAGAIN) // not applied yet
-        .until(
-            () ->
-                VerifyCodec.decode(
-                    call(
-                            server,
-                            Lane.CONTROL,
-                            MessageKind.VERIFY,
-                            RpcClient.Outgoing.of(question.duplicate()))
-                        .header()),
-            report -> report.appliedIndex() == index);
+    return Polling.untilPresent(
+        LIMIT, () -> tryVerify(server, question).filter(report -> report.appliedIndex() == index));
   }
 
-  ClusterState cluster(HostPort server) {
+  private Optional<VerifyReport> tryVerify(HostPort server, ByteBuffer question) {
+    try {
+      RpcClient.Outgoing message = RpcClient.Outgoing.of(question.duplicate());
+      return Optional.of(
+          VerifyCodec.decode(call(server, Lane.CONTROL, MessageKind.VERIFY, message).header()));
+    } catch (FsException e) {
+      if (e.errno() != Errno.EAGAIN) {
+        throw e;
+      }
+      return Optional.empty(); // not applied yet
+    }
+  }
+
+  public ClusterState cluster(HostPort server) {
     RpcClient.Outgoing question = RpcClient.Outgoing.of(ClusterCodec.encodeQuestion());
     return ClusterCodec.decodeState(
         call(server, Lane.CONTROL, MessageKind.CLUSTER, question).header());
   }
 
   /** Opens the session and gets inode ids. */
-  SessionId open() {
-    Outcome opened = mutate(new Mutation.OpenSession(UUID.randomUUID(), ByteString.of("test")));
+  public SessionId open() {
+    Outcome opened =
+        mutate(new Mutation.OpenSession(Scheduler.current().randomUuid(), ByteString.of("test")));
     session = ((Result.SessionOpened) opened.result()).session();
     nextInode = ((Result.Granted) mutate(new Mutation.GrantInodes(1000)).result()).first();
     return session;
   }
 
-  InodeId create(String name) {
+  public InodeId create(String name) {
     Outcome made =
         mutate(
             new Mutation.MakeNode(
@@ -205,13 +206,13 @@ final class TestClient implements AutoCloseable {
     return ((Result.Node) made.result()).attributes().inode();
   }
 
-  Attributes writeInline(InodeId inode, String text) {
+  public Attributes writeInline(InodeId inode, String text) {
     InlineSegment segment = new InlineSegment(0, ByteString.of(text));
     Outcome written = mutate(new Mutation.WriteData(inode, List.of(segment), List.of(), MTIME));
     return ((Result.Changed) written.result()).attributes();
   }
 
-  BlockId grantBlock() {
+  public BlockId grantBlock() {
     Outcome granted = mutate(new Mutation.GrantBlocks(1, 0));
     return new BlockId(((Result.Granted) granted.result()).first());
   }
@@ -221,7 +222,8 @@ final class TestClient implements AutoCloseable {
    *
    * @throws FsException why, if no server has it
    */
-  BlockPiece.Reply writeBlock(BlockId block, byte[] bytes, HostPort first, List<ServerId> rest) {
+  public BlockPiece.Reply writeBlock(
+      BlockId block, byte[] bytes, HostPort first, List<ServerId> rest) {
     BlockPiece.Hint hint = new BlockPiece.Hint(InodeId.ROOT, 0, 0);
     int offset = 0;
     while (true) {
@@ -250,7 +252,7 @@ final class TestClient implements AutoCloseable {
   }
 
   /** Sends a small block whose checksums are those of other bytes. */
-  void writeDamagedBlock(BlockId block, byte[] bytes, HostPort server) {
+  public void writeDamagedBlock(BlockId block, byte[] bytes, HostPort server) {
     Checksums checksums = Checksums.wrap(crc.units(ByteBuffer.wrap(bytes.clone())));
     bytes[bytes.length / 2] ^= 1;
     BlockPiece.Hint hint = new BlockPiece.Hint(InodeId.ROOT, 0, 0);
@@ -262,14 +264,15 @@ final class TestClient implements AutoCloseable {
   }
 
   /** Commits a block that was written as the content of a file. */
-  Outcome commit(InodeId inode, BlockId block, byte[] bytes, List<ServerId> forced, int replicas) {
+  public Outcome commit(
+      InodeId inode, BlockId block, byte[] bytes, List<ServerId> forced, int replicas) {
     int checksum = crc.ofChecksums(Checksums.wrap(crc.units(ByteBuffer.wrap(bytes))));
     BlockInfo info = new BlockInfo(block, bytes.length, checksum, forced, replicas);
     Extent extent = new Extent(0, bytes.length, block, 0);
     return mutate(new Mutation.WriteData(inode, List.of(extent), List.of(info), MTIME));
   }
 
-  byte[] readBlock(HostPort server, BlockId block, int offset, int length) {
+  public byte[] readBlock(HostPort server, BlockId block, int offset, int length) {
     BlockRead read = new BlockRead(block, offset, length);
     Reply reply =
         call(
@@ -286,25 +289,25 @@ final class TestClient implements AutoCloseable {
     }
   }
 
-  Reply readVector(HostPort server, BlockRead... ranges) {
+  public Reply readVector(HostPort server, BlockRead... ranges) {
     ByteBuffer header = VectorReadCodec.encode(new VectorRead(List.of(ranges)));
     return call(server, Lane.BULK, MessageKind.BLOCK_READV, RpcClient.Outgoing.of(header));
   }
 
-  KeepAlive.Reply keepAlive() {
+  public KeepAlive.Reply keepAlive() {
     ByteBuffer header = KeepAliveCodec.encode(new KeepAlive(session));
     return KeepAliveCodec.decodeReply(callLeader(MessageKind.KEEP_ALIVE, header));
   }
 
   /** Unlinks, and says that this session holds nothing open; the outcome of the unlink. */
-  Result.Removed unlink(String name) {
+  public Result.Removed unlink(String name) {
     Outcome gone = mutate(new Mutation.Unlink(InodeId.ROOT, FileName.of(name), Credentials.ROOT));
     Result.Removed removed = (Result.Removed) gone.result();
     mutate(new Mutation.ReportHeld(removed.orphanSequence(), List.of()));
     return removed;
   }
 
-  void abandon(HostPort server, BlockId block) {
+  public void abandon(HostPort server, BlockId block) {
     ByteBuffer header = BlockCodec.encodeAbandon(new BlockAbandon(session, block));
     call(server, Lane.BULK, MessageKind.BLOCK_ABANDON, RpcClient.Outgoing.of(header));
   }

@@ -2,15 +2,9 @@ package io.distfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLock;
@@ -18,27 +12,20 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.WithdrawLock;
-import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.wire.LockCodec;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks are held and waited for over three servers while the leader goes. */
 class ThreeServersLockTest {
-  @TempDir private Path folder;
-  private final List<HostPort> addresses =
-      List.of(FreePort.next(), FreePort.next(), FreePort.next());
-  private final TreeMap<ServerId, ServerAssembly> running = new TreeMap<>();
+  @AutoClose private InProcessCluster cluster;
   private TestClient holder;
   private TestClient waiter;
   private SessionId holding;
@@ -46,30 +33,13 @@ class ThreeServersLockTest {
   private InodeId file;
 
   @BeforeEach
-  void start() {
-    ClusterMap map = Formatter.newCluster(addresses, 0, Instant.ofEpochSecond(1_700_000_000));
-    for (ServerInfo server : map.servers()) {
-      Path data = folder.resolve(server.id().toString());
-      Formatter.format(data, map, server.id());
-      ServerSettings settings = ServerSettings.of(data, server.address());
-      running.put(server.id(), ServerAssembly.start(settings, failure -> {}));
-    }
-    holder = new TestClient(addresses);
-    waiter = new TestClient(addresses);
+  void start(@TempDir Path folder) {
+    cluster = new InProcessCluster(folder).format(3, 0).startAll();
+    holder = cluster.newClient();
+    waiter = cluster.newClient();
     holding = holder.open();
     waiting = waiter.open();
     file = holder.create("file");
-  }
-
-  @AfterEach
-  void stop() {
-    holder.close();
-    waiter.close();
-    running.values().forEach(ServerAssembly::close);
-  }
-
-  private void stopLeader() {
-    RunningServers.stopLeader(running);
   }
 
   private static FileLock lock(FileLock.Mode mode) {
@@ -108,7 +78,7 @@ class ThreeServersLockTest {
     assertThat(set(holder, FileLock.Mode.EXCLUSIVE)).isEqualTo(Errno.OK);
     assertThat(set(waiter, FileLock.Mode.EXCLUSIVE)).isEqualTo(Errno.EAGAIN);
     CompletableFuture<Void> free = await();
-    stopLeader();
+    cluster.stop(cluster.leader());
     assertThat(found()).isEqualTo(new HeldLock(holding, lock(FileLock.Mode.EXCLUSIVE)));
     assertThat(free).isNotDone();
     assertThat(set(holder, FileLock.Mode.UNLOCK)).isEqualTo(Errno.OK);

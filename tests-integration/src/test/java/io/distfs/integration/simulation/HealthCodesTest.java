@@ -1,19 +1,16 @@
-package io.distfs.server;
+package io.distfs.integration.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.InProcessCluster;
+import io.distfs.server.Polling;
+import io.distfs.server.TestClient;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerParts;
-import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
 import io.distfs.server.namespace.Level;
 import io.distfs.server.repair.CopyClient;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -27,95 +24,55 @@ import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StoreReport;
-import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.setting.SnapshotSchedule;
-import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Health codes appear on running servers, and clear. {@code MonitoringIT} has the other codes. */
+@InSimulatedTime
 class HealthCodesTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final ServerId FIRST = new ServerId(1);
   private static final ServerId THIRD = new ServerId(3);
 
-  @TempDir private Path folder;
-  private final List<HostPort> addresses = new ArrayList<>();
-  private final Map<ServerId, ServerAssembly> running = new HashMap<>();
-  private final TestClient client = new TestClient(addresses);
+  private final InProcessCluster cluster;
   private final byte[] bytes = new byte[100_000];
   private volatile boolean isFaulty = true;
   private volatile Duration healAfter = Duration.ofHours(1);
 
+  @SuppressWarnings("NullAway.Init") // by start, since a client needs the simulation
+  private TestClient client;
+
+  HealthCodesTest(InProcessCluster cluster) {
+    this.cluster = cluster.smallDisks().sessionTimeout(PATIENCE).live(this::live);
+  }
+
+  private LiveSettings live(ServerId id) {
+    String domain = isFaulty && !id.equals(THIRD) ? "rack" : "";
+    return new LiveSettings(healAfter, domain, Duration.ofSeconds(2));
+  }
+
   private void start(int servers, int replicas, int level, Function<ServerId, ServerParts> parts) {
-    Stream.generate(FreePort::next).limit(servers).forEach(addresses::add);
-    ClusterMap map = Formatter.newCluster(addresses, replicas, Instant.now());
-    for (ServerInfo server : map.servers()) {
-      Formatter.format(data(server.id()), map, level, server.id());
-      start(server.id(), parts.apply(server.id()));
-    }
-  }
-
-  private void start(ServerId id, ServerParts parts) {
-    ServerSettings settings =
-        new ServerSettings(
-                data(id),
-                addresses.get(id.value() - 1),
-                64 << 20,
-                16 << 20,
-                StoreSettings.DEFAULT,
-                PATIENCE,
-                OtherUsers.REFUSED)
-            .withLive(
-                () ->
-                    new LiveSettings(
-                        healAfter,
-                        isFaulty && !id.equals(THIRD) ? "rack" : "",
-                        Duration.ofSeconds(2)));
-    running.put(id, ServerAssembly.start(settings, parts, _ -> {}));
-  }
-
-  private Path data(ServerId id) {
-    return folder.resolve("server" + id);
-  }
-
-  private void stop(ServerId id) {
-    Objects.requireNonNull(running.remove(id)).close();
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    running.values().forEach(ServerAssembly::close);
+    client = cluster.parts(parts).format(servers, replicas, level).startAll().newClient();
   }
 
   private List<HealthCode> codes() {
-    HostPort leader = addresses.get(RunningServers.leader(running).value() - 1);
+    HostPort leader = cluster.address(cluster.leader());
     Reply reply =
         client.call(
             leader,
@@ -128,24 +85,18 @@ class HealthCodesTest {
   }
 
   private void awaitCodes(HealthCode... codes) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(codes()).contains(codes));
+    Polling.untilAsserted(PATIENCE, () -> assertThat(codes()).contains(codes));
   }
 
   private void awaitHealthy() {
-    await()
-        .atMost(PATIENCE)
-        .ignoreExceptionsInstanceOf(FsException.class)
-        .untilAsserted(() -> assertThat(codes()).isEmpty());
+    Polling.untilSuccessful(PATIENCE, () -> assertThat(codes()).isEmpty());
   }
 
   private void write(ServerId server, int replicas) {
     client.open();
     BlockId block = client.grantBlock();
-    await()
-        .atMost(PATIENCE)
-        .ignoreExceptionsInstanceOf(FsException.class)
-        .untilAsserted(
-            () -> client.writeBlock(block, bytes, addresses.get(server.value() - 1), List.of()));
+    Polling.untilSuccessful(
+        PATIENCE, () -> client.writeBlock(block, bytes, cluster.address(server), List.of()));
     assertThat(
             client.commit(client.create("file"), block, bytes, List.of(server), replicas).errno())
         .isEqualTo(Errno.OK);
@@ -172,7 +123,7 @@ class HealthCodesTest {
               @Override
               public Vitals vitals(Vitals usual) {
                 return isFaulty && id.equals(THIRD)
-                    ? new Vitals(System.currentTimeMillis() + 60_000, 0, true, true)
+                    ? new Vitals(Scheduler.current().millis() + 60_000, 0, true, true)
                     : usual;
               }
             });
@@ -208,32 +159,29 @@ class HealthCodesTest {
     isFaulty = false;
     awaitHealthy();
     for (String activity : List.of("repair", "scrub")) {
-      await()
-          .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          running.values().stream()
-                              .flatMap(server -> server.metrics().scrape().lines()))
-                      .anyMatch(
-                          line ->
-                              line.startsWith(
-                                      "distfs_maintenance_bytes_total{activity=\"" + activity)
-                                  && !line.endsWith(" 0.0")));
+      Polling.untilAsserted(
+          PATIENCE,
+          () ->
+              assertThat(
+                      cluster.running().values().stream()
+                          .flatMap(server -> server.metrics().scrape().lines()))
+                  .anyMatch(
+                      line ->
+                          line.startsWith("distfs_maintenance_bytes_total{activity=\"" + activity)
+                              && !line.endsWith(" 0.0")));
     }
   }
 
   @Test
-  @Tag("full")
   void blockIsLostUntilItsOnlyServerReturns() {
     start(3, 1, Level.HIGHEST, _ -> ServerParts.USUAL);
     write(THIRD, 1);
     isFaulty = false;
-    stop(THIRD);
+    cluster.stop(THIRD);
     healAfter = Duration.ofSeconds(1);
     awaitCodes(HealthCode.BLOCKS_LOST);
     healAfter = Duration.ofHours(1);
-    start(THIRD, ServerParts.USUAL);
+    cluster.start(THIRD);
     awaitHealthy();
   }
 
@@ -250,10 +198,12 @@ class HealthCodesTest {
                 return isFaulty ? usual.withStore(new StoreReport(1, "", false, 0, 0)) : usual;
               }
             });
-    await()
-        .during(Duration.ofSeconds(2))
-        .atMost(PATIENCE)
-        .until(() -> codes().contains(HealthCode.BLOCKS_UNCOUNTED));
+    awaitCodes(HealthCode.BLOCKS_UNCOUNTED);
+    assertThat(
+            Polling.holdsWithin(
+                Duration.ofSeconds(2), () -> !codes().contains(HealthCode.BLOCKS_UNCOUNTED)))
+        .as("the code has cleared during the inventory")
+        .isFalse();
     isFaulty = false;
     awaitHealthy();
   }
@@ -276,11 +226,11 @@ class HealthCodesTest {
     awaitHealthy();
 
     assertThatThrownBy(
-            () -> client.writeDamagedBlock(client.grantBlock(), bytes, addresses.getFirst()))
+            () -> client.writeDamagedBlock(client.grantBlock(), bytes, cluster.address(FIRST)))
         .isInstanceOf(FsException.class);
     awaitCodes(HealthCode.DISK_ERRORS);
-    stop(FIRST);
-    start(FIRST, ServerParts.USUAL);
+    cluster.stop(FIRST);
+    cluster.start(FIRST);
     awaitHealthy();
   }
 
@@ -305,44 +255,24 @@ class HealthCodesTest {
   }
 
   @Test
-  void everyTaskRunsOnALeader() {
-    start(1, 1, Level.HIGHEST, _ -> ServerParts.USUAL);
-    Metrics metrics = Objects.requireNonNull(running.get(FIRST)).metrics();
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        metrics
-                            .scrape()
-                            .lines()
-                            .filter(line -> line.startsWith("distfs_task_last_success")))
-                    .hasSizeGreaterThan(40)
-                    .noneMatch(line -> line.endsWith(" 0.0")));
-  }
-
-  @Test
-  @Tag("full")
   void fileThatCannotBeCompactedIsReportedUntilItIsRemoved() {
     start(1, 1, Level.HIGHEST, _ -> ServerParts.USUAL);
     awaitHealthy();
     client.open();
     byte[] stored = new byte[1 << 20];
     BlockId block = client.grantBlock();
-    client.writeBlock(block, stored, addresses.getFirst(), List.of());
+    client.writeBlock(block, stored, cluster.address(FIRST), List.of());
     stored[0] = 1; // so the replica does not match its row
     InodeId file = client.create("file");
     client.commit(file, block, stored, List.of(FIRST), 1);
     client.mutate(
         new Mutation.SetAttributes(file, AttributeChange.ofSize(bytes.length), Credentials.ROOT));
-    await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              client.keepAlive();
-              return codes().contains(HealthCode.MAINTENANCE_FAILED);
-            });
+    Polling.until(
+        PATIENCE,
+        () -> {
+          client.keepAlive();
+          return codes().contains(HealthCode.MAINTENANCE_FAILED);
+        });
     assertThat(
             MaintenanceCodec.decodeStatus(
                     client.callLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
@@ -353,15 +283,18 @@ class HealthCodesTest {
         .contains("task compact", "inode " + file);
 
     client.unlink("file");
-    await().atMost(PATIENCE).until(() -> !codes().contains(HealthCode.MAINTENANCE_FAILED));
+    Polling.until(PATIENCE, () -> !codes().contains(HealthCode.MAINTENANCE_FAILED));
   }
 
   @Test
   void upgradeIsPendingUntilTheLevelIsRaised() {
     start(1, 1, Level.HIGHEST - 1, _ -> ServerParts.USUAL);
     awaitCodes(HealthCode.UPGRADE_PENDING);
-    AdminCall.ask(
-        data(FIRST).resolve("admin"), MessageKind.UPGRADE, UpgradeCodec.encode(true), PATIENCE);
+    client.call(
+        SimulatedNetwork.adminSocket(cluster.address(FIRST)),
+        Lane.CONTROL,
+        MessageKind.UPGRADE,
+        RpcClient.Outgoing.of(UpgradeCodec.encode(true)));
     awaitHealthy();
   }
 }

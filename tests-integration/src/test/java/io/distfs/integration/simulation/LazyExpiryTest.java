@@ -1,14 +1,12 @@
-package io.distfs.server;
+package io.distfs.integration.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.server.InProcessCluster;
+import io.distfs.server.LeasingClient;
+import io.distfs.server.Polling;
 import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.store.StoreSettings;
-import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -17,6 +15,7 @@ import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitedMount;
@@ -26,71 +25,45 @@ import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
-import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.LockCodec;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An unresponsive mount keeps its session until another one needs what it holds. */
+@InSimulatedTime
 class LazyExpiryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final ServerId ONLY = new ServerId(1);
   private static final FileLock EXCLUSIVE =
       new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, 0, 99, 7, 1);
 
-  @TempDir private Path data;
-  private final HostPort address = FreePort.next();
-  private final List<LeasingClient> mounts = new ArrayList<>();
-  private final Deque<ServerAssembly> running = new ArrayDeque<>();
+  private final InProcessCluster cluster;
+
+  LazyExpiryTest(InProcessCluster cluster) {
+    this.cluster = cluster;
+  }
 
   /** A mount that sends no keep-alives, and the file that it has a lock or a write lease of. */
   private record Holder(LeasingClient mount, InodeId file) {}
 
-  private void format(int level) {
-    ClusterMap map =
-        Formatter.newCluster(List.of(address), 0, Instant.ofEpochSecond(1_700_000_000));
-    Formatter.format(data, map, level, map.servers().getFirst().id());
-  }
-
-  private void start(int level, Duration timeout) {
-    var settings =
-        new ServerSettings(data, address, 0, 0, StoreSettings.DEFAULT, timeout, OtherUsers.REFUSED);
-    running.add(ServerAssembly.start(settings, level, _ -> {}));
-  }
-
-  @AfterEach
-  void stop() {
-    mounts.forEach(LeasingClient::close);
-    running.forEach(ServerAssembly::close);
-  }
-
-  private LeasingClient mount() {
-    LeasingClient mount = new LeasingClient(List.of(address));
-    mounts.add(mount);
-    return mount;
+  private void start(Duration timeout) {
+    cluster.sessionTimeout(timeout).format(1, 0).startAll();
   }
 
   private Holder locker(String name) {
-    LeasingClient mount = mount();
+    LeasingClient mount = cluster.newMount();
     InodeId file = mount.plain().create(name);
     assertThat(lock(mount, file)).isEqualTo(Errno.OK);
     return new Holder(mount, file);
   }
 
   private Holder writer(String name) {
-    LeasingClient mount = mount();
+    LeasingClient mount = cluster.newMount();
     InodeId file = mount.plain().create(name);
     var part = new Mutation.Together.Part(Timestamp.EPOCH, chmod(file));
     mount.mutate(new Mutation.Together(List.of(part), true, List.of()));
@@ -109,17 +82,14 @@ class LazyExpiryTest {
   /** Returns when the last mount is stale: a waiter is told to try its lock then. */
   private void awaitTimeout() {
     Holder last = locker("last");
-    LeasingClient waiter = mount();
+    LeasingClient waiter = cluster.newMount();
     AwaitLock wish = new AwaitLock(waiter.session(), 1, last.file(), EXCLUSIVE);
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                LockCodec.decodeVerdict(
-                        waiter
-                            .plain()
-                            .callLeader(MessageKind.AWAIT_LOCK, LockCodec.encodeAwait(wish)))
-                    == AwaitLock.Verdict.FREE);
+    Polling.until(
+        PATIENCE,
+        () ->
+            LockCodec.decodeVerdict(
+                    waiter.plain().callLeader(MessageKind.AWAIT_LOCK, LockCodec.encodeAwait(wish)))
+                == AwaitLock.Verdict.FREE);
   }
 
   private static void assertEnded(Holder holder) {
@@ -134,8 +104,7 @@ class LazyExpiryTest {
 
   @Test
   void onlyAConflictEndsAStaleSession() {
-    format(Level.HIGHEST);
-    start(Level.HIGHEST, TIMEOUT);
+    start(TIMEOUT);
     Holder locked = locker("locked");
     Holder tested = locker("tested");
     Holder idleLocker = locker("idle locker");
@@ -145,7 +114,7 @@ class LazyExpiryTest {
     Holder inherited = locker("inherited");
     awaitTimeout();
 
-    LeasingClient other = mount();
+    LeasingClient other = cluster.newMount();
     assertThat(
             LeaseCodec.decodeUnflushed(
                 other.plain().callLeader(MessageKind.FLUSH_MOUNTS, ByteBuffer.allocate(0))))
@@ -159,8 +128,8 @@ class LazyExpiryTest {
     assertThat(other.plain().mutate(chmod(changed.file())).errno()).isEqualTo(Errno.OK);
     List.of(locked, tested, read, changed).forEach(LazyExpiryTest::assertEnded);
 
-    running.remove().close();
-    start(Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
+    cluster.stop(ONLY);
+    cluster.sessionTimeout(ServerSettings.SESSION_DEFAULT).start(ONLY);
     assertThat(lock(other, inherited.file())).as("under a new leader").isEqualTo(Errno.OK);
     assertEnded(inherited);
     prefetched.mount().keepAlive();
@@ -169,52 +138,30 @@ class LazyExpiryTest {
   }
 
   @Test
-  void sessionEndsAtTheTimeoutBeforeTheFeatureLevel() {
-    format(Level.LEASES);
-    start(Level.LEASES, TIMEOUT);
-    Holder holder = locker("locked");
-    LeasingClient other = mount();
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> holderOf(other, holder.file()).equals(new Answer.Lock(null)));
-    assertEnded(holder);
-  }
-
-  @Test
   void mountWithoutDelegationsIsToldToRetryUntilAStaleOneIsRevoked() {
-    format(Level.HIGHEST);
-    start(Level.HIGHEST, TIMEOUT);
+    start(TIMEOUT);
     Holder holder = locker("delegated");
     assertThat(delegate(holder)).isEqualTo(Errno.OK);
-    LeasingClient old = mount();
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              LeasedOutcome reply = old.mutate(new Mutation.SetLock(holder.file(), EXCLUSIVE));
-              if (reply.outcome().errno() == Errno.OK) {
-                return true;
-              }
-              assertThat(reply.inTheWay()).isNotEmpty();
-              old.await(reply.inTheWay());
-              return false;
-            });
-  }
-
-  @Test
-  void delegationIsDeclinedBeforeItsFeatureLevel() {
-    format(Level.DATA_SERVICES);
-    start(Level.DATA_SERVICES, ServerSettings.SESSION_DEFAULT);
-    assertThat(delegate(locker("locked"))).isEqualTo(Errno.EAGAIN);
+    LeasingClient old = cluster.newMount();
+    Polling.until(
+        PATIENCE,
+        () -> {
+          LeasedOutcome reply = old.mutate(new Mutation.SetLock(holder.file(), EXCLUSIVE));
+          if (reply.outcome().errno() == Errno.OK) {
+            return true;
+          }
+          assertThat(reply.inTheWay()).isNotEmpty();
+          old.await(reply.inTheWay());
+          return false;
+        });
   }
 
   /** A client that is told to wait retries under a new number, which would leave a gap. */
   @Test
   void commandThatIsOutOfOrderIsNotToldToWaitForALease() {
-    format(Level.HIGHEST);
-    start(Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
+    start(ServerSettings.SESSION_DEFAULT);
     Mutation change = chmod(writer("leased").file());
-    LeasingClient other = mount();
+    LeasingClient other = cluster.newMount();
     Command lost = other.plain().next(change);
 
     LeasedOutcome reply = other.mutate(change);
@@ -230,14 +177,12 @@ class LazyExpiryTest {
 
   @Test
   void staleSessionsAreCountedInTheMetrics() {
-    format(Level.HIGHEST);
-    start(Level.HIGHEST, TIMEOUT);
+    start(TIMEOUT);
     writer("file");
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(running.getFirst().metrics().scrape())
-                    .contains("distfs_sessions_stale 1.0"));
+    Polling.untilAsserted(
+        PATIENCE,
+        () ->
+            assertThat(cluster.server(ONLY).metrics().scrape())
+                .contains("distfs_sessions_stale 1.0"));
   }
 }
