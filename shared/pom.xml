@@ -13,6 +13,10 @@
   <artifactId>distfs-shared</artifactId>
   <name>DistFS shared</name>
 
+  <properties>
+    <distfs.testForks>2</distfs.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -76,6 +76,31 @@
 
   <build>
     <plugins>
+      <!-- Tests in simulated time need a JVM with the simulation's options. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>${distfs.excludedTags},simulated</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>simulated</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>simulated</groups>
+              <argLine>@src/test/resources/simulation/jvm.options -XX:TieredStopAtLevel=1</argLine>
+              <forkCount>1</forkCount>
+              <reportsDirectory>${project.build.directory}/simulated-reports</reportsDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         `*Test` runs on classes; `*IT` runs the launchers and real mounts, after packaging, in three
         JVMs; LoadLimit leaves one of them to classes that mostly wait. Those tagged `alone` measure time,
@@ -86,6 +111,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <jvm>${distfs.root}/scripts/test-jvm/bin/java</jvm>
+          <!-- The same on every machine. Backwards, the longest classes begin early. -->
+          <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <!-- Failsafe would derive it from the wrapper. -->
             <JAVA_HOME>${java.home}</JAVA_HOME>
@@ -161,7 +188,7 @@
     </profile>
     <!--
       The tests tagged `full` come after the others, two at a time: most run for a stated time or wait on
-      disks and kills. Backwards by name, the longest of each part begin early.
+      disks and kills.
     -->
     <profile>
       <id>long-tests</id>
@@ -192,7 +219,6 @@
                     <configurationParameters>${distfs.longTestParameters}</configurationParameters>
                   </properties>
                   <forkCount>2</forkCount>
-                  <runOrder>reversealphabetical</runOrder>
                   <reportsDirectory>${project.build.directory}/long-rotating-reports</reportsDirectory>
                   <summaryFile>${project.build.directory}/long-rotating-reports/failsafe-summary.xml</summaryFile>
                 </configuration>
@@ -214,7 +240,6 @@
                     <configurationParameters>${distfs.longTestParameters}</configurationParameters>
                   </properties>
                   <forkCount>2</forkCount>
-                  <runOrder>reversealphabetical</runOrder>
                   <reportsDirectory>${project.build.directory}/long-failsafe-reports</reportsDirectory>
                   <summaryFile>${project.build.directory}/long-failsafe-reports/failsafe-summary.xml</summaryFile>
                 </configuration>
