@@ -3,12 +3,17 @@ package io.distfs.integration.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
@@ -17,6 +22,12 @@ import javax.tools.ToolProvider;
  * @param type its path below io/distfs, without the extension
  */
 public record SourceEdit(String module, String type, String text, String by) {
+  private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+  /** Keeps the jars of the class path open: indexing them takes longer than compiling a class. */
+  private static final StandardJavaFileManager FILES =
+      COMPILER.getStandardFileManager(null, null, StandardCharsets.UTF_8);
+
   /** The edited text of each source file, which stays as it is; fails where a text is not there. */
   public static Map<Path, String> apply(List<SourceEdit> edits) throws IOException {
     Map<Path, String> sources = new LinkedHashMap<>();
@@ -32,18 +43,21 @@ public record SourceEdit(String module, String type, String text, String by) {
   }
 
   /** Compiles the edited classes into an empty directory; fails where a text is not there. */
-  public static void compile(List<SourceEdit> edits, Path into) throws IOException {
-    List<String> options =
-        new ArrayList<>(
-            List.of(
-                "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", into.toString()));
+  public static synchronized void compile(List<SourceEdit> edits, Path into) throws IOException {
+    List<Path> copies = new ArrayList<>();
     for (Map.Entry<Path, String> edited : apply(edits).entrySet()) {
-      Path copy = into.resolve(edited.getKey().getFileName());
-      options.add(Files.writeString(copy, edited.getValue()).toString());
+      copies.add(Files.writeString(into.resolve(edited.getKey().getFileName()), edited.getValue()));
     }
-    int status =
-        ToolProvider.getSystemJavaCompiler()
-            .run(System.in, System.out, System.err, options.toArray(String[]::new));
-    assertThat(status).as("status of the compiler").isZero();
+    FILES.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(into));
+    StringWriter messages = new StringWriter();
+    JavaCompiler.CompilationTask task =
+        COMPILER.getTask(
+            messages,
+            FILES,
+            null,
+            List.of("-proc:none"),
+            null,
+            FILES.getJavaFileObjectsFromPaths(copies));
+    assertThat(task.call()).as(messages::toString).isTrue();
   }
 }
