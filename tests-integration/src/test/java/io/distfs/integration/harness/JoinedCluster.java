@@ -195,6 +195,7 @@ public final class JoinedCluster implements AutoCloseable {
     List<String> words =
         new ArrayList<>(List.of(server.process().bin("distfs-mount"), point.toString()));
     words.addAll(List.of("-o", "key=" + key(host), "--log-file", point + ".log"));
+    KeptLogs.watch(Path.of(point + ".log"));
     Path pidFile = Path.of(point + ".pid");
     words.addAll(List.of("--pid-file", pidFile.toString()));
     words.addAll(List.of(options));
@@ -224,6 +225,7 @@ public final class JoinedCluster implements AutoCloseable {
       daemon.children().forEach(ProcessHandle::destroyForcibly); // its keeper
       daemon.destroyForcibly();
     }
-    await().atMost(LIMIT).until(() -> mountProcesses.stream().noneMatch(ProcessHandle::isAlive));
+    mountProcesses.forEach(
+        daemon -> await().atMost(LIMIT).until(() -> MountProcesses.hasExited(daemon)));
   }
 }

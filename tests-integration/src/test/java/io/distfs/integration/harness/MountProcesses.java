@@ -2,6 +2,8 @@ package io.distfs.integration.harness;
 
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -19,6 +21,24 @@ public final class MountProcesses {
     await()
         .atMost(END_MAX)
         .until(() -> ProcessHandle.allProcesses().noneMatch(each -> logsTo(each, folder)));
+  }
+
+  /**
+   * Whether a daemon has exited. Unlike {@link ProcessHandle#isAlive}, this does not wait for init
+   * to reap it, which in a container can take seconds.
+   */
+  static boolean hasExited(ProcessHandle daemon) throws IOException {
+    try {
+      String status = Files.readString(Path.of("/proc/" + daemon.pid() + "/status"));
+      // The first thread is a zombie while the others still hold the files.
+      return (status.contains("State:\tZ") && status.contains("Threads:\t1\n"))
+          || !daemon.isAlive();
+    } catch (IOException e) {
+      if (daemon.isAlive()) {
+        throw e;
+      }
+      return true;
+    }
   }
 
   private static boolean logsTo(ProcessHandle process, Path folder) {

@@ -1,5 +1,7 @@
 package io.distfs.integration.harness;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,10 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A real mount made by {@code distfs-mount}, unmounted by the test. Not thread-safe. */
@@ -269,11 +269,10 @@ public final class TestMount implements AutoCloseable {
 
   private void awaitEnd(ProcessHandle process) {
     try {
-      process.onExit().get(END_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    } catch (ExecutionException | TimeoutException e) {
+      await()
+          .atMost(Duration.ofSeconds(END_SECONDS))
+          .until(() -> MountProcesses.hasExited(process));
+    } catch (ConditionTimeoutException e) {
       throw new AssertionError("mount process still runs\n" + logTail(), e);
     }
   }
