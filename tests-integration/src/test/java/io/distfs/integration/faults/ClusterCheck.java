@@ -3,7 +3,7 @@ package io.distfs.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import java.time.Duration;
@@ -11,7 +11,6 @@ import java.util.List;
 
 /** Runs the product's own verifier on a running cluster. */
 public final class ClusterCheck {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration CATCH_UP_MAX = Duration.ofMinutes(2);
 
   private ClusterCheck() {}
@@ -27,12 +26,16 @@ public final class ClusterCheck {
   /** As {@link #assertClean(TestCluster)}, for a list as {@code --servers} takes it. */
   public static void assertClean(String servers) {
     // In this thread: else the timeout would interrupt the last run, and hide what it said.
-    await().atMost(CATCH_UP_MAX).pollInSameThread().untilAsserted(() -> verify(servers));
+    await()
+        .atMost(CATCH_UP_MAX)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .pollInSameThread()
+        .untilAsserted(() -> verify(servers));
   }
 
   private static void verify(String servers) {
-    Shell.Output output =
-        Shell.run(LIMIT, List.of(Checkout.bin("distfs"), "verify", "--servers", servers));
+    Shell.Output output = Cli.run(List.of("verify", "--servers", servers));
     assertThat(output.status()).as("distfs verify said: %s", output.text()).isZero();
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.admin.AdminClient;
-import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
@@ -120,9 +120,7 @@ final class WriteBehindIT {
 
   /** Whether all is well or not: the server may have been started again a moment ago. */
   private static String status() {
-    List<String> command =
-        List.of(Checkout.bin("distfs"), "status", "--servers", cluster.addresses());
-    return Shell.run(Shell.LIMIT, command).text();
+    return Cli.run(List.of("status", "--servers", cluster.addresses())).text();
   }
 
   @Test

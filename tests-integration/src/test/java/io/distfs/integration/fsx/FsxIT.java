@@ -2,8 +2,7 @@ package io.distfs.integration.fsx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.integration.harness.Checkout;
-import io.distfs.integration.harness.Shell;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
@@ -87,7 +86,7 @@ final class FsxIT {
     Path made = Files.createTempDirectory(mount.point(), "fsx");
     Path limited = Files.createDirectory(FileKind.quotaDirectory(made));
     String quota = "quota=" + Ballast.QUOTA_BYTES / 1024 + "KiB";
-    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), quota));
+    Cli.ok("set", limited.toString(), quota);
     return made.getFileName().toString();
   }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.integration.faults.ClusterCheck;
-import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TwoMounts;
 import io.distfs.shared.cluster.HostPort;
@@ -51,7 +51,7 @@ final class QuotasIT {
   }
 
   private static String distfs(String arguments) {
-    return Shell.bash(Checkout.bin("distfs") + " " + arguments);
+    return Cli.ok(arguments.split(" ", -1));
   }
 
   private static void assertOverQuota(String script) {
@@ -137,7 +137,9 @@ final class QuotasIT {
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () ->
-                assertThat(distfs("health --servers " + mounts.cluster().addresses() + " || true"))
+                assertThat(
+                        Cli.run(List.of("health", "--servers", mounts.cluster().addresses()))
+                            .text())
                     .contains("QUOTA_NEAR_LIMIT", "above its soft limit"));
 
     distfs("set " + tree.byOne() + " quota-grace=1s quota-soft=1MiB");

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
@@ -77,7 +78,7 @@ final class RefusedWritesIT {
   @ValueSource(ints = {100, PAGE_BYTES})
   void bytesOverTheQuotaAreNotReadable(int length) throws IOException {
     Path limited = Files.createTempDirectory(mount.point(), "limited");
-    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), "quota=4KiB"));
+    Cli.ok("set", limited.toString(), "quota=4KiB");
     int file = open(limited.resolve("sparse"));
     Data.pwrite(file, "a".repeat(PAGE_BYTES), PAGE_BYTES);
     assertThat(Data.pread(file, PAGE_BYTES, 0)).hasSize(PAGE_BYTES).containsOnly(0);
@@ -91,7 +92,7 @@ final class RefusedWritesIT {
   @Test
   void onlyTheRefusedWriteReportsTheQuota() throws IOException {
     Path limited = Files.createTempDirectory(mount.point(), "limited");
-    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), "quota=4KiB"));
+    Cli.ok("set", limited.toString(), "quota=4KiB");
     int writer = open(limited.resolve("full"));
     int other = open(limited.resolve("full"));
     Data.pwrite(writer, "a".repeat(PAGE_BYTES), 0);
@@ -108,7 +109,7 @@ final class RefusedWritesIT {
   @Test
   void aRefusedStoreToAMappingIsReported() throws IOException {
     Path limited = Files.createTempDirectory(mount.point(), "limited");
-    Shell.ok(List.of(Checkout.bin("distfs"), "set", limited.toString(), "quota=4KiB"));
+    Cli.ok("set", limited.toString(), "quota=4KiB");
     int file = open(limited.resolve("sparse"));
     Data.pwrite(file, "a".repeat(PAGE_BYTES), PAGE_BYTES);
 

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
-import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
@@ -76,10 +76,7 @@ final class SnapshotsIT {
 
   private static String snapshot(int status, String... arguments) {
     Shell.Output output =
-        Shell.run(
-            LIMIT,
-            Stream.concat(Stream.of(Checkout.bin("distfs"), "snapshot"), Stream.of(arguments))
-                .toList());
+        Cli.run(Stream.concat(Stream.of("snapshot"), Stream.of(arguments)).toList());
     assertThat(output.status()).as(output.text()).isEqualTo(status);
     return output.text();
   }

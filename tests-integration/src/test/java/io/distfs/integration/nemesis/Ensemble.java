@@ -6,7 +6,7 @@ import io.distfs.client.admin.AdminClient;
 import io.distfs.client.machine.Enrolment;
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.BitRot;
-import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.harness.ServerProcess;
@@ -497,7 +497,7 @@ final class Ensemble implements AutoCloseable {
   void awaitSound() {
     String servers = addresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
     ClusterCheck.assertClean(servers);
-    Shell.ok(List.of(Checkout.bin("distfs"), "status", "--wait", "--servers", servers));
+    Cli.ok("status", "--wait", "--servers", servers);
   }
 
   /** Deletes everything. Blocks whose upload a fault cut short are swept when a server starts. */

@@ -8,6 +8,7 @@ import io.distfs.client.admin.AdminClient;
 import io.distfs.integration.faults.ClusterCheck;
 import io.distfs.integration.harness.BitRot;
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
@@ -70,10 +71,9 @@ final class CompactAndScrubIT {
   }
 
   private static String distfs(int status, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(Checkout.bin("distfs")));
-    command.addAll(List.of(arguments));
+    List<String> command = new ArrayList<>(List.of(arguments));
     command.addAll(List.of("--servers", cluster.addresses()));
-    Shell.Output output = Shell.run(Shell.LIMIT, command);
+    Shell.Output output = Cli.run(command);
     assertThat(output.status()).as(output.text()).isEqualTo(status);
     return output.text();
   }

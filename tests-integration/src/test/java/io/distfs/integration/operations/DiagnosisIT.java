@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
@@ -282,9 +283,8 @@ final class DiagnosisIT {
 
   private static Shell.Output distfs(String... arguments) {
     List<String> command = new ArrayList<>(List.of(arguments));
-    command.addFirst(Checkout.bin("distfs"));
     command.add("--servers=" + mounts.cluster().addresses());
-    return Shell.run(Shell.LIMIT, command);
+    return Cli.run(command);
   }
 
   private static String get(String path) throws IOException {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.BitRot;
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
@@ -75,8 +76,7 @@ final class MonitoringIT {
   }
 
   private static Shell.Output distfs(TestCluster cluster, String command) {
-    return Shell.run(
-        LIMIT, List.of(Checkout.bin("distfs"), command, "--servers", cluster.addresses()));
+    return Cli.run(List.of(command, "--servers", cluster.addresses()));
   }
 
   private static List<String> dashboardQueries() throws IOException {
@@ -231,16 +231,7 @@ final class MonitoringIT {
                     server.data(), "marked-block".getBytes(StandardCharsets.US_ASCII), 100))
             .isPositive();
       }
-      assertThat(
-              Shell.run(
-                      LIMIT,
-                      List.of(
-                          Checkout.bin("distfs"),
-                          "scrub",
-                          "--wait",
-                          "--servers",
-                          cluster.addresses()))
-                  .status())
+      assertThat(Cli.run(List.of("scrub", "--wait", "--servers", cluster.addresses())).status())
           .isOne();
       awaitHealth(asked, "DISK_ERRORS", "BLOCKS_LOST");
       Files.delete(mount.path("file"));
