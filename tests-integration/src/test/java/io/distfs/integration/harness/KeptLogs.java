@@ -72,7 +72,8 @@ public final class KeptLogs
     throw withLogs(test, failure);
   }
 
-  private static Throwable withLogs(ExtensionContext test, Throwable failure) {
+  /** Keeps the logs for a failure that no handler sees, such as that of another extension. */
+  public static Throwable withLogs(ExtensionContext test, Throwable failure) {
     LOGS.removeIf(log -> !Files.exists(log));
     if (!LOGS.isEmpty() && !(failure instanceof TestAbortedException)) {
       try {

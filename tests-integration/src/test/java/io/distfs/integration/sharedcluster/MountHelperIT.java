@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,29 +26,27 @@ final class MountHelperIT {
   }
 
   @Test
-  void mountMountsWithItsOptionsAndReturnsWhenItWorks() throws Exception {
+  void mountMountsWithItsOptionsAndReturnsWhenItWorks(SharedCluster shared) throws Exception {
     Path point = Files.createDirectory(folder.resolve("mnt"));
-    try (TestCluster cluster = TestCluster.start(folder, 1)) {
-      Shell.bash(
-          """
-          mount -t fuse.distfs %1$s '%2$s' -o rw,nosuid,noatime
-          trap 'umount "%2$s"' EXIT
-          echo content > '%2$s/file'
-          grep -q content '%2$s/file'
-          findmnt -no SOURCE '%2$s' | grep -qx '%1$s'
-          findmnt -no OPTIONS '%2$s' | grep -qw nosuid
-          """
-              .formatted(cluster.addresses(), point));
-      Shell.bash(
-          """
-          echo '%1$s %2$s fuse.distfs ro,noauto 0 0' > '%3$s/fstab'
-          mount --fstab '%3$s/fstab' '%2$s'
-          trap 'umount "%2$s"' EXIT
-          grep -q content '%2$s/file'
-          ! touch '%2$s/other' 2>/dev/null
-          """
-              .formatted(cluster.addresses(), point, folder));
-    }
+    Shell.bash(
+        """
+        mount -t fuse.distfs %1$s '%2$s' -o rw,nosuid,noatime
+        trap 'umount "%2$s"' EXIT
+        echo content > '%2$s/file'
+        grep -q content '%2$s/file'
+        findmnt -no SOURCE '%2$s' | grep -qx '%1$s'
+        findmnt -no OPTIONS '%2$s' | grep -qw nosuid
+        """
+            .formatted(shared.servers().addresses(), point));
+    Shell.bash(
+        """
+        echo '%1$s %2$s fuse.distfs ro,noauto 0 0' > '%3$s/fstab'
+        mount --fstab '%3$s/fstab' '%2$s'
+        trap 'umount "%2$s"' EXIT
+        grep -q content '%2$s/file'
+        ! touch '%2$s/other' 2>/dev/null
+        """
+            .formatted(shared.servers().addresses(), point, folder));
   }
 
   /** In a mount namespace of its own, with an fstab and a /dev/fuse as on a user's machine. */
@@ -86,43 +84,39 @@ final class MountHelperIT {
   }
 
   @Test
-  void aMountIsMadeReadOnlyAndWritableAgain() throws Exception {
+  void aMountIsMadeReadOnlyAndWritableAgain(SharedCluster shared) throws Exception {
     Path point = Files.createDirectory(folder.resolve("mnt"));
-    try (TestCluster cluster = TestCluster.start(folder, 1)) {
-      Shell.bash(
-          """
-          mount -t fuse.distfs %1$s '%2$s' -o rw,noatime
-          trap 'umount "%2$s"' EXIT
-          echo content > '%2$s/file'
-          mount -o remount,ro '%2$s'
-          touch '%2$s/other' 2>/dev/null && exit 1
-          grep -q content '%2$s/file'
-          mount -t fuse.distfs %1$s '%2$s' -o remount,rw
-          touch '%2$s/other'
-          findmnt -no SOURCE '%2$s' | grep -qx '%1$s'
-          """
-              .formatted(cluster.addresses(), point));
-    }
+    Shell.bash(
+        """
+        mount -t fuse.distfs %1$s '%2$s' -o rw,noatime
+        trap 'umount "%2$s"' EXIT
+        echo content > '%2$s/remounted-file'
+        mount -o remount,ro '%2$s'
+        touch '%2$s/remounted-other' 2>/dev/null && exit 1
+        grep -q content '%2$s/remounted-file'
+        mount -t fuse.distfs %1$s '%2$s' -o remount,rw
+        touch '%2$s/remounted-other'
+        findmnt -no SOURCE '%2$s' | grep -qx '%1$s'
+        """
+            .formatted(shared.servers().addresses(), point));
   }
 
   @Test
-  void anUnknownOptionIsRefusedByName() throws Exception {
+  void anUnknownOptionIsRefusedByName(SharedCluster shared) throws Exception {
     Path point = Files.createDirectory(folder.resolve("mnt"));
-    try (TestCluster cluster = TestCluster.start(folder, 1)) {
-      Shell.Output output =
-          Shell.run(
-              LIMIT,
-              List.of(
-                  "mount",
-                  "-t",
-                  "fuse.distfs",
-                  cluster.addresses(),
-                  point.toString(),
-                  "-o",
-                  "rw,frobnicate"));
-      assertThat(output.status()).isNotZero();
-      assertThat(output.text()).contains("frobnicate");
-      assertThat(Shell.run(LIMIT, List.of("findmnt", point.toString())).status()).isNotZero();
-    }
+    Shell.Output output =
+        Shell.run(
+            LIMIT,
+            List.of(
+                "mount",
+                "-t",
+                "fuse.distfs",
+                shared.servers().addresses(),
+                point.toString(),
+                "-o",
+                "rw,frobnicate"));
+    assertThat(output.status()).isNotZero();
+    assertThat(output.text()).contains("frobnicate");
+    assertThat(Shell.run(LIMIT, List.of("findmnt", point.toString())).status()).isNotZero();
   }
 }

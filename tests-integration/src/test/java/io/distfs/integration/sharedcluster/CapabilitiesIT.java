@@ -1,32 +1,23 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Shell;
-import io.distfs.integration.harness.TestCluster;
-import io.distfs.integration.harness.TestMount;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Callers who are not the superuser and may do what only it may: services, rootless containers. */
 final class CapabilitiesIT {
-  private static TestCluster cluster;
-  private static TestMount mount;
+  private Path directory;
 
-  @BeforeAll
-  static void start(@TempDir Path directory) {
-    cluster = TestCluster.start(directory, 1);
-    mount = TestMount.of(cluster, directory.resolve("one"));
-  }
-
-  @AfterAll
-  static void stop() {
-    try (TestCluster _ = cluster) {
-      mount.close();
-    }
+  @BeforeEach
+  void makeADirectoryThatOthersCanEnter(SharedCluster shared) throws IOException {
+    directory = shared.newDirectory().byOne();
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   @Test
@@ -42,7 +33,7 @@ final class CapabilitiesIT {
             as --inh-caps +fowner --ambient-caps +fowner chmod 600 f
             stat -c '%%u %%a' f
             """
-                .formatted(mount.point()));
+                .formatted(directory));
     assertThat(output).endsWith("1001 600\n");
   }
 
@@ -97,7 +88,7 @@ final class CapabilitiesIT {
             END
             python3 '%1$s/../namespace.py' '%1$s'
             """
-                .formatted(mount.point()));
+                .formatted(directory));
     assertThat(output).isEqualTo("100006 100007 0o100640 1.0 []\n1000 100041 0o102755\n");
   }
 }

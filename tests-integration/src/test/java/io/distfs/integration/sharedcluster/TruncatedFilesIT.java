@@ -1,11 +1,9 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,16 +42,14 @@ final class TruncatedFilesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"direct", "jnr"})
-  void readsEndAtTheNewSize(String adapter, @TempDir Path directory) throws IOException {
-    try (TwoMounts mounts = TwoMounts.start(directory, "--adapter", adapter)) {
-      TwoMounts.Seen work = mounts.newFolder();
-      Shell.ok(
-          List.of(
-              "python3",
-              "-c",
-              READ_AFTER_TRUNCATION,
-              work.byOne().toString(),
-              work.byOther().toString()));
-    }
+  void readsEndAtTheNewSize(String adapter, SharedCluster shared) throws IOException {
+    TwoMounts.Seen work = shared.newDirectory(adapter, adapter);
+    Shell.ok(
+        List.of(
+            "python3",
+            "-c",
+            READ_AFTER_TRUNCATION,
+            work.byOne().toString(),
+            work.byOther().toString()));
   }
 }

@@ -1,18 +1,12 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Shell;
-import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,21 +41,10 @@ final class MovedDirectoriesIT {
 
       """;
 
-  @TempDir private static Path folder;
-  private static TwoMounts mounts;
-  private static TestMount libfuse;
+  private final SharedCluster shared;
 
-  @BeforeAll
-  static void mount() {
-    mounts = TwoMounts.start(folder);
-    libfuse = TestMount.of(mounts.cluster(), folder.resolve("libfuse"), "--adapter", "jnr");
-  }
-
-  @AfterAll
-  static void unmount() {
-    try (TwoMounts _ = mounts) {
-      libfuse.close();
-    }
+  MovedDirectoriesIT(SharedCluster shared) {
+    this.shared = shared;
   }
 
   @ParameterizedTest
@@ -147,11 +130,15 @@ final class MovedDirectoriesIT {
     assertThat(run(adapter, script)).isEqualTo("new/d\nthird/d\n");
   }
 
-  private static String run(String adapter, String script) throws IOException {
-    Path made = Files.createTempDirectory(mounts.one().point(), "test");
-    TestMount user = adapter.equals("jnr") ? libfuse : mounts.other();
-    Path seen = user.path(made.getFileName().toString());
+  private String run(String adapter, String script) throws IOException {
+    TwoMounts.Seen work = shared.newDirectory("direct", adapter);
     return Shell.ok(
-        List.of("python3", "-I", "-c", PRELUDE + script, made.toString(), seen.toString()));
+        List.of(
+            "python3",
+            "-I",
+            "-c",
+            PRELUDE + script,
+            work.byOne().toString(),
+            work.byOther().toString()));
   }
 }

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,26 +28,15 @@ final class LocksIT {
   private static final Duration EXPIRY = Duration.ofSeconds(90);
 
   @TempDir private static Path folder;
-  private static TwoMounts mounts;
 
   /** The test's folder, as the first mount sees it and as the second does. */
   private Path one;
 
   private Path other;
 
-  @BeforeAll
-  static void mountTwice() {
-    mounts = TwoMounts.start(folder);
-  }
-
-  @AfterAll
-  static void unmount() {
-    mounts.close();
-  }
-
   @BeforeEach
-  void makeAFolder() throws IOException {
-    TwoMounts.Seen seen = mounts.newFolder();
+  void makeAFolder(SharedCluster shared) throws IOException {
+    TwoMounts.Seen seen = shared.newDirectory();
     one = seen.byOne();
     other = seen.byOther();
   }
@@ -133,9 +120,9 @@ final class LocksIT {
    * the first lock of a mount changes what the kernel may believe.
    */
   @Test
-  void whatWasMadeUnderALockIsSeenByWhoGetsItNext() throws Exception {
-    try (TestMount making = TestMount.of(mounts.cluster(), folder.resolve("making"));
-        TestMount seeing = TestMount.of(mounts.cluster(), folder.resolve("seeing"))) {
+  void whatWasMadeUnderALockIsSeenByWhoGetsItNext(SharedCluster shared) throws Exception {
+    try (TestMount making = TestMount.of(shared.servers(), folder.resolve("making"));
+        TestMount seeing = TestMount.of(shared.servers(), folder.resolve("seeing"))) {
       String output =
           Shell.bash(
               """
@@ -164,15 +151,17 @@ final class LocksIT {
             END
             python3 '%1$s/../flags.py' '%1$s' '%2$s'
             """
-                  .formatted(making.point(), seeing.point()));
+                  .formatted(
+                      making.point().resolve(one.getFileName()),
+                      seeing.point().resolve(one.getFileName())));
       assertThat(output).isEqualTo("seen\n");
     }
   }
 
   @Test
-  void killedMountsLocksAreFreedWithItsSession() throws Exception {
+  void killedMountsLocksAreFreedWithItsSession(SharedCluster shared) throws Exception {
     Path seen = Files.writeString(other.resolve("f"), "x");
-    TestMount doomed = TestMount.of(mounts.cluster(), folder.resolve("doomed"));
+    TestMount doomed = TestMount.of(shared.servers(), folder.resolve("doomed"));
     Path locked = doomed.path(other.getFileName().toString()).resolve("f");
     Process holder = new ProcessBuilder("flock", locked.toString(), "sleep", "300").start();
     try (doomed) {

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,8 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,26 +29,15 @@ final class TwoMountsIT {
   private static final int ROUNDS = 30;
 
   @TempDir private static Path folder;
-  private static TwoMounts mounts;
 
   /** The test's folder, as the first mount sees it and as the second does. */
   private Path one;
 
   private Path other;
 
-  @BeforeAll
-  static void mountTwice() {
-    mounts = TwoMounts.start(folder);
-  }
-
-  @AfterAll
-  static void unmount() {
-    mounts.close();
-  }
-
   @BeforeEach
-  void makeAFolder() throws IOException {
-    TwoMounts.Seen seen = mounts.newFolder();
+  void makeAFolder(SharedCluster shared) throws IOException {
+    TwoMounts.Seen seen = shared.newDirectory();
     one = seen.byOne();
     other = seen.byOther();
   }
@@ -126,9 +113,10 @@ final class TwoMountsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"direct", "jnr"})
-  void aFileTheKernelRemembersAsShorterIsReadToItsEnd(String adapter) throws Exception {
+  void aFileTheKernelRemembersAsShorterIsReadToItsEnd(String adapter, SharedCluster shared)
+      throws Exception {
     try (TestMount third =
-        TestMount.of(mounts.cluster(), folder.resolve(adapter), "--adapter", adapter)) {
+        TestMount.of(shared.servers(), folder.resolve(adapter), "--adapter", adapter)) {
       Path seen = third.path(one.getFileName().toString());
       for (int round = 0; round < ROUNDS; round++) {
         Path written = one.resolve("f" + round);

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static io.distfs.integration.syscall.Flags.O_DIRECTORY;
 import static io.distfs.integration.syscall.Flags.O_RDONLY;
@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.syscall.Data;
 import io.distfs.integration.syscall.Descriptors;
 import io.distfs.integration.syscall.FailedCall;
@@ -20,33 +19,30 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** open_by_handle_at(2) of what the kernel has dropped from its caches, as nfsd does it. */
 final class FileHandlesIT {
   /** Longer than the kernel and the client believe a name or an attribute. */
   private static final Duration EXPIRY = Duration.ofMillis(1_500);
 
-  @TempDir private Path folder;
-  private TestMount mount;
+  private Path work;
 
   @BeforeEach
-  void mount() {
-    mount = TestMount.embedded(folder);
+  void makeADirectory(SharedCluster shared) throws IOException {
+    work = shared.newDirectory().byOne();
   }
 
   @AfterEach
-  void unmount() throws Exception {
+  void closeFiles() {
     Descriptors.closeAll();
-    mount.close();
   }
 
   private byte[] handle(String name) {
-    return Handles.nameToHandle(mount.path(name).toString());
+    return Handles.nameToHandle(work.resolve(name).toString());
   }
 
   private int open(byte[] handle) {
-    int top = Descriptors.open(mount.path("").toString(), O_RDONLY | O_DIRECTORY);
+    int top = Descriptors.open(work.toString(), O_RDONLY | O_DIRECTORY);
     return Handles.openByHandle(top, handle, O_RDONLY);
   }
 
@@ -57,8 +53,8 @@ final class FileHandlesIT {
 
   @Test
   void fileIsOpenedByItsHandleAlone() throws Exception {
-    Files.createDirectories(mount.path("a/b"));
-    Files.writeString(mount.path("a/b/f"), "text");
+    Files.createDirectories(work.resolve("a/b"));
+    Files.writeString(work.resolve("a/b/f"), "text");
     byte[] handle = handle("a/b/f");
     dropCaches();
     assertThat(Data.readText(open(handle), 10)).isEqualTo("text");
@@ -66,12 +62,12 @@ final class FileHandlesIT {
 
   @Test
   void folderIsOpenedByItsHandleAndKnowsItsPath() throws Exception {
-    Files.createDirectories(mount.path("a/b/c"));
-    Files.createFile(mount.path("a/b/c/f"));
+    Files.createDirectories(work.resolve("a/b/c"));
+    Files.createFile(work.resolve("a/b/c/f"));
     byte[] handle = handle("a/b/c");
     dropCaches();
     Path link = Path.of("/proc/self/fd/" + open(handle));
-    assertThat(Files.readSymbolicLink(link)).isEqualTo(mount.path("a/b/c"));
+    assertThat(Files.readSymbolicLink(link)).isEqualTo(work.resolve("a/b/c"));
     try (Stream<Path> names = Files.list(link)) {
       assertThat(names.map(Path::getFileName)).containsExactly(Path.of("f"));
     }
@@ -79,13 +75,14 @@ final class FileHandlesIT {
 
   @Test
   void handleOfWhatIsGoneIsStale() throws Exception {
-    Files.createFile(mount.path("f"));
-    Files.createDirectory(mount.path("d"));
+    Files.createFile(work.resolve("f"));
+    Files.createDirectory(work.resolve("d"));
     byte[] file = handle("f");
     byte[] directory = handle("d");
-    Files.delete(mount.path("f"));
-    Files.delete(mount.path("d"));
+    Files.delete(work.resolve("f"));
+    Files.delete(work.resolve("d"));
     await()
+        .pollInSameThread() // closeAll knows only the descriptors of this thread
         .during(EXPIRY)
         .untilAsserted(
             () -> {

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static io.distfs.integration.syscall.Flags.O_RDONLY;
 import static java.util.concurrent.TimeUnit.SECONDS;

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,6 @@ import io.distfs.integration.harness.TwoMounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,24 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What has lost its last name and is referred to stays, as on a local disk; all else is freed. */
 final class NamelessIT {
   @TempDir private static Path folder;
-  private static TwoMounts mounts;
 
   private Path one;
   private Path other;
 
-  @BeforeAll
-  static void mountTwice() {
-    mounts = TwoMounts.start(folder);
-  }
-
-  @AfterAll
-  static void unmount() {
-    mounts.close();
-  }
-
   @BeforeEach
-  void makeAFolder() throws IOException {
-    TwoMounts.Seen seen = mounts.newFolder();
+  void makeAFolder(SharedCluster shared) throws IOException {
+    TwoMounts.Seen seen = shared.newDirectory();
     one = seen.byOne();
     other = seen.byOther();
   }

@@ -1,4 +1,4 @@
-package io.distfs.integration.mount;
+package io.distfs.integration.sharedcluster;
 
 import static io.distfs.integration.syscall.Flags.F_UNLCK;
 import static io.distfs.integration.syscall.Flags.F_WRLCK;
@@ -22,9 +22,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,16 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @ValueSource(strings = {"direct", "jnr"})
-@SuppressWarnings("NullAway.Init") // set before each invocation of the class
 final class StaleSizeIT {
   private static final int HEADER_BYTES = 8;
   private static final int RECORD_BYTES = 100;
   private static final int RECORDS = 20;
   private static final int ROTATIONS = 300;
   private static final int LINES_PER_ROTATION_MAX = 5;
-
-  @TempDir private static Path directory;
-  private static TwoMounts mounts;
 
   @Parameter String adapter = "";
   private TwoMounts.Seen work;
@@ -57,19 +50,9 @@ final class StaleSizeIT {
     FALLOCATE
   }
 
-  @BeforeParameterizedClassInvocation
-  static void mountTwice(String adapter) {
-    mounts = TwoMounts.start(directory.resolve(adapter), "--adapter", adapter);
-  }
-
-  @AfterParameterizedClassInvocation
-  static void unmount() {
-    mounts.close();
-  }
-
   @BeforeEach
-  void makeADirectory() throws IOException {
-    work = mounts.newFolder();
+  void makeADirectory(SharedCluster shared) throws IOException {
+    work = shared.newDirectory(adapter, adapter);
   }
 
   @AfterEach
