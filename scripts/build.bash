@@ -61,7 +61,3 @@ show_build_errors() {
     tail -n "$BUILD_ERROR_LINES_MAX" "$1"
   fi
 }
-
-# Makes the next build compile every source. Call it before a build whose lint must see them all: Maven
-# keeps classes that are newer than their sources, even if they were compiled with -DskipLint.
-invalidate_compiled_classes() { rm -rf "$root"/*/target/maven-status; }
