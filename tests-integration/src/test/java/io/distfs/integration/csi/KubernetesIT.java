@@ -74,11 +74,21 @@ final class KubernetesIT {
 
   @Test
   void aWriterNoticesNoRestartOrUpgradeOfTheDriver() {
+    restartAndUpgradeUnderAWriter("4");
+  }
+
+  @Test
+  void aWriterNoticesNoneOfThreeRoundsOfRestartsAndUpgrades() {
+    restartAndUpgradeUnderAWriter("1 2 3");
+  }
+
+  /** A round for each image tag. An upgrade restarts the pods only if the tag is new. */
+  private static void restartAndUpgradeUnderAWriter(String tags) {
     assertThat(
             cluster.run(
                 """
                 start_writer
-                for round in 1 2 3; do
+                for round in %s; do
                   for component in node mount keeper; do
                     restart $component
                     advances
@@ -92,7 +102,8 @@ final class KubernetesIT {
                 done
                 finish_writer
                 healthy
-                """))
+                """
+                    .formatted(tags)))
         .contains("all lines are present");
   }
 

@@ -28,7 +28,7 @@ final class InjectedBugsIT {
           "(\\d+) at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
 
   /** A test for each, which fits into a slice. */
-  private static final int SHARES = 6;
+  private static final int SHARES = 9;
 
   @TempDir private Path directory;
 
@@ -46,9 +46,12 @@ final class InjectedBugsIT {
   private String search(InjectedBug bug, String seeds, String... options) {
     List<String> arguments =
         Stream.concat(Stream.of("--bug", bug.name(), seeds), Stream.of(options)).toList();
+    // Most searches end within fifty seeds, before the optimizing compiler pays.
+    List<String> jvm =
+        arguments.contains("--shrink") ? List.of() : List.of("-XX:TieredStopAtLevel=1");
     String text =
         SimulationJvm.withoutPasses(
-            new SimulationJvm(classesOf(bug))
+            new SimulationJvm(classesOf(bug), jvm)
                 .run(SEARCH_MAX, SimulationMain.class, arguments)
                 .text());
     System.out.println(bug + ": " + text);
@@ -112,7 +115,25 @@ final class InjectedBugsIT {
     return searches(6);
   }
 
-  /** Every sixth bug, so that the slow subjects spread over all shares. */
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare7AreFound() {
+    return searches(7);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare8AreFound() {
+    return searches(8);
+  }
+
+  @Tag("full")
+  @TestFactory
+  Stream<DynamicTest> bugsOfShare9AreFound() {
+    return searches(9);
+  }
+
+  /** Every ninth bug, so that the slow subjects spread over all shares. */
   private Stream<DynamicTest> searches(int share) {
     List<InjectedBug> bugs = InjectedBug.all();
     return IntStream.range(0, bugs.size())

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -114,8 +115,13 @@ final class SimulationMain implements Callable<Integer> {
       if (last < first) {
         throw new ParameterException(command.commandLine(), argument + " ends before it begins");
       }
-      return LongStream.rangeClosed(first, last)
-          .mapToObj(seed -> run(Long.toString(seed), ScenarioMaker.of(seed), seed));
+      Stream<Run> series =
+          LongStream.rangeClosed(first, last)
+              .mapToObj(seed -> run(Long.toString(seed), ScenarioMaker.of(seed), seed));
+      return bugName == null
+          ? series
+          : series.sorted(
+              Comparator.comparing(run -> run.simulation.scenario(), SearchOrder.of(bugName)));
     }
     Matcher file = FILE.matcher(argument);
     String path = file.matches() ? file.group(1) : argument;

@@ -100,6 +100,13 @@ final class SourceEditsTest {
   }
 
   @Test
+  void theSearchOrderNamesExistingBugs() {
+    assertThat(InjectedBug.all())
+        .extracting(InjectedBug::name)
+        .containsAll(SearchOrder.NEEDED_ACTIONS.keySet());
+  }
+
+  @Test
   void everyListOfInjectedBugsIsPartOfAll() throws ReflectiveOperationException {
     List<String> listed = new ArrayList<>();
     for (Method method : InjectedBug.class.getDeclaredMethods()) {

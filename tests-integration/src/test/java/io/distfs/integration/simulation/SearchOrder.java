@@ -1,0 +1,55 @@
+package io.distfs.integration.simulation;
+
+import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
+import static io.distfs.integration.simulation.Action.BLACKOUT;
+import static io.distfs.integration.simulation.Action.CHURN_FILE;
+import static io.distfs.integration.simulation.Action.COMPACT;
+import static io.distfs.integration.simulation.Action.CREATE_FILE;
+import static io.distfs.integration.simulation.Action.DELIVER;
+import static io.distfs.integration.simulation.Action.LIST_LARGE;
+import static io.distfs.integration.simulation.Action.REMOVE_FILE;
+import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
+import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
+
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The order in which seeds are tried for an injected bug. Some bugs need actions that only one seed
+ * in thirty has. Trying those seeds first saves minutes, and leaves no seed out. Stateless.
+ */
+final class SearchOrder {
+  /** By the bug's name. */
+  static final Map<String, Set<Action>> NEEDED_ACTIONS =
+      Map.of(
+          "A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK", Set.of(CHURN_FILE, COMPACT),
+          "THE_GRANT_OF_COMPACTION_IS_SWEPT", Set.of(CHURN_FILE, COMPACT),
+          "PAGES_OF_TWO_LEASES_ARE_JOINED", Set.of(LIST_LARGE),
+          "A_CLAIM_IGNORES_READERS", Set.of(UNLINK_IN_LARGE, STAT_IN_LARGE),
+          "A_BATCH_IS_NOT_FSYNCED", Set.of(DELIVER, BLACKOUT),
+          "ONE_LEASE_BLOCKS_THE_TRASH", Set.of(CREATE_FILE, REMOVE_FILE, ABANDON_MOUNT));
+
+  private SearchOrder() {}
+
+  /** First the scenarios that lack fewest of the needed actions, then those with fewest others. */
+  static Comparator<Scenario> of(String bug) {
+    Set<Action> needed = NEEDED_ACTIONS.get(bug);
+    if (needed == null) {
+      return (_, _) -> 0;
+    }
+    return Comparator.comparing(
+        SearchOrder::actionsOf,
+        Comparator.<Set<Action>>comparingLong(
+                actions -> needed.stream().filter(action -> !actions.contains(action)).count())
+            .thenComparingInt(Set::size));
+  }
+
+  private static Set<Action> actionsOf(Scenario scenario) {
+    return scenario.steps().stream()
+        .map(Step::action)
+        .collect(Collectors.toCollection(() -> EnumSet.noneOf(Action.class)));
+  }
+}
