@@ -68,7 +68,14 @@ final class ShortReads {
   }
 
   /** A refused read, and the bytes up to the end of the file that it has found. */
-  private record Refusal(long offset, int length, ByteBuffer bytes, long endNanos) {}
+  private record Refusal(long offset, long length, ByteBuffer bytes, long endNanos) {
+    /** Covers both reads and the gap between them. Only the lower one can have found bytes. */
+    Refusal extendedBy(Refusal later) {
+      Refusal lower = offset <= later.offset ? this : later;
+      long end = Math.max(offset + length, later.offset + later.length);
+      return new Refusal(lower.offset, end - lower.offset, lower.bytes, later.endNanos);
+    }
+  }
 
   private record Event(Origin cause, long nanos) {}
 
@@ -126,6 +133,16 @@ final class ShortReads {
     if (phase != Phase.RESPONDING && (hasExpired || request.follows(pending))) {
       open();
     }
+  }
+
+  /**
+   * Readahead is asynchronous, so it can arrive after a read that its thread began later. It then
+   * proves nothing. A single page beyond the end may be the rest of such a window.
+   */
+  private void advance(Read read, long nowNanos) {
+    boolean mayBeOlder =
+        phase == Phase.LOWERING && (read.isReadahead() || read.offset > loweredMax);
+    advance(mayBeOlder ? Origin.UNKNOWN : read.origin, nowNanos);
   }
 
   /** The kernel's size may grow to this. */
@@ -220,7 +237,7 @@ final class ShortReads {
    * @param isLeased whether a recall will follow before they change
    */
   Verdict decide(Read read, int count, boolean isLeased, long nowNanos) {
-    advance(read.origin, nowNanos);
+    advance(read, nowNanos);
     if (phase == Phase.TRUNCATED && read.origin.mayFollow(pending)) {
       open(); // or every program in a container would pause after each of its truncations
     }
@@ -234,10 +251,12 @@ final class ShortReads {
         isRepetition
             ? count > 0 || !mayFollowAnother(read, nowNanos)
             : isLeased && phase == Phase.OPEN && changes == 0;
-    if (!hasTurn) {
+    boolean joins =
+        phase == Phase.REFUSED && (isLeased || isRepetition) && isBeyondTheEnd(read, count);
+    if (!hasTurn && !joins) {
       return Verdict.WAIT;
     }
-    loweredMax = end;
+    loweredMax = joins ? Math.min(loweredMax, end) : end;
     begin(Phase.RESPONDING, Origin.UNKNOWN, nowNanos);
     return !isRepetition && isOvertaken(read.origin, end) ? Verdict.OVERTAKEN : Verdict.LOWER;
   }
@@ -247,7 +266,7 @@ final class ShortReads {
    * turn, since a recall may have begun. None can end before the turn does, so they are current.
    */
   @Nullable ByteBuffer bytesToRepeat(Read read, long nowNanos) {
-    advance(read.origin, nowNanos);
+    advance(read, nowNanos);
     if (phase != Phase.REFUSED || refused == null || !repeats(read)) {
       return null;
     }
@@ -259,6 +278,15 @@ final class ShortReads {
   /** Reads before this offset cannot take the turn, so a repetition must not yield to them. */
   long firstOffsetInTurn() {
     return refused == null ? 0 : refused.offset;
+  }
+
+  /**
+   * Such readahead is always refused, so its requests share a turn. One window can have dozens.
+   * With a turn each, the last could run out of attempts, and its response would overtake the exact
+   * one.
+   */
+  private static boolean isBeyondTheEnd(Read read, int count) {
+    return read.isReadahead() && count == 0 && read.offset > 0;
   }
 
   private boolean repeats(Read read) {
@@ -303,8 +331,10 @@ final class ShortReads {
    * over.
    */
   void refused(Read read, ByteBuffer bytes, long nowNanos) {
+    Refusal joined = isBeyondTheEnd(read, bytes.limit()) ? refused : null;
     begin(Phase.REFUSED, Origin.UNKNOWN, nowNanos);
-    refused = new Refusal(read.offset, read.length, bytes, phaseEndNanos);
+    Refusal own = new Refusal(read.offset, read.length, bytes, phaseEndNanos);
+    refused = joined == null ? own : joined.extendedBy(own);
   }
 
   /** The read that has the turn has got its short response. */

@@ -102,7 +102,20 @@ class ShortReadsTest {
     lower(pages(4, 1), 0);
 
     assertThat(decide(pages(0, 4), 4 * PAGE)).isEqualTo(SEND);
-    assertThat(decide(pages(0, 4), 4 * PAGE - 1)).isEqualTo(OVERTAKEN);
+    Read last = pages(0, 4);
+    assertThat(decide(last, 4 * PAGE - 1)).isEqualTo(WAIT);
+    now += SETTLE_NANOS;
+    assertThat(decide(last, 4 * PAGE - 1)).isEqualTo(OVERTAKEN);
+  }
+
+  @Test
+  void readaheadThatArrivesLateDoesNotEndTheTurnOfItsThread() {
+    lower(pages(2, 1), 0);
+    assertThat(decide(pages(0, 2), 2 * PAGE)).isEqualTo(SEND);
+    for (Read late : new Read[] {pages(4, 3), pages(7, 1)}) {
+      assertThat(reads.bytesToRepeat(late, ++now)).isNull();
+      assertThat(decide(late, 0)).isEqualTo(WAIT);
+    }
   }
 
   @Test
@@ -118,6 +131,29 @@ class ShortReadsTest {
     assertThat(reads.bytesToRepeat(pages(2, 1), ++now)).isEqualTo(ByteBuffer.allocate(0));
     assertThat(reads.bytesToRepeat(pages(3, 1), ++now)).isNull();
     assertThat(reads.bytesToRepeat(pages(0, 1), now + ShortReads.SETTLE_NANOS)).isNull();
+  }
+
+  @Test
+  void allReadaheadBeyondTheEndIsRefusedInOneTurn() {
+    for (int first : new int[] {6, 2, 4}) {
+      assertThat(decide(pages(first, 2), 0)).isEqualTo(LOWER);
+      reads.refused(pages(first, 2), ByteBuffer.allocate(0), ++now);
+    }
+    assertThat(reads.bytesToRepeat(pages(1, 1), ++now)).isNull();
+    assertThat(reads.bytesToRepeat(pages(7, 1), ++now)).isEqualTo(ByteBuffer.allocate(0));
+    assertThat(reads.tryTell(3L * PAGE, ++now)).isFalse();
+    assertThat(decide(pages(2, 1), 0)).isEqualTo(LOWER);
+  }
+
+  @Test
+  void readaheadThatJoinsARefusalNeedsALeaseAndKeepsItsBytes() {
+    invalidate(false);
+    assertThat(decide(pages(0, 2), 1)).isEqualTo(OVERTAKEN);
+    reads.refused(pages(0, 2), ByteBuffer.wrap(new byte[] {7}), ++now);
+    assertThat(reads.decide(pages(2, 2), 0, false, ++now)).isEqualTo(WAIT);
+    assertThat(decide(pages(2, 2), 0)).isEqualTo(OVERTAKEN);
+    reads.refused(pages(2, 2), ByteBuffer.allocate(0), ++now);
+    assertThat(reads.bytesToRepeat(pages(0, 1), ++now)).isEqualTo(ByteBuffer.wrap(new byte[] {7}));
   }
 
   @Test

@@ -22,8 +22,10 @@ final class TruncatedFilesIT {
           aligned = mmap.mmap(-1, 3 * MIB)
           return aligned[:os.readv(file, [aligned])]
 
-      for number in range(60):
+      for number in range(90):
           size = rng.choice([0, MIB, rng.randrange(200_000), rng.randrange(2 * MIB)])
+          # The last files end where a window of readahead begins, whose requests can arrive late.
+          size, steps = (size, [4096, MIB // 8, MIB]) if number < 60 else (MIB, [MIB])
           data = rng.randbytes(size)
           here, there = (f'{directory}/{number}' for directory in sys.argv[1:])
           writer = os.open(there, os.O_WRONLY | os.O_CREAT)
@@ -34,7 +36,7 @@ final class TruncatedFilesIT {
               os.ftruncate(writer, size)
               if number % 5 == 0:
                   assert mapping[:size] == data, f'mapping of file {number}'
-          for found in read(reader, rng.choice([4096, MIB // 8, MIB])), read_direct(direct):
+          for found in read(reader, rng.choice(steps)), read_direct(direct):
               assert found == data, f'file {number}: read {len(found)} bytes of {size}'
           for file in writer, reader, direct:
               os.close(file)
