@@ -2,13 +2,16 @@ package io.distfs.integration.simulation;
 
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.BLACKOUT;
+import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
 import static io.distfs.integration.simulation.Action.CHURN_FILE;
 import static io.distfs.integration.simulation.Action.COMPACT;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.DELIVER;
 import static io.distfs.integration.simulation.Action.LIST_LARGE;
+import static io.distfs.integration.simulation.Action.LOOKUP;
 import static io.distfs.integration.simulation.Action.REMOVE_FILE;
 import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
+import static io.distfs.integration.simulation.Action.UNLINK;
 import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
 
 import java.util.Comparator;
@@ -18,13 +21,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The order in which seeds are tried for an injected bug. Some bugs need actions that only one seed
- * in thirty has. Trying those seeds first saves minutes, and leaves no seed out. Stateless.
+ * The order in which seeds are tried for an injected bug. Some bugs need actions that few seeds
+ * have. Trying those seeds first saves minutes, and leaves no seed out. Stateless.
  */
 final class SearchOrder {
   /** By the bug's name. */
   static final Map<String, Set<Action>> NEEDED_ACTIONS =
       Map.of(
+          "HASTY", Set.of(LOOKUP, UNLINK, CHANGE_LEADER),
           "A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK", Set.of(CHURN_FILE, COMPACT),
           "THE_GRANT_OF_COMPACTION_IS_SWEPT", Set.of(CHURN_FILE, COMPACT),
           "PAGES_OF_TWO_LEASES_ARE_JOINED", Set.of(LIST_LARGE),
