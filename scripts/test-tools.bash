@@ -2,8 +2,8 @@
 # Installing what the tests need besides the product's build. Sourced by ./run-tests, after setup.bash.
 
 readonly unit_tools=(procps util-linux)
-readonly core_tools=(acl attr build-essential e2fsprogs fio git iproute2 psmisc python3 rsync sqlite3)
-readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd xfsprogs zip)
+readonly core_tools=(acl attr build-essential e2fsprogs fio git iproute2 psmisc python3 rsync sqlite3 xfsprogs)
+readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd zip)
 readonly long_tools=(stress-ng fsmark dbench bonnie++ postmark postgresql debootstrap systemd-container)
 
 is_left_out() { [[ ,$without, == *,$1,* ]]; }
