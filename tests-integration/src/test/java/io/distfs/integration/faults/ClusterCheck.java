@@ -11,6 +11,7 @@ import java.util.List;
 
 /** Runs the product's own verifier on a running cluster. */
 public final class ClusterCheck {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration CATCH_UP_MAX = Duration.ofMinutes(2);
 
   private ClusterCheck() {}
@@ -35,7 +36,7 @@ public final class ClusterCheck {
   }
 
   private static void verify(String servers) {
-    Shell.Output output = Cli.run(List.of("verify", "--servers", servers));
+    Shell.Output output = Cli.run(LIMIT, List.of("verify", "--servers", servers));
     assertThat(output.status()).as("distfs verify said: %s", output.text()).isZero();
   }
 }

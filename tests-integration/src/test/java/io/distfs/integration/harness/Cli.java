@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.distfs.cli.command.DistfsMain;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -26,12 +27,17 @@ public final class Cli {
 
   /** Returns the exit status, with standard output and error in order. */
   public static Shell.Output run(List<String> words) {
+    return run(Shell.LIMIT, words);
+  }
+
+  /** As {@link #run(List)}, with the caller's time limit. */
+  public static Shell.Output run(Duration limit, List<String> words) {
     String[] arguments = words.toArray(String[]::new);
     StringWriter text = new StringWriter();
     PrintWriter writer = new PrintWriter(text);
     int status =
         assertTimeoutPreemptively(
-            Shell.LIMIT,
+            limit,
             () ->
                 DistfsMain.commandLine(arguments).setOut(writer).setErr(writer).execute(arguments),
             () -> "distfs " + String.join(" ", words) + ": " + text);

@@ -225,7 +225,6 @@ public final class JoinedCluster implements AutoCloseable {
       daemon.children().forEach(ProcessHandle::destroyForcibly); // its keeper
       daemon.destroyForcibly();
     }
-    mountProcesses.forEach(
-        daemon -> await().atMost(LIMIT).until(() -> MountProcesses.hasExited(daemon)));
+    await().atMost(LIMIT).until(() -> mountProcesses.stream().allMatch(MountProcesses::hasExited));
   }
 }

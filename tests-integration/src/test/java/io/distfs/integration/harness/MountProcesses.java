@@ -3,6 +3,7 @@ package io.distfs.integration.harness;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public final class MountProcesses {
    * Whether a daemon has exited. Unlike {@link ProcessHandle#isAlive}, this does not wait for init
    * to reap it, which in a container can take seconds.
    */
-  static boolean hasExited(ProcessHandle daemon) throws IOException {
+  static boolean hasExited(ProcessHandle daemon) {
     try {
       String status = Files.readString(Path.of("/proc/" + daemon.pid() + "/status"));
       // The first thread is a zombie while the others still hold the files.
@@ -35,7 +36,7 @@ public final class MountProcesses {
           || !daemon.isAlive();
     } catch (IOException e) {
       if (daemon.isAlive()) {
-        throw e;
+        throw new UncheckedIOException(e);
       }
       return true;
     }

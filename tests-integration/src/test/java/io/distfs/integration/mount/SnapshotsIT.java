@@ -76,7 +76,7 @@ final class SnapshotsIT {
 
   private static String snapshot(int status, String... arguments) {
     Shell.Output output =
-        Cli.run(Stream.concat(Stream.of("snapshot"), Stream.of(arguments)).toList());
+        Cli.run(LIMIT, Stream.concat(Stream.of("snapshot"), Stream.of(arguments)).toList());
     assertThat(output.status()).as(output.text()).isEqualTo(status);
     return output.text();
   }

@@ -76,7 +76,7 @@ final class MonitoringIT {
   }
 
   private static Shell.Output distfs(TestCluster cluster, String command) {
-    return Cli.run(List.of(command, "--servers", cluster.addresses()));
+    return Cli.run(LIMIT, List.of(command, "--servers", cluster.addresses()));
   }
 
   private static List<String> dashboardQueries() throws IOException {
@@ -231,7 +231,8 @@ final class MonitoringIT {
                     server.data(), "marked-block".getBytes(StandardCharsets.US_ASCII), 100))
             .isPositive();
       }
-      assertThat(Cli.run(List.of("scrub", "--wait", "--servers", cluster.addresses())).status())
+      assertThat(
+              Cli.run(LIMIT, List.of("scrub", "--wait", "--servers", cluster.addresses())).status())
           .isOne();
       awaitHealth(asked, "DISK_ERRORS", "BLOCKS_LOST");
       Files.delete(mount.path("file"));
