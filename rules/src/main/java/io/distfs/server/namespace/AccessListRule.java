@@ -30,11 +30,11 @@ final class AccessListRule {
     AccessList given = parse(wish.value());
     checkAllowed(inode, name, given, who);
     if (given == null) {
-      return Xattrs.remove(transition, inode, name);
+      return Xattrs.remove(transition.transaction(), inode, name);
     }
     AccessList list = canonical(given);
     if (name.equals(DEFAULT)) {
-      return Xattrs.put(transition, inode, name, list.encode()) || !wish.leavesSame();
+      return Xattrs.put(transition.transaction(), inode, name, list.encode()) || !wish.leavesSame();
     }
     int before = inode.mode;
     boolean member = who.inGroupOrRoot(inode.gid);
@@ -42,15 +42,15 @@ final class AccessListRule {
     inode.mode |= list.permissions();
     boolean listChanges =
         list.isMinimal()
-            ? Xattrs.remove(transition, inode, name)
-            : Xattrs.put(transition, inode, name, list.encode());
+            ? Xattrs.remove(transition.transaction(), inode, name)
+            : Xattrs.put(transition.transaction(), inode, name, list.encode());
     return listChanges || inode.mode != before || !wish.leavesSame();
   }
 
   /** removexattr(2), which is content where there is none; true if something changed. */
   static boolean remove(Transition transition, Inode inode, ByteString name, Credentials who) {
     checkAllowed(inode, name, null, who);
-    return Xattrs.remove(transition, inode, name);
+    return Xattrs.remove(transition.transaction(), inode, name);
   }
 
   /** The mode was changed by chmod(2): the stored list follows. */
@@ -58,7 +58,7 @@ final class AccessListRule {
     AccessList list = stored(transition.records(), inode, ACCESS);
     if (list != null) {
       ByteString value = list.withPermissions(inode.mode & PERMISSIONS).encode();
-      boolean _ = Xattrs.put(transition, inode, ACCESS, value);
+      boolean _ = Xattrs.put(transition.transaction(), inode, ACCESS, value);
     }
   }
 

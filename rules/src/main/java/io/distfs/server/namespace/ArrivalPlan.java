@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the steps of one {@link TrashChange.Arrive} by trying them. Not thread-safe. */
 final class ArrivalPlan implements TrashIntake.Batch {
   /** One more step changes up to three inodes and two names for each level of a path. */
-  private static final int CHANGED_ENOUGH = TrashChange.CHANGED_MAX - 3 * TrashRule.DEPTH_MAX - 8;
+  private static final int CHANGED_ENOUGH = TrashChange.CHANGED_MAX - 3 * TrashTable.DEPTH_MAX - 8;
 
   private final MetaReader reader;
   private final Predicate<List<InodeId>> isBlocked;
@@ -62,7 +62,7 @@ final class ArrivalPlan implements TrashIntake.Batch {
   @Override
   public TrashChange.@Nullable Step offer(
       OrphanRecord orphan, TrashRecord record, TrashChange.@Nullable Step from) {
-    if (NamespaceReader.inode(new Records(reader), orphan.inode()).isDirectory()) {
+    if (new Records(reader).require(orphan.inode()).isDirectory()) {
       TrashChange.Step rest = offerRun(orphan.inode(), record.origin().contentRun(), from);
       if (rest != null) {
         return rest;

@@ -21,7 +21,7 @@ public final class BackupTable {
   private static final int RECORD_BYTES = 49;
 
   private final MetaReader reader;
-  private final StateFacts facts;
+  private final Records records;
 
   /** A record, and the cluster that made it: {@code recover} keeps the rows, but not the UUID. */
   record Row(ClusterId writer, BackupRecord backup) {
@@ -57,15 +57,15 @@ public final class BackupTable {
   /** Over a view of the state. */
   public BackupTable(MetaReader reader) {
     this.reader = reader;
-    this.facts = new StateFacts(reader);
+    this.records = new Records(reader);
   }
 
   /** With the records of this cluster only. */
   public BackupState state() {
-    ClusterId own = facts.clusterMap().cluster();
+    ClusterId own = records.clusterMap().cluster();
     return new BackupState(
         own,
-        facts.appliedIndex(),
+        records.applied().index(),
         reader.get(Table.STORE, KEY_SHOWN_ROW) != null,
         rows().stream().filter(row -> row.writer().equals(own)).map(Row::backup).toList());
   }
@@ -79,8 +79,8 @@ public final class BackupTable {
           && other.prefix().equals(store.prefix())
           && other.access().bucket().equals(store.access().bucket())) {
         var session = new SessionId(new ValueReader("backup lock", StoreTable.VERSION, lock).i64());
-        if (facts.hasSession(session)) {
-          return facts.session(session);
+        if (records.session(session) != null) {
+          return records.identity(session);
         }
       }
     }

@@ -118,40 +118,6 @@ final class Blocks {
     }
   }
 
-  /** Number of the newest record in a server's reclaim queue, 0 if it never had one. */
-  static long reclaimSequence(MetaReader reader, ServerId server) {
-    byte[] value = reader.get(Table.META, Keys.reclaimCounter(server));
-    return value == null ? 0 : NumberCodec.decode(value);
-  }
-
-  /**
-   * Number of the oldest record in a server's reclaim queue; one more than that of the newest if
-   * there is none. Records come at one end and go at the other, so it is between one that is there
-   * and one that is not: a scan from the queue's first number on would pass all that ever were.
-   */
-  static long oldestReclaim(MetaReader reader, ServerId server) {
-    long there = reclaimSequence(reader, server) + 1;
-    long step = 1;
-    while (there - step > 0 && isQueued(reader, server, there - step)) {
-      there -= step;
-      step *= 2;
-    }
-    long gone = Math.max(0, there - step);
-    while (there - gone > 1) {
-      long middle = gone + (there - gone) / 2;
-      if (isQueued(reader, server, middle)) {
-        there = middle;
-      } else {
-        gone = middle;
-      }
-    }
-    return there;
-  }
-
-  private static boolean isQueued(MetaReader reader, ServerId server, long sequence) {
-    return reader.get(Table.RECLAIM, Keys.reclaim(server, sequence)) != null;
-  }
-
   static void queueReclaim(Transition transition, ServerId server, BlockId block) {
     queueReclaim(transition, server, block, false);
   }
@@ -159,7 +125,7 @@ final class Blocks {
   private static void queueReclaim(
       Transition transition, ServerId server, BlockId block, boolean repacked) {
     MetaTransaction transaction = transition.transaction();
-    long sequence = reclaimSequence(transaction, server) + 1;
+    long sequence = ReclaimTable.newest(transaction, server) + 1;
     transaction.put(Table.META, Keys.reclaimCounter(server), NumberCodec.encode(sequence));
     transaction.put(
         Table.RECLAIM, Keys.reclaim(server, sequence), ReclaimCodec.encode(block, repacked));

@@ -19,7 +19,7 @@ final class CloneRule {
 
   static Result clone(Transition transition, Mutation.CloneRange wish) {
     check(wish);
-    Inode source = ContentRule.regular(transition.source(wish.source()));
+    Inode source = transition.source(wish.source()).requireRegular();
     Inode target = ContentRule.regular(transition, wish.target());
     long length = Math.min(wish.length(), source.size - wish.sourceOffset());
     if (length <= 0) {

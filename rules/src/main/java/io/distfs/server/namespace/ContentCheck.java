@@ -120,7 +120,7 @@ final class ContentCheck {
   private long checkReserved(String what, Inode inode) {
     long end = 0;
     long reserved = 0;
-    for (ByteRange range : Reservations.within(records.reader(), inode.id, 0, Long.MAX_VALUE)) {
+    for (ByteRange range : ReservationTable.within(records.reader(), inode.id, 0, Long.MAX_VALUE)) {
       reserved += range.length();
       if (range.offset() < end) {
         inspection.problem(what + " has space reserved twice at " + range.offset());
@@ -181,10 +181,10 @@ final class ContentCheck {
   }
 
   private void segmentOwner(Table table, byte[] key) {
-    Inspection.checkLength(key, 2 * Long.BYTES);
+    Keys.checkLength(key, 2 * Long.BYTES);
     Inode inode = records.inode(new InodeId(Keys.numberAt(key, 0)));
     if (inode == null || !inode.isRegular()) {
-      inspection.problem(table + " key " + Inspection.hex(key) + " belongs to no regular file");
+      inspection.problem(table + " key " + Keys.hex(key) + " belongs to no regular file");
     }
   }
 
@@ -251,7 +251,7 @@ final class ContentCheck {
   }
 
   private void block(byte[] key, byte[] value, int counted) {
-    Inspection.checkLength(key, Long.BYTES);
+    Keys.checkLength(key, Long.BYTES);
     BlockId id = new BlockId(Keys.numberAt(key, 0));
     BlockRecord block = BlockRecord.decode(id, value);
     encodings.block(block.info());
@@ -276,7 +276,7 @@ final class ContentCheck {
   }
 
   private void reclaim(byte[] key, byte[] value) {
-    Inspection.checkLength(key, 2 * Long.BYTES);
+    Keys.checkLength(key, 2 * Long.BYTES);
     long number = Keys.numberAt(key, 0);
     long sequence = Keys.numberAt(key, Long.BYTES);
     BlockId block = ReclaimCodec.decode(sequence, value).block();
@@ -285,7 +285,7 @@ final class ContentCheck {
     ServerId server = possible ? new ServerId((int) number) : null;
     if (server == null || !inspection.isKnown(server)) {
       inspection.problem(what + ": there is no such server");
-    } else if (sequence < 1 || sequence > Blocks.reclaimSequence(records.reader(), server)) {
+    } else if (sequence < 1 || sequence > ReclaimTable.newest(records.reader(), server)) {
       inspection.problem(what + " is beyond the server's counter");
     }
     // A move or trim queues the deletion of a live block's replica, and raises the row's version.

@@ -99,13 +99,7 @@ final class ContentRule {
   }
 
   static Inode regular(Transition transition, InodeId id) {
-    return regular(transition.named(id));
-  }
-
-  static Inode regular(Inode inode) {
-    Refusal.when(inode.isDirectory(), Errno.EISDIR);
-    Refusal.when(!inode.isRegular(), Errno.EINVAL);
-    return inode;
+    return transition.named(id).requireRegular();
   }
 
   private static void replace(
@@ -146,7 +140,7 @@ final class ContentRule {
     if (blocks.isEmpty()) {
       return;
     }
-    NamedBlocks named = new NamedBlocks(transition, transition.session().session());
+    NamedBlocks named = new NamedBlocks(transition.transaction(), transition.session().session());
     for (BlockInfo block : blocks) {
       checkServers(transition, block);
       named.use(block.block());

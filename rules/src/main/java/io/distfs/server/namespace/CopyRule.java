@@ -121,8 +121,9 @@ final class CopyRule {
     target.mtime = source.mtime;
     target.ctime = transition.now();
     transition.touch(target);
-    forEachXattr(target, (name, _) -> Xattrs.remove(transition, target, name));
-    forEachXattr(source, (name, value) -> Xattrs.put(transition, target, name, value));
+    forEachXattr(target, (name, _) -> Xattrs.remove(transition.transaction(), target, name));
+    forEachXattr(
+        source, (name, value) -> Xattrs.put(transition.transaction(), target, name, value));
   }
 
   private void forEachXattr(Inode inode, BiConsumer<ByteString, ByteString> visitor) {

@@ -74,8 +74,7 @@ public final class DedupTable {
         BlockRecord record =
             records.block(new BlockId(Keys.numberAt(key, key.length - Long.BYTES)));
         if (record == null) {
-          throw new CorruptStateException(
-              "deduplication key " + Inspection.hex(key) + " has no block");
+          throw new CorruptStateException("deduplication key " + Keys.hex(key) + " has no block");
         }
         rows.add(record.row());
       }

@@ -118,25 +118,6 @@ final class Directories {
     Refusal.when(!allowed, Errno.EPERM);
   }
 
-  /**
-   * Whether {@code ancestor} lies on the way from {@code directory} to the root, or is it. Keeps
-   * none of those on the way: there may be a million.
-   */
-  static boolean isWithin(Records records, Inode directory, InodeId ancestor) {
-    Inode at = directory;
-    while (!at.id.equals(ancestor)) {
-      if (at.id.equals(InodeId.ROOT) || at.nlink == 0) {
-        return false;
-      }
-      InodeId parent = new InodeId(at.parent);
-      at = records.inode(parent);
-      if (at == null) {
-        throw new CorruptStateException("a directory lies in inode " + parent + ", which is none");
-      }
-    }
-    return true;
-  }
-
   /** An entry of the directory changed: its times say so. */
   static void changed(Transition transition, Inode directory) {
     directory.mtime = transition.now();

@@ -61,7 +61,7 @@ final class DirectoryCheck {
   }
 
   private void cookie(byte[] key, byte[] value) {
-    Inspection.checkLength(key, 2 * Long.BYTES);
+    Keys.checkLength(key, 2 * Long.BYTES);
     InodeId in = new InodeId(Keys.numberAt(key, 0));
     Dentry entry = DentryCodec.decodeCookie(Keys.numberAt(key, Long.BYTES), value);
     Dentry byName = records.dentry(in, entry.name());

@@ -25,7 +25,7 @@ final class DirectoryReader {
     Refusal.when(names.isEmpty() || names.size() > Query.CHAIN_MAX, Errno.EINVAL);
     Refusal.when(query.pageEntries() < 0 || query.pageEntries() > Query.PAGE_MAX, Errno.EINVAL);
     List<Attributes> steps = new ArrayList<>(names.size());
-    Inode directory = NamespaceReader.inode(records, query.base());
+    Inode directory = records.require(query.base());
     for (int i = 0; i < names.size(); i++) {
       if (!directory.isDirectory()) {
         return new Answer.Chain(steps, Errno.ENOTDIR, List.of());
@@ -50,7 +50,7 @@ final class DirectoryReader {
 
   static Answer.Listing list(Records records, Query.ReadDirectory query) {
     Refusal.when(query.entriesMax() < 1 || query.cookie() < 0, Errno.EINVAL);
-    Inode directory = NamespaceReader.inode(records, query.directory());
+    Inode directory = records.require(query.directory());
     Refusal.when(!directory.isDirectory(), Errno.ENOTDIR);
     int limit = Math.min(query.entriesMax(), Query.PAGE_MAX);
     List<DirectoryEntry> entries = new ArrayList<>();

@@ -72,7 +72,7 @@ final class EncodingCheck {
   }
 
   private static Alias decode(byte[] key, byte[] value) {
-    Inspection.checkLength(key, Long.BYTES);
+    Keys.checkLength(key, Long.BYTES);
     return Alias.decode(new BlockId(Keys.numberAt(key, 0)), value);
   }
 }

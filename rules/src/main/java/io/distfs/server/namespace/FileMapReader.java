@@ -24,7 +24,7 @@ final class FileMapReader {
 
   static Answer read(Records records, Query.GetFileMap query) {
     Refusal.when(query.offset() < 0 || query.length() < 1, Errno.EINVAL);
-    Inode inode = NamespaceReader.inode(records, query.inode());
+    Inode inode = records.require(query.inode());
     Refusal.when(inode.isDirectory(), Errno.EISDIR);
     Refusal.when(!inode.isRegular(), Errno.EINVAL);
     // A session that was stale may still have it open, and would read the freed part as a hole.
@@ -109,7 +109,7 @@ final class FileMapReader {
 
   /** Reads only the inline table, so the cost does not grow with the file's extents. */
   static Answer readInline(Records records, InodeId id) {
-    Inode inode = ContentRule.regular(NamespaceReader.inode(records, id));
+    Inode inode = records.require(id).requireRegular();
     List<Segment> segments = new ArrayList<>();
     try (MetaReader.Cursor rows =
         records.reader().scan(Table.INLINE, Keys.of(id.value(), 0), Keys.after(id))) {

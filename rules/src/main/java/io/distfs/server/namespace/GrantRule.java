@@ -37,7 +37,7 @@ final class GrantRule {
     SessionId session = transition.session().session();
     Grants open = transition.records().grants(session);
     Grants after = open.withBlocks(range, wish.closeBelow());
-    NamedBlocks named = new NamedBlocks(transition, session);
+    NamedBlocks named = new NamedBlocks(transition.transaction(), session);
     for (Grants.Range old : open.blocks()) {
       if (!after.blocks().contains(old)) {
         named.forget(old);

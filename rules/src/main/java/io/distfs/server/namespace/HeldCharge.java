@@ -3,10 +3,7 @@ package io.distfs.server.namespace;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an inode without a name still counts for: all its quotas while it is open, and those that
@@ -41,80 +38,12 @@ record HeldCharge(boolean isOpen, UsageAmount amount, List<SettingsOwner> owners
     return value == null ? UsageAmount.ZERO : UsageRow.decode(value).total();
   }
 
-  static boolean isKept(Transition transition) {
-    return transition.level() >= Level.RESILIENCE && transition.usageCount() != null;
-  }
-
-  /** After the holders of an orphan have changed. */
-  static void update(Transition transition, Inode orphan) {
-    if (isKept(transition)) {
-      HeldCharge old = read(transition.transaction(), orphan.id);
-      old.next(transition, orphan, false).store(transition, orphan.id, old);
-    }
-  }
-
-  /** An inode is freed. */
-  static void release(Transition transition, InodeId inode) {
-    if (isKept(transition)) {
-      NONE.store(transition, inode, read(transition.transaction(), inode));
-    }
-  }
-
-  /**
-   * What follows this charge.
-   *
-   * @param isInUse whether it is open although no session may have said so yet
-   */
-  HeldCharge next(Transition transition, Inode inode, boolean isInUse) {
-    OrphanRecord orphan =
-        inode.nlink > 0 ? null : transition.records().orphan(inode.orphanSequence);
-    if (orphan == null || orphan.isLeaving()) {
-      return NONE;
-    }
-    boolean isPending =
-        TrashState.read(transition.transaction()) != null
-            && TrashTable.pending(transition.transaction(), inode.id, orphan.sequence()) != null;
-    // Another kernel's cache holds a removed directory for as long as it likes, and none can grow.
-    boolean isHeld = !inode.isDirectory() && (isInUse || orphan.holders() > (isPending ? 1 : 0));
-    if (!isHeld && !isPending) {
-      return NONE;
-    }
-    Set<SettingsOwner> all = new LinkedHashSet<>(UsageRow.accounts(inode));
-    all.add(SettingsOwner.of(InodeId.ROOT));
-    if (isHeld) {
-      owners.stream().filter(one -> one.kind() == SettingsOwner.Kind.DIRECTORY).forEach(all::add);
-      all.addAll(transition.quotas().covering(lastDirectory(transition.records(), inode)));
-    }
-    List<SettingsOwner> limited = all.stream().filter(transition.quotas()::isLimited).toList();
-    return limited.isEmpty() ? NONE : new HeldCharge(isHeld, UsageAmount.of(inode), limited);
-  }
-
-  /** The nearest of its former directories that is not removed; null if that is not known. */
-  private static @Nullable InodeId lastDirectory(Records records, Inode orphan) {
-    Inode at = orphan;
-    for (int depth = 0; at != null && at.nlink == 0 && depth <= TrashRule.DEPTH_MAX; depth++) {
-      at = records.inode(new InodeId(at.parent));
-    }
-    return at == null || at.nlink == 0 ? null : at.id;
-  }
-
-  void store(Transition transition, InodeId inode, HeldCharge old) {
-    if (equals(old)) {
-      return;
-    }
-    old.book(transition.usage(), old.amount.negated());
-    book(transition.usage(), amount);
+  void store(MetaTransaction transaction, InodeId inode) {
     byte[] key = Keys.tagged(INODE_TAG, inode.value());
     if (owners.isEmpty()) {
-      transition.transaction().delete(Table.USAGE, key);
+      transaction.delete(Table.USAGE, key);
     } else {
-      transition.transaction().put(Table.USAGE, key, encode());
-    }
-  }
-
-  private void book(UsageLedger usage, UsageAmount change) {
-    for (int tag : totalTags()) {
-      owners.forEach(owner -> usage.hold(tag, owner, change));
+      transaction.put(Table.USAGE, key, encode());
     }
   }
 

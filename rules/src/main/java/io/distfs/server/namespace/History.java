@@ -8,24 +8,26 @@ import io.distfs.shared.setting.SettingsOwner;
  * it. Sits below the rules, in {@link MetaTransaction}, so a refusal undoes it with everything
  * else. Confined to one log entry.
  */
-final class History {
+final class History implements Versioning {
   private final Transition transition;
 
   History(Transition transition) {
     this.transition = transition;
   }
 
-  /** The birth of rows written now: a snapshot taken in this very entry contains them. */
-  long birth() {
+  @Override
+  public long birth() {
     return transition.containment().counters().newest() + 1;
   }
 
-  void preserve(Table table, byte[] key) {
+  @Override
+  public void preserve(Table table, byte[] key) {
     preserve(table, key, key);
   }
 
   /** In the history they are filed under the directory, like all else that it has. */
-  void preserveSettings(InodeId directory) {
+  @Override
+  public void preserveSettings(InodeId directory) {
     preserve(Table.SETTINGS, Keys.of(directory), StoredSettings.key(SettingsOwner.of(directory)));
   }
 
@@ -57,22 +59,14 @@ final class History {
     Table table = HistoryKey.table(historyKey);
     if (table == Table.EXTENT) {
       Blocks.dropReference(
-          transition, HistoryKey.extent(historyKey, row(transaction, historyKey)).block());
+          transition,
+          HistoryKey.extent(historyKey, Pin.historyRow(transaction, historyKey)).block());
     } else if (table == Table.INLINE) {
       transition.counters().inlineBytes -= pin.bytes();
     } else if (table == Table.COOKIE) {
-      transaction.delete(Table.LINK, HistoryKey.link(historyKey, row(transaction, historyKey)));
+      transaction.delete(
+          Table.LINK, HistoryKey.link(historyKey, Pin.historyRow(transaction, historyKey)));
     }
     transaction.delete(Table.HISTORY, historyKey);
-  }
-
-  /** The history row of a pin. */
-  static byte[] row(MetaReader reader, byte[] historyKey) {
-    byte[] value = reader.get(Table.HISTORY, historyKey);
-    if (value == null) {
-      throw new CorruptStateException(
-          "pinned history row " + Inspection.hex(historyKey) + " is missing");
-    }
-    return value;
   }
 }

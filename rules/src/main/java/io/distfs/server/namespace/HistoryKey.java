@@ -68,7 +68,7 @@ final class HistoryKey {
         return table;
       }
     }
-    throw new CorruptStateException("malformed history key " + Inspection.hex(key));
+    throw new CorruptStateException("malformed history key " + Keys.hex(key));
   }
 
   static byte[] liveKey(byte[] key) {

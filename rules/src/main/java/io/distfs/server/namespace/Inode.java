@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileType;
@@ -88,6 +89,13 @@ final class Inode {
 
   boolean isRegular() {
     return (mode & FileType.MASK) == FileType.REGULAR.modeBits();
+  }
+
+  /** Returns this inode: EISDIR for a directory, EINVAL for any other that has no file data. */
+  Inode requireRegular() {
+    Refusal.when(isDirectory(), Errno.EISDIR);
+    Refusal.when(!isRegular(), Errno.EINVAL);
+    return this;
   }
 
   boolean isSymlink() {

@@ -28,7 +28,7 @@ final class InodeCheck {
   }
 
   private void inode(byte[] key, byte[] value, int names) {
-    Inspection.checkLength(key, Long.BYTES);
+    Keys.checkLength(key, Long.BYTES);
     Inode inode = InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value);
     if (inode.id.value() < 1 || inode.id.value() >= inspection.counters().nextInode) {
       inspection.problem(

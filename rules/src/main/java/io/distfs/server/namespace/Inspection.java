@@ -5,7 +5,6 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.VerifyReport;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -81,7 +80,7 @@ final class Inspection {
         try {
           visitor.visit(key, cursor.value());
         } catch (CorruptStateException e) {
-          problem(table + " key " + hex(key) + ": " + e.getMessage());
+          problem(table + " key " + Keys.hex(key) + ": " + e.getMessage());
         }
       }
     }
@@ -109,17 +108,6 @@ final class Inspection {
       from = tally.end();
     }
     return count;
-  }
-
-  /** A key whose length its table does not have. */
-  static void checkLength(byte[] key, int want) {
-    if (key.length != want) {
-      throw new CorruptStateException("key of " + key.length + " bytes, want " + want);
-    }
-  }
-
-  static String hex(byte[] key) {
-    return HexFormat.of().formatHex(key);
   }
 
   /** Looks at one entry. */

@@ -53,7 +53,7 @@ final class KeyCodec {
    * @param row its key in the table
    */
   static KnownKey decode(byte[] row, byte[] value) {
-    Inspection.checkLength(row, 1 + KeyId.BYTES);
+    Keys.checkLength(row, 1 + KeyId.BYTES);
     KeyId key = new KeyId(ByteString.wrap(Arrays.copyOfRange(row, 1, row.length)));
     ValueReader in = new ValueReader("key", VERSION, value);
     int number = in.i32();

@@ -9,6 +9,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.UUID;
 
 /**
@@ -229,5 +230,16 @@ final class Keys {
     byte[] end = new byte[2 * Long.BYTES];
     Arrays.fill(end, (byte) 0xFF);
     return end;
+  }
+
+  /** Reports a stored key of any other length as corruption. */
+  static void checkLength(byte[] key, int want) {
+    if (key.length != want) {
+      throw new CorruptStateException("key of " + key.length + " bytes, want " + want);
+    }
+  }
+
+  static String hex(byte[] key) {
+    return HexFormat.of().formatHex(key);
   }
 }

@@ -52,7 +52,7 @@ public final class LimitReader {
 
   /** Whether a file lies outside the trash, and all its quotas have room for so many bytes. */
   public boolean mayGrow(InodeId file, long bytes, long nowSeconds) {
-    Inode inode = NamespaceReader.inode(records, file);
+    Inode inode = records.require(file);
     InodeId parent = UsageRow.parent(inode);
     if (TrashState.holds(records, inode)) {
       return false;
@@ -64,7 +64,7 @@ public final class LimitReader {
   }
 
   Answer get(Query.GetLimits query) {
-    Inode directory = NamespaceReader.inode(records, query.directory());
+    Inode directory = records.require(query.directory());
     if (UsageCount.read(reader) == null || SnapshotIds.isVirtual(directory.id)) {
       return new Answer.Limits(List.of());
     }
@@ -112,7 +112,7 @@ public final class LimitReader {
 
   private boolean isWithin(QuotaStatus status, InodeId ancestor) {
     Inode directory = directoryOf(status);
-    return directory != null && Directories.isWithin(records, directory, ancestor);
+    return directory != null && records.isWithin(directory, ancestor);
   }
 
   private QuotaStatus withPath(QuotaStatus status) {

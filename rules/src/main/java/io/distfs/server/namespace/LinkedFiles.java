@@ -85,8 +85,7 @@ final class LinkedFiles {
 
   /** Moving the top has changed no path below it, so the stored inodes will do. */
   private boolean holds(InodeId directory) {
-    return isBelow.computeIfAbsent(
-        directory, id -> Directories.isWithin(transition.records(), inode(id), top));
+    return isBelow.computeIfAbsent(directory, id -> transition.records().isWithin(inode(id), top));
   }
 
   private Inode inode(InodeId id) {

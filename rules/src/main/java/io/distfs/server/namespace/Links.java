@@ -1,6 +1,5 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -21,40 +20,6 @@ final class Links {
   static final int KEY_BYTES = 4 * Long.BYTES;
 
   private Links() {}
-
-  /** An inode gets an entry. Before links were indexed, the newest one was the primary. */
-  static void attach(Transition transition, Inode child, InodeId directory, long cookie) {
-    if (child.parentCookie == 0
-        || child.isDirectory()
-        || transition.level() < Level.DATA_SERVICES) {
-      child.parent = directory.value();
-      child.parentCookie = cookie;
-    } else {
-      transition
-          .transaction()
-          .put(Table.LINK, key(child.id, PRESENT, directory, cookie), NumberCodec.presence());
-    }
-  }
-
-  /** An entry goes, before its inode's link count drops and before that gets another entry. */
-  static void detach(Transition transition, InodeId directory, Dentry entry) {
-    if (transition.level() < Level.DATA_SERVICES || entry.type() == FileType.DIRECTORY) {
-      return;
-    }
-    MetaTransaction transaction = transition.transaction();
-    Inode child = transition.linked(entry.inode());
-    byte[] own = key(child.id, PRESENT, directory, entry.cookie());
-    if (!isPrimary(child, directory, entry.cookie())) {
-      transaction.delete(Table.LINK, own);
-      return;
-    }
-    byte[] heir = child.nlink > 1 ? another(transaction, child.id, own) : null;
-    child.parent = heir == null ? 0 : directory(heir).value();
-    child.parentCookie = heir == null ? 0 : cookie(heir);
-    if (heir != null) {
-      transaction.delete(Table.LINK, heir);
-    }
-  }
 
   /** Makes a further entry of a file its primary one. */
   static void promote(MetaTransaction transaction, Inode child, InodeId directory, long cookie) {
@@ -90,7 +55,7 @@ final class Links {
   }
 
   /** Searches forwards first, so that removing all links in order passes no deleted row twice. */
-  private static byte @Nullable [] another(MetaReader reader, InodeId inode, byte[] own) {
+  static byte @Nullable [] another(MetaReader reader, InodeId inode, byte[] own) {
     byte[] later = first(reader, own, Keys.after(inode));
     return later != null ? later : first(reader, Keys.of(inode.value(), PRESENT), own);
   }

@@ -94,11 +94,11 @@ final class LockCheck {
     if (key.length == Long.BYTES) {
       counted = ofSession.remove(session);
     } else {
-      Inspection.checkLength(key, 2 * Long.BYTES);
+      Keys.checkLength(key, 2 * Long.BYTES);
       counted = onInode.remove(new Place(session.value(), Keys.numberAt(key, Long.BYTES)));
     }
     inspection.compare(
-        "number of locks of session " + session + " (" + Inspection.hex(key) + ")",
+        "number of locks of session " + session + " (" + Keys.hex(key) + ")",
         NumberCodec.decode(value),
         counted == null ? 0 : counted);
   }

@@ -1,5 +1,6 @@
 package io.distfs.server.namespace;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -35,6 +36,12 @@ public final class LockReader {
     return count == null ? 0 : NumberCodec.decode(count);
   }
 
+  static @Nullable HeldLock find(Records records, SessionId session, InodeId id, FileLock wish) {
+    checkRange(wish);
+    Inode inode = records.require(id);
+    return firstConflict(rows(records.reader(), inode.id), session, wish);
+  }
+
   static List<LockRow> rows(MetaReader reader, InodeId inode) {
     return rows(reader, Keys.firstLock(inode), Keys.after(inode));
   }
@@ -59,5 +66,9 @@ public final class LockReader {
       }
     }
     return first;
+  }
+
+  static void checkRange(FileLock lock) {
+    Refusal.when(!lock.hasValidRange(), Errno.EINVAL);
   }
 }

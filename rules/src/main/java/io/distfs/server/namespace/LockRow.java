@@ -50,7 +50,7 @@ record LockRow(InodeId inode, HeldLock held) {
   }
 
   static LockRow decode(byte[] key, byte[] value) {
-    Inspection.checkLength(key, KEY_BYTES);
+    Keys.checkLength(key, KEY_BYTES);
     ByteBuffer in = ByteBuffer.wrap(key);
     InodeId inode = new InodeId(in.getLong());
     FileLock.Kind kind = kind(in.get());

@@ -24,7 +24,7 @@ final class LockRule {
   /** EAGAIN as {@link Result.LockDenied}; EINVAL, ESTALE, ENOLCK; EBUSY if delegated. */
   static Result set(Transition transition, Mutation.SetLock wish) {
     FileLock lock = wish.lock();
-    checkRange(lock);
+    LockReader.checkRange(lock);
     if (transition.isInSnapshot(wish.inode())) {
       return new Result.None(); // nothing can change there, but readers such as SQLite take locks
     }
@@ -125,12 +125,6 @@ final class LockRule {
     }
   }
 
-  static @Nullable HeldLock find(Records records, SessionId session, InodeId id, FileLock wish) {
-    checkRange(wish);
-    Inode inode = NamespaceReader.inode(records, id);
-    return LockReader.firstConflict(LockReader.rows(records.reader(), inode.id), session, wish);
-  }
-
   private static void drop(
       MetaTransaction transaction, SessionId session, InodeId inode, byte[] prefix) {
     List<LockRow> rows = LockReader.rows(transaction, prefix, Keys.afterPrefix(prefix));
@@ -138,9 +132,5 @@ final class LockRule {
       transaction.delete(Table.LOCK, row.key());
     }
     LockCounts.add(transaction, session, inode, -rows.size());
-  }
-
-  private static void checkRange(FileLock lock) {
-    Refusal.when(!lock.hasValidRange(), Errno.EINVAL);
   }
 }

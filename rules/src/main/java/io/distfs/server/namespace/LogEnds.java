@@ -2,8 +2,6 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.MemberChange;
-import io.distfs.shared.message.Result;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +29,11 @@ public record LogEnds(SortedMap<ServerId, Long> ends) {
     return new LogEnds(ends);
   }
 
-  /** None of them goes back, and servers that have gone are forgotten. */
-  static Result note(Transition transition, MemberChange.NoteLogs wish) {
-    ClusterMap map = transition.cluster();
-    SortedMap<ServerId, Long> ends = new TreeMap<>(read(transition.transaction()).ends());
-    for (MemberChange.LogEnd end : wish.ends()) {
-      ends.merge(end.server(), end.index(), Math::max);
-    }
-    ends.keySet().removeIf(server -> map.server(server) == null);
+  void store(MetaTransaction transaction) {
     ValueWriter out = new ValueWriter(VERSION, Integer.BYTES + LINE_BYTES * ends.size());
     out.i32(ends.size());
     ends.forEach((server, index) -> out.u16(server.value()).i64(index));
-    transition.transaction().put(Table.META, Keys.META_LOG_ENDS, out.toBytes());
-    return new Result.None();
+    transaction.put(Table.META, Keys.META_LOG_ENDS, out.toBytes());
   }
 
   /** Of a server; 0 if nothing is known of it. */

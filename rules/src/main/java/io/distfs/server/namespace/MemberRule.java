@@ -15,6 +15,8 @@ import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,8 @@ final class MemberRule {
       case MemberChange.SetCopies wish -> setCopies(transition, wish.copies());
       case MemberChange.Move wish -> move(transition, wish);
       case MemberChange.Remove wish -> remove(transition, wish.server());
-      case MemberChange.NoteLogs wish -> LogEnds.note(transition, wish);
-      case MemberChange.KeepSessions wish -> SessionTerm.agree(transition, wish);
+      case MemberChange.NoteLogs wish -> noteLogEnds(transition, wish);
+      case MemberChange.KeepSessions wish -> Sessions.setTerm(transition, wish);
     };
   }
 
@@ -237,5 +239,17 @@ final class MemberRule {
 
   static void store(Transition transition, Members members) {
     transition.transaction().put(Table.META, Keys.META_MEMBERS, MembersCodec.encode(members));
+  }
+
+  /** None of them goes back, and servers that have gone are forgotten. */
+  private static Result noteLogEnds(Transition transition, MemberChange.NoteLogs wish) {
+    ClusterMap map = transition.cluster();
+    SortedMap<ServerId, Long> ends = new TreeMap<>(LogEnds.read(transition.transaction()).ends());
+    for (MemberChange.LogEnd end : wish.ends()) {
+      ends.merge(end.server(), end.index(), Math::max);
+    }
+    ends.keySet().removeIf(server -> map.server(server) == null);
+    new LogEnds(ends).store(transition.transaction());
+    return new Result.None();
   }
 }

@@ -19,7 +19,7 @@ final class MetaTransaction implements MetaReader {
   private final MetaReader base;
   private final Map<Table, NavigableMap<byte[], Slot>> pending = new EnumMap<>(Table.class);
   private final List<Undo> journal = new ArrayList<>();
-  private @Nullable History history;
+  private @Nullable Versioning history;
 
   MetaTransaction(MetaReader base) {
     this.base = base;
@@ -45,12 +45,12 @@ final class MetaTransaction implements MetaReader {
   }
 
   /** From now on versioned rows pass through this when they are written or deleted. */
-  void keepHistory(History kept) {
+  void keepHistory(Versioning kept) {
     history = kept;
   }
 
   /** Null while there is no snapshot. */
-  @Nullable History history() {
+  @Nullable Versioning history() {
     return history;
   }
 

@@ -39,7 +39,7 @@ final class MovePlan implements TrashIntake.Batch {
         && TrashTable.pendingChildren(records.reader(), id) == children.getOrDefault(id, 0L)) {
       InodeId target =
           resolved.computeIfAbsent(
-              TrashPath.Source.of(NamespaceReader.inode(records, id), record),
+              TrashPath.Source.of(records.require(id), record),
               source -> TrashPath.resolve(records, source).existing());
       if (!isBlocked.test(List.of(id, target))) {
         removed.add(id);

@@ -26,7 +26,7 @@ final class MoveRule {
 
   static Result change(Transition transition, StorageChange change) {
     return switch (change) {
-      case StorageChange.GrantMoves _ -> RepackGrant.open(transition, Keys.META_MOVE_GRANT);
+      case StorageChange.GrantMoves _ -> RepackGrantRule.open(transition, Keys.META_MOVE_GRANT);
       case StorageChange.MoveBlocks batch -> moveAll(transition, batch);
       case StoreChange ofStore -> StoreRule.change(transition, ofStore);
     };
@@ -37,7 +37,7 @@ final class MoveRule {
     Refusal.when(
         !RepackGrant.ofMoves(transition.transaction()).contains(new BlockId(batch.firstId())),
         Errno.ESTALE);
-    RepackGrant.use(transition, Keys.META_MOVE_GRANT, new BlockId(batch.endId() - 1));
+    RepackGrantRule.use(transition, Keys.META_MOVE_GRANT, new BlockId(batch.endId() - 1));
     batch.moves().forEach(move -> move(transition, move));
     return new Result.None();
   }

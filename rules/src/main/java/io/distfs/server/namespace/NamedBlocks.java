@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class NamedBlocks {
   private static final int VERSION = 1;
 
-  private final Transition transition;
+  private final MetaTransaction transaction;
   private final SessionId session;
   private final Grants grants;
 
-  NamedBlocks(Transition transition, SessionId session) {
-    this.transition = transition;
+  NamedBlocks(MetaTransaction transaction, SessionId session) {
+    this.transaction = transaction;
     this.session = session;
-    this.grants = transition.records().grants(session);
+    this.grants = new Records(transaction).grants(session);
   }
 
   /** Takes an id: EINVAL outside the open grants, or the second time. */
@@ -32,17 +32,17 @@ final class NamedBlocks {
       throw new Refusal(Errno.EINVAL);
     }
     byte[] key = Keys.named(session, grant);
-    byte[] bits = bits(transition.transaction().get(Table.SESSION, key), grant);
+    byte[] bits = bits(transaction.get(Table.SESSION, key), grant);
     Refusal.when(isSet(bits, grant, block), Errno.EINVAL);
     int index = Math.toIntExact(block.value() - grant.first());
     bits[index / Byte.SIZE] |= (byte) (1 << index % Byte.SIZE);
     byte[] value = new ValueWriter(VERSION, bits.length).rest(ByteString.wrap(bits)).toBytes();
-    transition.transaction().put(Table.SESSION, key, value);
+    transaction.put(Table.SESSION, key, value);
   }
 
   /** A grant is closed: no id of it can be named any more. */
   void forget(Grants.Range grant) {
-    transition.transaction().delete(Table.SESSION, Keys.named(session, grant));
+    transaction.delete(Table.SESSION, Keys.named(session, grant));
   }
 
   /** The bits of a grant; none are set if there is no record. */

@@ -42,7 +42,7 @@ public final class NamespaceReader {
     try {
       return switch (query) {
         case Query.Lookup lookup -> DirectoryReader.lookup(records, lookup);
-        case Query.GetAttributes get -> new Answer.Node(inode(get.inode()).attributes());
+        case Query.GetAttributes get -> new Answer.Node(records.require(get.inode()).attributes());
         case Query.ReadDirectory read -> DirectoryReader.list(records, read);
         case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
@@ -71,26 +71,14 @@ public final class NamespaceReader {
         case Query.GetInlineData get -> FileMapReader.readInline(records, get.inode());
         case Query.GetSettings get ->
             new Answer.Settings(
-                new StoredSettings(records.reader()).effective(inode(get.inode()).id));
+                new StoredSettings(records.reader()).effective(records.require(get.inode()).id));
         case Query.GetPath get -> PathReader.path(records, get.inode());
         case Query.FindLock find ->
-            new Answer.Lock(LockRule.find(records, find.session(), find.inode(), find.lock()));
+            new Answer.Lock(LockReader.find(records, find.session(), find.inode(), find.lock()));
       };
     } catch (Refusal refusal) {
       return new Answer.Refused(refusal.errno());
     }
-  }
-
-  private Inode inode(InodeId id) {
-    return inode(records, id);
-  }
-
-  static Inode inode(Records records, InodeId id) {
-    Inode inode = records.inode(id);
-    if (inode == null) {
-      throw new Refusal(Errno.ESTALE);
-    }
-    return inode;
   }
 
   private Answer withSettings(Query.RoomFor query, Answer answer) {
@@ -101,14 +89,14 @@ public final class NamespaceReader {
   }
 
   private Answer readLink(Query.ReadLink query) {
-    Inode inode = inode(query.inode());
+    Inode inode = records.require(query.inode());
     Refusal.when(!inode.isSymlink(), Errno.EINVAL);
     return new Answer.Bytes(inode.target);
   }
 
   private Answer getXattr(Query.GetXattr query) {
-    XattrRule.checkName(query.name());
-    Inode inode = inode(query.inode());
+    XattrNames.check(query.name());
+    Inode inode = records.require(query.inode());
     Refusal.when(inode.isSymlink() && AccessListNames.has(query.name()), Errno.EOPNOTSUPP);
     ByteString value = Xattrs.get(records, inode, query.name());
     if (value == null) {
@@ -118,7 +106,7 @@ public final class NamespaceReader {
   }
 
   private Answer listXattrs(Query.ListXattrs query) {
-    Inode inode = inode(query.inode());
+    Inode inode = records.require(query.inode());
     List<ByteString> names = new ArrayList<>();
     if (inode.xattrBytes > 0) {
       try (MetaReader.Cursor cursor =

@@ -48,7 +48,9 @@ final class NewInode {
         AccessListRule.stored(transition.records(), parent, AccessListNames.DEFAULT);
     Inheritance inherited = Inheritance.of(node.mode, wish.umask(), parentDefault);
     node.mode = inherited.mode();
-    inherited.xattrs().forEach((name, value) -> Xattrs.put(transition, node, name, value));
+    inherited
+        .xattrs()
+        .forEach((name, value) -> Xattrs.put(transition.transaction(), node, name, value));
     return node;
   }
 }

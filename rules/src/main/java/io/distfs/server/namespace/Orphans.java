@@ -142,7 +142,7 @@ final class Orphans {
    */
   private static List<OrphanRecord> free(MetaReader reader, long newest, int countMax) {
     List<OrphanRecord> free = new ArrayList<>();
-    long upTo = Sessions.orphansReportedByAll(reader, newest);
+    long upTo = SessionState.orphansReportedByAll(reader, newest);
     try (MetaReader.Cursor cursor = reader.scan(Table.ORPHAN, Keys.FIRST, Keys.of(upTo + 1))) {
       while (free.size() <= countMax && cursor.next()) {
         OrphanRecord orphan = OrphanRecord.decode(Keys.numberAt(cursor.key(), 0), cursor.value());
@@ -171,6 +171,8 @@ final class Orphans {
     LockRule.removeInode(transition, inode.id);
     TrashTable.delete(transaction, inode.id);
     transaction.delete(Table.ORPHAN, Keys.of(orphan.sequence()));
+    SettingsRule.removeInode(transition, inode);
+    HeldChargeRule.release(transition, inode.id);
     transition.remove(inode);
   }
 
@@ -200,7 +202,7 @@ final class Orphans {
     Inode inode = transition.linked(id);
     put(transition, record(transition, inode).held(change));
     if (!inode.dirty) { // else when it is written
-      HeldCharge.update(transition, inode);
+      HeldChargeRule.update(transition, inode);
     }
   }
 

@@ -20,7 +20,7 @@ final class PathReader {
 
   /** ENOENT for an orphan or if the search found nothing; ENAMETOOLONG. */
   static Answer path(Records records, InodeId id) {
-    Inode inode = NamespaceReader.inode(records, id);
+    Inode inode = records.require(id);
     Refusal.when(inode.nlink == 0, Errno.ENOENT);
     if (id.equals(InodeId.ROOT)) {
       return new Answer.Bytes(ByteString.of("/"));
@@ -36,7 +36,7 @@ final class PathReader {
       if (place.directory().equals(InodeId.ROOT)) {
         return new Answer.Bytes(joined(names, bytes));
       }
-      place = place(records, NamespaceReader.inode(records, place.directory()));
+      place = place(records, records.require(place.directory()));
     }
   }
 

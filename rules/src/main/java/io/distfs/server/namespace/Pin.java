@@ -48,4 +48,13 @@ record Pin(long birth, int bytes) {
     in.end();
     return pin;
   }
+
+  /** The history row of a pin. */
+  static byte[] historyRow(MetaReader reader, byte[] historyKey) {
+    byte[] value = reader.get(Table.HISTORY, historyKey);
+    if (value == null) {
+      throw new CorruptStateException("pinned history row " + Keys.hex(historyKey) + " is missing");
+    }
+    return value;
+  }
 }

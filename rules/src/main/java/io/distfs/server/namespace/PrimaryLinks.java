@@ -45,11 +45,11 @@ final class PrimaryLinks {
         && (transition.usageCount() != null || transition.trashGuard().root() != null);
   }
 
-  /** See {@link Links#detach}. */
+  /** See {@link LinkRule#detach}. */
   void detach(InodeId directory, Dentry entry) {
     Inode child = transition.linked(entry.inode());
     boolean wasPrimary = Links.isPrimary(child, directory, entry.cookie());
-    Links.detach(transition, directory, entry);
+    LinkRule.detach(transition, directory, entry);
     TrashedLinks.detached(transition, child, directory);
     if (child.isDirectory() || !isNeeded()) {
       return;
@@ -68,9 +68,9 @@ final class PrimaryLinks {
     }
   }
 
-  /** See {@link Links#attach}. */
+  /** See {@link LinkRule#attach}. */
   void attach(Inode child, InodeId directory, long cookie) {
-    Links.attach(transition, child, directory, cookie);
+    LinkRule.attach(transition, child, directory, cookie);
     if (Links.isPrimary(child, directory, cookie) || !isNeeded()) {
       return;
     }

@@ -57,7 +57,7 @@ final class Privileges {
 
   /** Content changes: true if there was a capability to take. */
   static boolean dropCapability(Transition transition, Inode inode) {
-    return Xattrs.remove(transition, inode, CAPABILITY);
+    return Xattrs.remove(transition.transaction(), inode, CAPABILITY);
   }
 
   /** Set-group-id without the right to execute is no privilege, but foreigners lose it too. */

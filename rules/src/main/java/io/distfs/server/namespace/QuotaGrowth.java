@@ -30,7 +30,7 @@ final class QuotaGrowth {
 
   /** The command is admitted. */
   void storeCharges() {
-    recharges.forEach(one -> one.after.store(transition, one.inode, one.before));
+    recharges.forEach(one -> HeldChargeRule.replace(transition, one.inode, one.before, one.after));
   }
 
   private void add(InodeChange change) {
@@ -72,7 +72,7 @@ final class QuotaGrowth {
   }
 
   private void rechargeLinks(Inode file) {
-    if (!HeldCharge.isKept(transition)) {
+    if (!HeldChargeRule.isKept(transition)) {
       return;
     }
     HeldCharge before = HeldCharge.read(transition.transaction(), file.id);
@@ -98,7 +98,8 @@ final class QuotaGrowth {
 
   private void recharge(Inode inode, boolean grows, boolean addsNothing) {
     HeldCharge before = HeldCharge.read(transition.transaction(), inode.id);
-    HeldCharge after = before.next(transition, inode, grows || inode.isOpen || before.isOpen());
+    HeldCharge after =
+        HeldChargeRule.next(transition, inode, before, grows || inode.isOpen || before.isOpen());
     book(new Recharge(inode.id, before, after), addsNothing);
   }
 

@@ -16,7 +16,7 @@ final class ReclaimCodec {
     return (repacked ? out.u8(REPACKED) : out).toBytes();
   }
 
-  static StateFacts.Reclaim decode(long sequence, byte[] value) {
+  static Reclaim decode(long sequence, byte[] value) {
     ValueReader in = new ValueReader("reclaim record", VERSION, value);
     BlockId block = new BlockId(in.i64());
     boolean repacked = in.hasMore();
@@ -24,6 +24,6 @@ final class ReclaimCodec {
       throw new CorruptStateException("reclaim record " + sequence + " with unknown flags");
     }
     in.end();
-    return new StateFacts.Reclaim(sequence, block, repacked);
+    return new Reclaim(sequence, block, repacked);
   }
 }

@@ -12,9 +12,9 @@ final class ReclaimRule {
   static Result done(Transition transition, Mutation.ReclaimDone wish) {
     MetaTransaction transaction = transition.transaction();
     boolean known = transition.isKnown(wish.server());
-    long newest = Blocks.reclaimSequence(transaction, wish.server());
+    long newest = ReclaimTable.newest(transaction, wish.server());
     Refusal.when(!known || wish.upTo() < 0 || wish.upTo() > newest, Errno.EINVAL);
-    long oldest = Blocks.oldestReclaim(transaction, wish.server());
+    long oldest = ReclaimTable.oldest(transaction, wish.server());
     long last = Math.min(wish.upTo(), oldest + Limits.RECLAIMS_DROPPED_MAX - 1);
     for (long sequence = oldest; sequence <= last; sequence++) {
       transaction.delete(Table.RECLAIM, Keys.reclaim(wish.server(), sequence));

@@ -1,6 +1,8 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.BlockId;
@@ -25,6 +27,34 @@ final class Records {
   @Nullable Inode inode(InodeId id) {
     byte[] value = reader.get(Table.INODE, Keys.of(id));
     return value == null ? null : InodeCodec.decode(id, value);
+  }
+
+  /** An inode that a request references: ESTALE if it does not exist. */
+  Inode require(InodeId id) {
+    Inode inode = inode(id);
+    if (inode == null) {
+      throw new Refusal(Errno.ESTALE);
+    }
+    return inode;
+  }
+
+  /**
+   * Whether {@code ancestor} lies on the way from {@code directory} to the root, or is it. Keeps
+   * none of those on the way: there may be a million.
+   */
+  boolean isWithin(Inode directory, InodeId ancestor) {
+    Inode at = directory;
+    while (!at.id.equals(ancestor)) {
+      if (at.id.equals(InodeId.ROOT) || at.nlink == 0) {
+        return false;
+      }
+      InodeId parent = new InodeId(at.parent);
+      at = inode(parent);
+      if (at == null) {
+        throw new CorruptStateException("a directory lies in inode " + parent + ", which is none");
+      }
+    }
+    return true;
   }
 
   @Nullable Dentry dentry(InodeId directory, FileName name) {
@@ -53,6 +83,11 @@ final class Records {
     return value == null ? null : BlockRecord.decode(block, value);
   }
 
+  @Nullable BlockInfo blockInfo(BlockId block) {
+    BlockRecord record = block(block);
+    return record == null ? null : record.info();
+  }
+
   /** As {@link #resolve} for the block of a stored extent, which must exist. */
   BlockRecord referenced(BlockId block) {
     BlockRecord record = resolve(block);
@@ -70,6 +105,12 @@ final class Records {
   @Nullable SessionState session(SessionId session) {
     byte[] value = reader.get(Table.SESSION, Keys.session(Keys.SESSION_STATE_TAG, session));
     return value == null ? null : SessionState.decode(session, value);
+  }
+
+  @Nullable SessionIdentity identity(SessionId session) {
+    byte[] value =
+        reader.get(Table.SESSION, Keys.tagged(Keys.SESSION_IDENTITY_TAG, session.value()));
+    return value == null ? null : SessionIdentity.decode(session, value);
   }
 
   Grants grants(SessionId session) {

@@ -83,13 +83,10 @@ final class RenameRule {
     if (from == to) {
       return;
     }
-    boolean intoItself =
-        moved.isDirectory() && Directories.isWithin(transition.records(), to, moved.id);
+    boolean intoItself = moved.isDirectory() && transition.records().isWithin(to, moved.id);
     Refusal.when(intoItself, Errno.EINVAL);
     boolean ontoAncestor =
-        other != null
-            && other.isDirectory()
-            && Directories.isWithin(transition.records(), from, other.id);
+        other != null && other.isDirectory() && transition.records().isWithin(from, other.id);
     Refusal.when(ontoAncestor, exchange ? Errno.EINVAL : Errno.ENOTEMPTY);
   }
 

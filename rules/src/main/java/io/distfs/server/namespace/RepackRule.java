@@ -41,7 +41,7 @@ final class RepackRule {
    *     made
    */
   static void admit(Transition transition, BlockInfo block, IntSupplier repoint) {
-    RepackGrant.use(transition, Keys.META_REPACK_GRANT, block.block());
+    RepackGrantRule.use(transition, Keys.META_REPACK_GRANT, block.block());
     List<ServerId> holders =
         block.servers().stream()
             .filter(server -> transition.cluster().server(server) != null)

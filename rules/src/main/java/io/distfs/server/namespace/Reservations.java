@@ -2,7 +2,6 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Segment;
-import io.distfs.shared.id.InodeId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +11,6 @@ import java.util.List;
  * docs/internals/decisions/reservations.md. Stateless.
  */
 final class Reservations {
-  private static final int VERSION = 1;
 
   private Reservations() {}
 
@@ -51,7 +49,7 @@ final class Reservations {
     if (transition.counters().reservedBytes == 0 || inode.allocatedBytes == 0) {
       return;
     }
-    for (ByteRange range : within(transition.transaction(), inode.id, from, to)) {
+    for (ByteRange range : ReservationTable.within(transition.transaction(), inode.id, from, to)) {
       transition.countCut();
       remove(transition, inode, range);
       if (range.offset() < from) {
@@ -69,9 +67,9 @@ final class Reservations {
       return 0;
     }
     List<ByteRange> all = new ArrayList<>();
-    try (MetaReader.Cursor cursor = scan(transition.transaction(), inode.id, 0)) {
+    try (MetaReader.Cursor cursor = ReservationTable.scan(transition.transaction(), inode.id, 0)) {
       while (all.size() < countMax && cursor.next()) {
-        all.add(decode(cursor));
+        all.add(ReservationTable.decode(cursor));
       }
     }
     all.forEach(range -> remove(transition, inode, range));
@@ -84,9 +82,10 @@ final class Reservations {
       return length;
     }
     int count = 0;
-    try (MetaReader.Cursor cursor = scan(transition.transaction(), inode.id, from)) {
+    try (MetaReader.Cursor cursor =
+        ReservationTable.scan(transition.transaction(), inode.id, from)) {
       while (cursor.next()) {
-        ByteRange range = decode(cursor);
+        ByteRange range = ReservationTable.decode(cursor);
         if (range.offset() >= from + length) {
           break;
         }
@@ -98,54 +97,15 @@ final class Reservations {
     return length;
   }
 
-  /** Reserved ranges with a byte in {@code from <= x < to}, whole, in order. */
-  static List<ByteRange> within(MetaReader reader, InodeId inode, long from, long to) {
-    List<ByteRange> found = new ArrayList<>();
-    try (MetaReader.Cursor cursor = scan(reader, inode, from)) {
-      while (cursor.next()) {
-        ByteRange range = decode(cursor);
-        if (range.offset() >= to) {
-          break;
-        }
-        found.add(range);
-      }
-    }
-    return found;
-  }
-
-  static ByteRange decode(byte[] key, byte[] value) {
-    ValueReader in = new ValueReader("reserved range", VERSION, value);
-    long length = in.i64();
-    in.end();
-    try {
-      return new ByteRange(Keys.numberAt(key, Long.BYTES) - length + 1, length);
-    } catch (IllegalArgumentException e) {
-      throw new CorruptStateException("stored reserved range: " + e.getMessage());
-    }
-  }
-
-  private static ByteRange decode(MetaReader.Cursor cursor) {
-    return decode(cursor.key(), cursor.value());
-  }
-
-  private static MetaReader.Cursor scan(MetaReader reader, InodeId inode, long from) {
-    return reader.scan(Table.RESERVED, Keys.of(inode.value(), from), Keys.after(inode));
-  }
-
   private static void put(Transition transition, Inode inode, ByteRange range) {
     inode.allocatedBytes += range.length();
     transition.counters().reservedBytes += range.length();
-    byte[] value = new ValueWriter(VERSION, Long.BYTES).i64(range.length()).toBytes();
-    transition.transaction().put(Table.RESERVED, key(inode, range), value);
+    ReservationTable.put(transition.transaction(), inode, range);
   }
 
   private static void remove(Transition transition, Inode inode, ByteRange range) {
     inode.allocatedBytes -= range.length();
     transition.counters().reservedBytes -= range.length();
-    transition.transaction().delete(Table.RESERVED, key(inode, range));
-  }
-
-  private static byte[] key(Inode inode, ByteRange range) {
-    return Keys.of(inode.id.value(), range.end() - 1);
+    ReservationTable.delete(transition.transaction(), inode, range);
   }
 }

@@ -15,7 +15,7 @@ final class RoomReader {
   static SpaceNeed read(Records records, Query.RoomFor query) {
     Refusal.when(
         query.ranges().isEmpty() || query.ranges().size() > Mutation.SEGMENTS_MAX, Errno.EINVAL);
-    Inode inode = NamespaceReader.inode(records, query.inode());
+    Inode inode = records.require(query.inode());
     long snapshot =
         inode.allocatedBytes == 0 ? 0 : new Containment(records.reader()).newest(inode.id);
     long all = 0;
@@ -65,7 +65,7 @@ final class RoomReader {
 
   private static long kept(MetaReader reader, Inode inode, ByteRange range) {
     long bytes = 0;
-    for (ByteRange each : Reservations.within(reader, inode.id, range.offset(), range.end())) {
+    for (ByteRange each : ReservationTable.within(reader, inode.id, range.offset(), range.end())) {
       bytes += overlap(range, each.offset(), each.end());
     }
     return bytes;

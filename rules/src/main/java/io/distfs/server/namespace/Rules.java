@@ -43,7 +43,7 @@ final class Rules {
       case Mutation.AppendData wish -> ContentRule.append(transition, wish);
       case Mutation.Allocate wish -> AllocateRule.allocate(transition, wish);
       case Mutation.CloneRange wish -> CloneRule.clone(transition, wish);
-      case Mutation.GrantRepack _ -> RepackGrant.open(transition, Keys.META_REPACK_GRANT);
+      case Mutation.GrantRepack _ -> RepackGrantRule.open(transition, Keys.META_REPACK_GRANT);
       case Mutation.Storage storage -> MoveRule.change(transition, storage.change());
       case Mutation.Repack wish -> RepackRule.repack(transition, wish);
       case Mutation.Pack pack -> PackRule.pack(transition, pack);
@@ -78,13 +78,13 @@ final class Rules {
       case Mutation.TakeSnapshot take -> SnapshotRule.take(transition, command.session(), take);
       case Mutation.DeleteSnapshot delete -> SnapshotRule.delete(transition, delete);
       case Mutation.PurgeSnapshots _ -> PurgeRule.purge(transition);
-      case Mutation.IndexLinks _ -> LinkIndex.advance(transition);
+      case Mutation.IndexLinks _ -> LinkRule.indexNext(transition);
       case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
       case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);
       case Mutation.ResumeSession _ -> Sessions.resume(transition);
       case Mutation.SetSessionMode wish -> Sessions.setMode(transition, wish.mode());
-      case Mutation.CountUsage _ -> UsageCount.advance(transition);
+      case Mutation.CountUsage _ -> UsageCountRule.advance(transition);
       case Mutation.Members wish -> MemberRule.change(transition, wish.change());
     };
   }

@@ -38,7 +38,7 @@ final class SessionCheck {
   }
 
   private void outcome(byte[] key, byte[] value) {
-    Inspection.checkLength(key, 2 * Long.BYTES);
+    Keys.checkLength(key, 2 * Long.BYTES);
     SessionId session = new SessionId(Keys.numberAt(key, 0));
     long sequence = Keys.numberAt(key, Long.BYTES);
     OutcomeCodec.decode(value);
@@ -90,7 +90,7 @@ final class SessionCheck {
   }
 
   private void takesLeases(SessionId session, byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + Long.BYTES);
+    Keys.checkLength(key, 1 + Long.BYTES);
     NumberCodec.checkPresence(value);
     if (records.session(session) == null) {
       inspection.problem("session " + session + " takes leases, and is gone");
@@ -98,7 +98,7 @@ final class SessionCheck {
   }
 
   private void written(SessionId session, byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + 2 * Long.BYTES);
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
     long sequence = Keys.numberAt(key, 1 + Long.BYTES);
     Written _ = Written.decode(session, sequence, value);
     SessionState state = records.session(session);
@@ -110,7 +110,7 @@ final class SessionCheck {
 
   /** A block that lies in an open grant was named, and a bit says so. */
   private void named(SessionId session, byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + 2 * Long.BYTES);
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
     long first = Keys.numberAt(key, 1 + Long.BYTES);
     Grants.Range grant = records.grants(session).blockRange(first);
     if (grant == null || grant.first() != first) {
@@ -177,7 +177,7 @@ final class SessionCheck {
   }
 
   private void held(SessionId session, byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + 2 * Long.BYTES);
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
     NumberCodec.checkPresence(value);
     InodeId id = new InodeId(Keys.numberAt(key, 1 + Long.BYTES));
     holders.add(id.value(), 1);
@@ -215,7 +215,7 @@ final class SessionCheck {
   }
 
   private void orphan(byte[] key, byte[] value) {
-    Inspection.checkLength(key, Long.BYTES);
+    Keys.checkLength(key, Long.BYTES);
     OrphanRecord orphan = OrphanRecord.decode(Keys.numberAt(key, 0), value);
     String what = "orphan " + orphan.sequence();
     if (orphan.sequence() < 1 || orphan.sequence() > inspection.counters().orphanSequence) {
@@ -241,38 +241,37 @@ final class SessionCheck {
 
   private void meta(byte[] key, byte[] value) {
     switch (key[0]) {
-      case 1, 2, 3, 4, Keys.META_RESERVED_TAG, Keys.META_SAVINGS_TAG ->
-          Inspection.checkLength(key, 1);
+      case 1, 2, 3, 4, Keys.META_RESERVED_TAG, Keys.META_SAVINGS_TAG -> Keys.checkLength(key, 1);
       case Keys.META_MEMBERS_TAG -> {
-        Inspection.checkLength(key, 1);
+        Keys.checkLength(key, 1);
         members(MembersCodec.decode(value));
       }
-      case Keys.META_USAGE_TAG -> Inspection.checkLength(key, 1);
-      case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Inspection.checkLength(key, 1);
+      case Keys.META_USAGE_TAG -> Keys.checkLength(key, 1);
+      case Keys.META_SNAPSHOTS_TAG, Keys.META_LINK_INDEX_TAG -> Keys.checkLength(key, 1);
       case Keys.META_FORMER_TAG -> {
-        Inspection.checkLength(key, 1);
+        Keys.checkLength(key, 1);
         FormerClustersCodec.decode(value);
       }
       case Keys.META_SERVER_STATES_TAG -> {
-        Inspection.checkLength(key, 1);
+        Keys.checkLength(key, 1);
         ServerStates _ = ServerStates.decode(value);
       }
-      case Keys.META_TRASH_TAG -> Inspection.checkLength(key, 1);
+      case Keys.META_TRASH_TAG -> Keys.checkLength(key, 1);
       case Keys.META_LOG_ENDS_TAG -> {
-        Inspection.checkLength(key, 1);
+        Keys.checkLength(key, 1);
         LogEnds _ = LogEnds.decode(value);
       }
       case Keys.META_SESSION_TERM_TAG -> {
-        Inspection.checkLength(key, 1);
+        Keys.checkLength(key, 1);
         SessionTerm _ = SessionTerm.decode(value);
       }
       case Keys.META_RECLAIM_TAG -> {
-        Inspection.checkLength(key, 1 + Short.BYTES);
+        Keys.checkLength(key, 1 + Short.BYTES);
         NumberCodec.decode(value);
       }
       case Keys.META_REPACK_GRANT_TAG, Keys.META_MOVE_GRANT_TAG -> {
-        Inspection.checkLength(key, 1);
-        RepackGrant.decode(value).check(inspection);
+        Keys.checkLength(key, 1);
+        checkRepackGrant(RepackGrant.decode(value));
       }
       case Keys.META_NONCE_TAG -> nonce(key, value);
       case Keys.META_ACCESS_TAG, Keys.META_TOKEN_TAG, Keys.META_KEY_TAG -> {} // see AccessCheck
@@ -281,11 +280,27 @@ final class SessionCheck {
   }
 
   private void nonce(byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + 2 * Long.BYTES);
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
     UUID nonce = new UUID(Keys.numberAt(key, 1), Keys.numberAt(key, 1 + Long.BYTES));
     SessionId session = new SessionId(NumberCodec.decode(value));
     if (records.session(session) == null) {
       inspection.problem("nonce " + nonce + " leads to session " + session + ", which is gone");
+    }
+  }
+
+  private void checkRepackGrant(RepackGrant grant) {
+    if (grant.next() > grant.end() || grant.end() > inspection.counters().nextBlock) {
+      inspection.problem(grant + " was never granted");
+    } else if (grant.next() < grant.end()) {
+      inspection.each(
+          Table.BLOCK,
+          Keys.of(grant.next()),
+          Keys.of(grant.end()),
+          (key, _) ->
+              inspection.problem(
+                  "block "
+                      + new BlockId(Keys.numberAt(key, 0))
+                      + " is in the table, but compaction may reuse its ID"));
     }
   }
 }

@@ -2,6 +2,8 @@ package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,5 +65,33 @@ record SessionState(
   SessionState reported(long orphanSequence) {
     return new SessionState(
         session, lastApplied, outcomesFrom, inodeUsed, orphanSequence, staleSince);
+  }
+
+  static List<SessionState> all(MetaReader reader) {
+    List<SessionState> states = new ArrayList<>();
+    byte[] from = Keys.tagged(Keys.SESSION_STATE_TAG, 0);
+    byte[] to = Keys.tagged(Keys.SESSION_IDENTITY_TAG, 0);
+    try (MetaReader.Cursor cursor = reader.scan(Table.SESSION, from, to)) {
+      while (cursor.next()) {
+        SessionId session = new SessionId(Keys.numberAt(cursor.key(), 1));
+        states.add(decode(session, cursor.value()));
+      }
+    }
+    return states;
+  }
+
+  /**
+   * Every session that is not stale has spoken of the orphans up to this sequence.
+   *
+   * @param newest sequence of the newest orphan
+   */
+  static long orphansReportedByAll(MetaReader reader, long newest) {
+    long lowest = newest;
+    for (SessionState state : all(reader)) {
+      if (state.staleSince() == null) {
+        lowest = Math.min(lowest, state.orphansReported());
+      }
+    }
+    return lowest;
   }
 }

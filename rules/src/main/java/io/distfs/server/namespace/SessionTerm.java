@@ -1,8 +1,6 @@
 package io.distfs.server.namespace;
 
 import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.message.MemberChange;
-import io.distfs.shared.message.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +28,10 @@ public record SessionTerm(long millis, long before, Timestamp since) {
     return term;
   }
 
-  static Result agree(Transition transition, MemberChange.KeepSessions wish) {
-    SessionTerm last = read(transition.transaction());
-    long before = last == null ? wish.millis() : last.millis();
+  void store(MetaTransaction transaction) {
     ValueWriter out = new ValueWriter(VERSION, BYTES);
-    out.i64(wish.millis()).i64(before).time(transition.now());
-    transition.transaction().put(Table.META, Keys.META_SESSION_TERM, out.toBytes());
-    return new Result.None();
+    out.i64(millis).i64(before).time(since);
+    transaction.put(Table.META, Keys.META_SESSION_TERM, out.toBytes());
   }
 
   /** Milliseconds to keep one now: who was told a longer time counts on it until that ends. */

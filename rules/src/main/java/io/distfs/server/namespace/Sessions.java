@@ -3,12 +3,11 @@ package io.distfs.server.namespace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.SessionMode;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,7 @@ final class Sessions {
     SnapshotRule.endSession(transaction, session);
     LockRule.endSession(transition, session);
     forgetOutcomes(transition, state, state.lastApplied() + 1);
-    NamedBlocks named = new NamedBlocks(transition, session);
+    NamedBlocks named = new NamedBlocks(transition.transaction(), session);
     transition.records().grants(session).blocks().forEach(named::forget);
     byte[] identityKey = Keys.session(Keys.SESSION_IDENTITY_TAG, session);
     byte[] identity = transaction.get(Table.SESSION, identityKey);
@@ -62,7 +61,7 @@ final class Sessions {
     transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_STATE_TAG, session));
     if (transition.level() >= Level.LEASES) {
       transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_LEASES_TAG, session));
-      Written.forgetAll(transition, session);
+      Written.forgetAll(transition.transaction(), session);
     }
     if (transition.level() >= Level.RESILIENCE) {
       transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_MODE_TAG, session));
@@ -84,13 +83,20 @@ final class Sessions {
     return new Result.None();
   }
 
+  static Result setTerm(Transition transition, MemberChange.KeepSessions wish) {
+    SessionTerm last = SessionTerm.read(transition.transaction());
+    long before = last == null ? wish.millis() : last.millis();
+    new SessionTerm(wish.millis(), before, transition.now()).store(transition.transaction());
+    return new Result.None();
+  }
+
   /** The session may have unlinked an open file just before it fell silent: it holds those. */
   static Result markStale(Transition transition, Mutation.MarkStale wish) {
     SessionState state = existing(transition, wish.session());
     long newest = transition.counters().orphanSequence;
     for (Written written : Written.of(transition.transaction(), wish.session())) {
       if (written.sequence() <= wish.clean()) {
-        Written.forget(transition, wish.session(), written.sequence());
+        Written.forget(transition.transaction(), wish.session(), written.sequence());
       } else if (state.orphansReported() < newest) {
         written.inodes().forEach(inode -> Orphans.holdIfUnreported(transition, state, inode));
       }
@@ -109,7 +115,7 @@ final class Sessions {
 
   /** The new process holds no write lease, and could not name the old ones to release them. */
   static Result resume(Transition transition) {
-    Written.forgetAll(transition, transition.session().session());
+    Written.forgetAll(transition.transaction(), transition.session().session());
     return new Result.None();
   }
 
@@ -158,33 +164,5 @@ final class Sessions {
       byte[] key = Keys.of(state.session().value(), sequence);
       transition.transaction().delete(Table.OUTCOME, key);
     }
-  }
-
-  /**
-   * Every session that is not stale has spoken of the orphans up to this sequence.
-   *
-   * @param newest sequence of the newest orphan
-   */
-  static long orphansReportedByAll(MetaReader reader, long newest) {
-    long lowest = newest;
-    for (SessionState state : all(reader)) {
-      if (state.staleSince() == null) {
-        lowest = Math.min(lowest, state.orphansReported());
-      }
-    }
-    return lowest;
-  }
-
-  static List<SessionState> all(MetaReader reader) {
-    List<SessionState> states = new ArrayList<>();
-    byte[] from = Keys.tagged(Keys.SESSION_STATE_TAG, 0);
-    byte[] to = Keys.tagged(Keys.SESSION_IDENTITY_TAG, 0);
-    try (MetaReader.Cursor cursor = reader.scan(Table.SESSION, from, to)) {
-      while (cursor.next()) {
-        SessionId session = new SessionId(Keys.numberAt(cursor.key(), 1));
-        states.add(SessionState.decode(session, cursor.value()));
-      }
-    }
-    return states;
   }
 }

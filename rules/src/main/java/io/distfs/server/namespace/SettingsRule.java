@@ -67,7 +67,7 @@ final class SettingsRule {
   /** Replaces an owner's row. From feature level 15, snapshots keep that of a directory. */
   static void store(Transition transition, SettingsOwner owner, Map<Setting, Long> values) {
     MetaTransaction transaction = transition.transaction();
-    History history = transaction.history();
+    Versioning history = transaction.history();
     long birth = 0;
     if (history != null
         && owner.kind() == SettingsOwner.Kind.DIRECTORY
@@ -92,23 +92,5 @@ final class SettingsRule {
       GraceRow.NONE.store(transaction, owner, GraceRow.read(transaction, owner));
       transition.quotas().removed(inode.id);
     }
-  }
-
-  /** Verifies that every row can be read and has its owner. */
-  static void check(Inspection inspection) {
-    inspection.each(
-        Table.SETTINGS,
-        (key, value) -> {
-          SettingsOwner owner = StoredSettings.owner(key);
-          if (!StoredSettings.decode(value).keySet().stream().allMatch(owner::supports)) {
-            inspection.problem(owner + " has a setting that only directories can have");
-          }
-          if (owner.kind() == SettingsOwner.Kind.DIRECTORY) {
-            Inode inode = inspection.records().inode(new InodeId(owner.id()));
-            if (inode == null || !inode.isDirectory()) {
-              inspection.problem("settings of inode " + owner.id() + ", which is no directory");
-            }
-          }
-        });
   }
 }

@@ -48,7 +48,7 @@ final class SnapshotCheck {
     Pin pin = Pin.decode(value);
     boolean isDeleted = SnapshotTable.existing(reader, number).isDeleted();
     pinnedBytes.merge(number, (long) pin.bytes(), Long::sum);
-    if (!pin.equals(Pin.of(historyKey, History.row(reader, historyKey)))) {
+    if (!pin.equals(Pin.of(historyKey, Pin.historyRow(reader, historyKey)))) {
       throw new CorruptStateException("the pin does not match its history row");
     }
     long last = HistoryKey.last(historyKey);
@@ -69,7 +69,7 @@ final class SnapshotCheck {
   }
 
   private void link(byte[] key) {
-    Inspection.checkLength(key, Links.KEY_BYTES);
+    Keys.checkLength(key, Links.KEY_BYTES);
     if (Links.last(key) != Links.PRESENT) {
       formerLinks++;
       return;
@@ -104,7 +104,7 @@ final class SnapshotCheck {
     for (byte[] key : SnapshotTable.indexKeys(snapshot)) {
       byte[] index = reader.get(Table.SNAPSHOT, key);
       if (index == null || SnapshotTable.number(index) != number) {
-        inspection.problem(what + " lacks its index row " + Inspection.hex(key));
+        inspection.problem(what + " lacks its index row " + Keys.hex(key));
       }
     }
     if (!snapshot.isDeleted()

@@ -73,7 +73,7 @@ public final class StateFacts {
     return IntStream.rangeClosed(1, members().newest())
         .mapToObj(ServerId::new)
         .filter(server -> map.server(server) == null)
-        .filter(server -> Blocks.oldestReclaim(records.reader(), server) <= newestReclaim(server))
+        .filter(server -> ReclaimTable.oldest(records.reader(), server) <= newestReclaim(server))
         .findFirst()
         .orElse(null);
   }
@@ -92,7 +92,7 @@ public final class StateFacts {
    * Every session that is not stale has said which of the orphans up to this number it holds open.
    */
   public long orphansReportedByAll() {
-    return Sessions.orphansReportedByAll(records.reader(), orphanSequence());
+    return SessionState.orphansReportedByAll(records.reader(), orphanSequence());
   }
 
   /** Whether a server has yet to delete a block that is no longer referenced. */
@@ -167,7 +167,7 @@ public final class StateFacts {
   /** The stale sessions, each with the time at which it was marked. */
   public Map<SessionId, Timestamp> staleSessions() {
     Map<SessionId, Timestamp> stale = new LinkedHashMap<>();
-    for (SessionState state : Sessions.all(records.reader())) {
+    for (SessionState state : SessionState.all(records.reader())) {
       if (state.staleSince() != null) {
         stale.put(state.session(), state.staleSince());
       }
@@ -177,7 +177,7 @@ public final class StateFacts {
 
   /** All sessions that {@linkplain #takesLeases may have read leases}. */
   public List<SessionId> leaseTakers() {
-    return Sessions.all(records.reader()).stream()
+    return SessionState.all(records.reader()).stream()
         .map(SessionState::session)
         .filter(this::takesLeases)
         .toList();
@@ -206,11 +206,7 @@ public final class StateFacts {
 
   /** One live session, or null. */
   public @Nullable SessionIdentity session(SessionId session) {
-    byte[] value =
-        records
-            .reader()
-            .get(Table.SESSION, Keys.tagged(Keys.SESSION_IDENTITY_TAG, session.value()));
-    return value == null ? null : SessionIdentity.decode(session, value);
+    return records.identity(session);
   }
 
   /** All live sessions, in order; at most {@link Limits#SESSIONS_MAX}. */
@@ -249,8 +245,7 @@ public final class StateFacts {
 
   /** What the block table says of a block, or null. */
   public @Nullable BlockInfo block(BlockId block) {
-    BlockRecord record = records.block(block);
-    return record == null ? null : record.info();
+    return records.blockInfo(block);
   }
 
   /**
@@ -302,7 +297,7 @@ public final class StateFacts {
   /** Blocks a server is to delete, oldest first, with sequences above {@code after}. */
   public List<Reclaim> reclaims(ServerId server, long after, int countMax) {
     List<Reclaim> reclaims = new ArrayList<>();
-    long oldest = Blocks.oldestReclaim(records.reader(), server);
+    long oldest = ReclaimTable.oldest(records.reader(), server);
     byte[] from = Keys.reclaim(server, Math.max(oldest, after + 1));
     byte[] to = Keys.reclaim(server, Long.MAX_VALUE);
     try (MetaReader.Cursor cursor = records.reader().scan(Table.RECLAIM, from, to)) {
@@ -316,7 +311,7 @@ public final class StateFacts {
 
   /** Number of the newest row in a server's queue of deletions, done ones included. */
   public long newestReclaim(ServerId server) {
-    return Blocks.reclaimSequence(records.reader(), server);
+    return ReclaimTable.newest(records.reader(), server);
   }
 
   /** Rows of the block table with greater numbers, in order. */
@@ -331,7 +326,4 @@ public final class StateFacts {
     }
     return blocks;
   }
-
-  /** A block to delete, its number in the server's queue, and whether compaction freed it. */
-  public record Reclaim(long sequence, BlockId block, boolean repacked) {}
 }

@@ -49,7 +49,7 @@ public final class StorageTable {
             (of, sum) ->
                 classes.add(
                     new StorageUsage.OfClass(of.toString(), sum.blocks, sum.bytes, sum.rawBytes)));
-    return new StorageUsage(new StateFacts(reader).inlineBytes(), classes, stores);
+    return new StorageUsage(new Records(reader).counters().inlineBytes, classes, stores);
   }
 
   /** Whether any block is in another class than replicas. */
@@ -74,8 +74,7 @@ public final class StorageTable {
       while (rows.next()) {
         StorageClass of = StorageClass.find(Keys.numberAt(rows.key(), 1));
         if (of == null) {
-          throw new CorruptStateException(
-              "totals of an unknown class: " + Inspection.hex(rows.key()));
+          throw new CorruptStateException("totals of an unknown class: " + Keys.hex(rows.key()));
         }
         totals.put(of, decode(rows.value()));
       }

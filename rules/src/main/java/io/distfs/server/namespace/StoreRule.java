@@ -93,7 +93,7 @@ final class StoreRule {
                   .toBytes());
     }
     // A move in flight may have written to where this name led before.
-    Result _ = RepackGrant.open(transition, Keys.META_MOVE_GRANT);
+    Result _ = RepackGrantRule.open(transition, Keys.META_MOVE_GRANT);
   }
 
   private static void remove(Transition transition, StorageClass.InStore store) {

@@ -26,7 +26,7 @@ public final class StoreTable {
   private static final int DELETION_TAG = 4;
 
   private final MetaReader reader;
-  private final StateFacts facts;
+  private final Records records;
 
   /** An object that lost its row at that time. */
   public record Deletion(ObjectId object, long sinceSeconds) {}
@@ -34,7 +34,7 @@ public final class StoreTable {
   /** Over a view of the state. */
   public StoreTable(MetaReader reader) {
     this.reader = reader;
-    this.facts = new StateFacts(reader);
+    this.records = new Records(reader);
   }
 
   /** All stores. */
@@ -92,8 +92,10 @@ public final class StoreTable {
    * Whether this cluster may delete what that one has written. A former one may still be running.
    */
   public boolean owns(StorageClass.InStore store, ClusterId writer) {
-    return writer.equals(facts.clusterMap().cluster())
-        || facts.formerClusters().stream().limit(require(store).adopted()).anyMatch(writer::equals);
+    return writer.equals(records.clusterMap().cluster())
+        || records.formerClusters().stream()
+            .limit(require(store).adopted())
+            .anyMatch(writer::equals);
   }
 
   /**
@@ -110,7 +112,7 @@ public final class StoreTable {
 
   /** Whether an object has this cluster's UUID, and no row knows it. Newer metadata may. */
   public boolean isUnknown(StorageClass.InStore store, ObjectId object) {
-    return facts.clusterMap().cluster().equals(object.cluster())
+    return records.clusterMap().cluster().equals(object.cluster())
         && !(isReferenced(object) || isQueued(store, object));
   }
 
@@ -119,16 +121,16 @@ public final class StoreTable {
    * gone.
    */
   private boolean mayBeLastCopy(ObjectId object) {
-    BlockInfo row = facts.block(object.block());
+    BlockInfo row = records.blockInfo(object.block());
     return row != null
-        && !object.cluster().equals(facts.clusterMap().cluster())
+        && !object.cluster().equals(records.clusterMap().cluster())
         && !(row.location() instanceof Location.Stored stored
             && stored.object().ticket() > object.ticket());
   }
 
   /** In whichever store: two may be different ways to one bucket. */
   public boolean isReferenced(ObjectId object) {
-    BlockInfo row = facts.block(object.block());
+    BlockInfo row = records.blockInfo(object.block());
     return row != null
         && row.location() instanceof Location.Stored stored
         && stored.object().equals(object);
@@ -143,7 +145,7 @@ public final class StoreTable {
   }
 
   boolean isClosed(long ticket) {
-    return ticket < facts.nextBlock() && !isOpen(ticket);
+    return ticket < records.counters().nextBlock && !isOpen(ticket);
   }
 
   boolean isQueued(StorageClass.InStore store, ObjectId object) {

@@ -74,7 +74,7 @@ public final class StoredSettings {
   }
 
   static SettingsOwner owner(byte[] key) {
-    Inspection.checkLength(key, 1 + Long.BYTES);
+    Keys.checkLength(key, 1 + Long.BYTES);
     SettingsOwner.Kind kind = SettingsOwner.Kind.ofTag(key[0]);
     if (kind == null) {
       throw new CorruptStateException("settings of unknown kind " + key[0]);

@@ -55,7 +55,7 @@ public final class StoredSnapshots {
 
   Answer.Snapshots list(Query.ListSnapshots query) {
     InodeId top = query.directory();
-    Refusal.when(!NamespaceReader.inode(new Records(reader), top).isDirectory(), Errno.ENOTDIR);
+    Refusal.when(!new Records(reader).require(top).isDirectory(), Errno.ENOTDIR);
     List<SnapshotInfo> candidates =
         query.recursive() ? SnapshotTable.listed(SnapshotTable.all(reader)) : of(top);
     Map<InodeId, Boolean> within = new HashMap<>();
@@ -71,6 +71,6 @@ public final class StoredSnapshots {
 
   private boolean isWithin(InodeId directory, InodeId top) {
     Records records = new Records(reader);
-    return Directories.isWithin(records, NamespaceReader.inode(records, directory), top);
+    return records.isWithin(records.require(directory), top);
   }
 }

@@ -28,7 +28,7 @@ final class TogetherRule {
     SessionId by = command.session();
     List<Outcome> outcomes = new ArrayList<>(wish.parts().size());
     if (transition.usageCount() != null) { // first: released leases exempt no part from a quota
-      wish.over().forEach(sequence -> Written.forget(transition, by, sequence));
+      wish.over().forEach(sequence -> Written.forget(transition.transaction(), by, sequence));
     }
     transition.noteWritten();
     for (Mutation.Together.Part part : wish.parts()) {
@@ -50,9 +50,9 @@ final class TogetherRule {
     transition.begin();
     Set<InodeId> written = transition.takeWritten();
     if (!written.isEmpty()) {
-      Written.put(transition, by, command.sequence(), written);
+      Written.put(transition.transaction(), by, command.sequence(), written);
     }
-    wish.over().forEach(sequence -> Written.forget(transition, by, sequence));
+    wish.over().forEach(sequence -> Written.forget(transition.transaction(), by, sequence));
     return new Result.Parts(outcomes);
   }
 

@@ -353,7 +353,7 @@ final class Transition {
 
   /** An inode that a command only reads, which may lie in a snapshot: ESTALE. */
   Inode source(InodeId id) {
-    return isInSnapshot(id) ? NamespaceReader.inode(withSnapshots(), id) : named(id);
+    return isInSnapshot(id) ? withSnapshots().require(id) : named(id);
   }
 
   /** A directory a command names: ESTALE, ENOTDIR. */
@@ -380,13 +380,11 @@ final class Transition {
     touch(inode);
   }
 
-  /** An inode without segments and attributes goes for good. */
+  /** Deletes an inode whose rows in all other tables are gone. */
   void remove(Inode inode) {
     inodes.remove(inode.id);
     dirty.remove(inode);
     counters.inodes--;
-    SettingsRule.removeInode(this, inode);
-    HeldCharge.release(this, inode.id);
     transaction.delete(Table.INODE, Keys.of(inode.id));
   }
 

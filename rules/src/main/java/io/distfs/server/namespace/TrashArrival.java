@@ -43,7 +43,7 @@ final class TrashArrival {
     this.layout = new TrashLayout(transition, names::add);
     this.emptied = TrashState.of(transaction).request();
     this.reportedByAll =
-        Sessions.orphansReportedByAll(transaction, transition.counters().orphanSequence);
+        SessionState.orphansReportedByAll(transaction, transition.counters().orphanSequence);
     this.firstNew = transition.counters().nextInode;
   }
 

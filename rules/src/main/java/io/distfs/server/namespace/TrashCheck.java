@@ -45,7 +45,7 @@ final class TrashCheck {
     TrashRecord record = TrashRecord.decode(value);
     Inode inode = inspection.records().inode(new InodeId(Keys.numberAt(key, 1)));
     if (inode == null) {
-      inspection.problem("trash record " + Inspection.hex(key) + " has no inode");
+      inspection.problem("trash record " + Keys.hex(key) + " has no inode");
     } else if (inode.orphanSequence == record.sequence()) {
       countPending(record);
     }

@@ -64,7 +64,7 @@ final class TrashDirectory {
         transition.transaction().scan(Table.XATTR, Keys.of(from.id), Keys.after(from.id))) {
       while (cursor.next()) {
         Xattrs.put(
-            transition,
+            transition.transaction(),
             to,
             ByteString.wrap(Keys.tail(cursor.key())),
             Xattrs.decodeValue(cursor.value()));

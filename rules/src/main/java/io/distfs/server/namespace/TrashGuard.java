@@ -93,7 +93,7 @@ final class TrashGuard {
 
   private boolean leadsToRoot(InodeId directory) {
     InodeId at = directory;
-    for (int depth = 0; at != null && depth <= TrashRule.DEPTH_MAX; depth++) {
+    for (int depth = 0; at != null && depth <= TrashTable.DEPTH_MAX; depth++) {
       if (at.equals(root)) {
         return true;
       }

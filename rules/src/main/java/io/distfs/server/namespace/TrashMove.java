@@ -33,7 +33,7 @@ final class TrashMove {
     this.records = transition.records();
     this.emptied = TrashState.of(transaction).request();
     this.reportedByAll =
-        Sessions.orphansReportedByAll(transaction, transition.counters().orphanSequence);
+        SessionState.orphansReportedByAll(transaction, transition.counters().orphanSequence);
     this.unleased = new HashSet<>(recalled);
   }
 

@@ -33,7 +33,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
   private static final int SUFFIXES_IN_ORDER = 32;
 
   /** A longer path counts as lost. The trash's root and the day take two levels. */
-  private static final int STEPS_MAX = TrashRule.DEPTH_MAX - 2;
+  private static final int STEPS_MAX = TrashTable.DEPTH_MAX - 2;
 
   /** So does one with more xattrs than a log entry should copy. */
   private static final int XATTR_BYTES_MAX = 4 << 20;
@@ -75,8 +75,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
 
   /** A day's directory stands for the root of the filesystem. */
   static Step dayStep(Records records, long day) {
-    return new Step(
-        FileName.of(Timestamp.dateOf(day)), NamespaceReader.inode(records, InodeId.ROOT));
+    return new Step(FileName.of(Timestamp.dateOf(day)), records.require(InodeId.ROOT));
   }
 
   /**
@@ -120,8 +119,7 @@ record TrashPath(InodeId existing, List<Step> missing) {
       if (entry == null) {
         return null;
       }
-      if (grantsSameAccess(
-          records, NamespaceReader.inode(records, entry.inode()), step.original())) {
+      if (grantsSameAccess(records, records.require(entry.inode()), step.original())) {
         return entry.inode();
       }
     }

@@ -45,7 +45,7 @@ final class TrashReader {
     } else if (!query.directory().equals(query.base())) {
       cookie = list(reachable(query.directory()));
     } else if (query.base().equals(InodeId.ROOT)) {
-      cookie = list(NamespaceReader.inode(records, root));
+      cookie = list(records.require(root));
     } else {
       cookie = listPaths();
     }
@@ -54,7 +54,7 @@ final class TrashReader {
   }
 
   private Inode reachable(InodeId id) {
-    Inode directory = NamespaceReader.inode(records, id);
+    Inode directory = records.require(id);
     Refusal.when(!isReachable(directory), Errno.EACCES);
     return directory;
   }
@@ -66,7 +66,7 @@ final class TrashReader {
   private boolean isReachable(Inode directory) {
     boolean isAboveBase = false;
     Inode at = directory;
-    for (int depth = 0; at != null && at.isDirectory() && depth <= TrashRule.DEPTH_MAX; depth++) {
+    for (int depth = 0; at != null && at.isDirectory() && depth <= TrashTable.DEPTH_MAX; depth++) {
       if (at.id.equals(root)) {
         return isAboveBase || (query.base().equals(InodeId.ROOT) && allows(at, Permission.SEARCH));
       }
@@ -86,14 +86,14 @@ final class TrashReader {
 
   private boolean isAsToday(Inode path, Inode live) {
     return TrashPath.grantsSameAccess(records, path, live)
-        && Directories.isWithin(records, NamespaceReader.inode(records, query.base()), live.id);
+        && records.isWithin(records.require(query.base()), live.id);
   }
 
   private long listPaths() {
     InodeId below = new InodeId(query.cookie() == 0 ? Long.MAX_VALUE : query.cookie());
     List<InodeId> paths = TrashTable.paths(reader, query.base(), below, Answer.Trash.ENTRIES_MAX);
     for (InodeId id : paths) {
-      Inode path = NamespaceReader.inode(records, id);
+      Inode path = records.require(id);
       Dentry entry =
           path.nlink == 0 ? null : Links.entryIn(records, path, new InodeId(path.parent));
       if (entry != null && isReachable(path)) {
@@ -116,7 +116,7 @@ final class TrashReader {
       for (int visits = 1; rows.next(); visits++) {
         Dentry entry =
             DentryCodec.decodeCookie(Keys.numberAt(rows.key(), Long.BYTES), rows.value());
-        Inode inode = NamespaceReader.inode(records, entry.inode());
+        Inode inode = records.require(entry.inode());
         boolean isOwn = user.isRoot() || inode.uid == user.uid();
         if (isOwn
             || (mayList

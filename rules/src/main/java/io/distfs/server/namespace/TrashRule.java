@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * reported and no lease on the trash.
  */
 final class TrashRule {
-  /** Levels of directories that are followed; it bounds the cost of one removal. */
-  static final int DEPTH_MAX = 1_024;
 
   private TrashRule() {}
 
@@ -120,7 +118,7 @@ final class TrashRule {
     InodeId trash = state.rootIn(records);
     Long days = null;
     Inode at = directory;
-    for (int depth = 0; at != null && depth <= DEPTH_MAX; depth++) {
+    for (int depth = 0; at != null && depth <= TrashTable.DEPTH_MAX; depth++) {
       if (at.id.equals(trash)) {
         return 0;
       }

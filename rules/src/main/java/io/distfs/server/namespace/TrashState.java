@@ -82,7 +82,7 @@ public record TrashState(long root, long rootCookie, long pending, EmptyRequest 
   /** Whether an inode's primary entry lies in the trash. */
   static boolean holds(Records records, Inode inode) {
     InodeId root = of(records.reader()).rootIn(records);
-    return root != null && inode.parent != 0 && Directories.isWithin(records, inode, root);
+    return root != null && inode.parent != 0 && records.isWithin(inode, root);
   }
 
   TrashState withRoot(Inode directory) {

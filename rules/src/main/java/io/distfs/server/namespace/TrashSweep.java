@@ -133,9 +133,9 @@ public final class TrashSweep {
   }
 
   private void visit(Records records, Containment containment, Frame holder, Dentry entry) {
-    Inode inode = NamespaceReader.inode(records, entry.inode());
+    Inode inode = records.require(entry.inode());
     if (!Protection.isChangeable(inode.flags)
-        || (inode.isDirectory() && path.size() == TrashRule.DEPTH_MAX)) {
+        || (inode.isDirectory() && path.size() == TrashTable.DEPTH_MAX)) {
       settle(null);
       return;
     }

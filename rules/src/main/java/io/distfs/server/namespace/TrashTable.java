@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TrashTable {
+  /** Levels of directories that are followed; it bounds the cost of one removal. */
+  static final int DEPTH_MAX = 1_024;
+
   static final int RECORD_TAG = 1;
   static final int CHILDREN_TAG = 2;
   static final int TREE_TAG = 3;

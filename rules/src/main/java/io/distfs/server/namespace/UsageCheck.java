@@ -103,7 +103,7 @@ final class UsageCheck {
   }
 
   private void row(byte[] key, byte[] value) {
-    Inspection.checkLength(key, 1 + Long.BYTES);
+    Keys.checkLength(key, 1 + Long.BYTES);
     if (key[0] == UsageRow.BACKLOG_TAG) {
       NumberCodec.checkPresence(value);
       return;

@@ -1,7 +1,5 @@
 package io.distfs.server.namespace;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param visited inodes passed so far
  */
 record UsageCount(long next, long visited) {
-  static final int INODES_PER_COMMAND = 1024;
 
   private static final int VERSION = 1;
   private static final long DONE = Long.MAX_VALUE;
@@ -39,33 +36,8 @@ record UsageCount(long next, long visited) {
     return count;
   }
 
-  /** {@link Mutation.CountUsage}. */
-  static Result advance(Transition transition) {
-    UsageCount count = start(transition.transaction());
-    boolean hadBacklog = transition.usage().resumeBacklog();
-    if (!count.isDone()) {
-      count = count.countNext(transition);
-      count.write(transition.transaction());
-      if (count.isDone()) {
-        transition.quotas().limitsChanged(); // leases were granted by partial totals
-      }
-    }
-    return new Result.Collected(0, hadBacklog || !count.isDone());
-  }
-
-  private UsageCount countNext(Transition transition) {
-    try (MetaReader.Cursor cursor =
-        transition.transaction().scan(Table.INODE, Keys.of(next), Keys.END)) {
-      int done = 0;
-      for (; cursor.next(); done++) {
-        InodeId id = new InodeId(Keys.numberAt(cursor.key(), 0));
-        if (done == INODES_PER_COMMAND) {
-          return new UsageCount(id.value(), visited + done);
-        }
-        transition.usage().count(InodeCodec.decode(id, cursor.value()));
-      }
-      return new UsageCount(DONE, visited + done);
-    }
+  static UsageCount done(long visited) {
+    return new UsageCount(DONE, visited);
   }
 
   boolean isDone() {
@@ -77,7 +49,7 @@ record UsageCount(long next, long visited) {
     return inode.nlink > 0 && inode.id.value() < next ? UsageAmount.of(inode) : UsageAmount.ZERO;
   }
 
-  private void write(MetaTransaction transaction) {
+  void write(MetaTransaction transaction) {
     transaction.put(
         Table.META,
         Keys.META_USAGE,

@@ -28,7 +28,7 @@ public final class Verifier {
       new SessionCheck(inspection).run();
       new LockCheck(inspection).run();
       new TrashCheck(inspection).run();
-      SettingsRule.check(inspection);
+      SettingsCheck.check(inspection);
       new UsageCheck(inspection).run();
       new AccessCheck(inspection).run();
       return List.copyOf(inspection.problems());

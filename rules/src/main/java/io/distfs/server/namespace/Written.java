@@ -20,19 +20,19 @@ public record Written(SessionId session, long sequence, List<InodeId> inodes) {
   }
 
   static void put(
-      Transition transition, SessionId session, long sequence, Collection<InodeId> inodes) {
+      MetaTransaction transaction, SessionId session, long sequence, Collection<InodeId> inodes) {
     ValueWriter out = new ValueWriter(VERSION, Long.BYTES * inodes.size());
     inodes.forEach(inode -> out.i64(inode.value()));
-    transition.transaction().put(Table.SESSION, Keys.written(session, sequence), out.toBytes());
+    transaction.put(Table.SESSION, Keys.written(session, sequence), out.toBytes());
   }
 
-  static void forget(Transition transition, SessionId session, long sequence) {
-    transition.transaction().delete(Table.SESSION, Keys.written(session, sequence));
+  static void forget(MetaTransaction transaction, SessionId session, long sequence) {
+    transaction.delete(Table.SESSION, Keys.written(session, sequence));
   }
 
-  static void forgetAll(Transition transition, SessionId session) {
-    for (Written one : of(transition.transaction(), session)) {
-      forget(transition, session, one.sequence());
+  static void forgetAll(MetaTransaction transaction, SessionId session) {
+    for (Written one : of(transaction, session)) {
+      forget(transaction, session, one.sequence());
     }
   }
 

@@ -6,8 +6,6 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /**
  * setxattr(2), removexattr(2), with the rules of xattr(7) and the kernel's fs/xattr.c. Stateless.
@@ -17,15 +15,12 @@ final class XattrRule {
   private static final int REPLACE = 2;
   private static final int FLAGS = CREATE | REPLACE | Mutation.SetXattr.SAME_STAYS;
   private static final int STICKY = 01000;
-  private static final byte[] USER = "user.".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] TRUSTED = "trusted.".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] SECURITY = "security.".getBytes(StandardCharsets.US_ASCII);
 
   private XattrRule() {}
 
   static Result set(Transition transition, Mutation.SetXattr wish) {
     Refusal.when((wish.flags() & ~FLAGS) != 0, Errno.EINVAL);
-    checkName(wish.name());
+    XattrNames.check(wish.name());
     Refusal.when(wish.value().length() > Limits.XATTR_VALUE_BYTES_MAX, Errno.E2BIG);
     Inode inode = transition.named(wish.inode());
     FlagRule.requireChangeable(inode);
@@ -37,12 +32,12 @@ final class XattrRule {
     boolean exists = Xattrs.get(transition.records(), inode, wish.name()) != null;
     Refusal.when(exists && (wish.flags() & CREATE) != 0, Errno.EEXIST);
     Refusal.when(!exists && (wish.flags() & REPLACE) != 0, Errno.ENODATA);
-    boolean changes = Xattrs.put(transition, inode, wish.name(), wish.value());
+    boolean changes = Xattrs.put(transition.transaction(), inode, wish.name(), wish.value());
     return changes || !wish.leavesSame() ? changed(transition, inode) : new Result.None();
   }
 
   static Result remove(Transition transition, Mutation.RemoveXattr wish) {
-    checkName(wish.name());
+    XattrNames.check(wish.name());
     Inode inode = transition.named(wish.inode());
     FlagRule.requireChangeable(inode);
     if (AccessListNames.has(wish.name())) {
@@ -50,29 +45,12 @@ final class XattrRule {
       return changes ? changed(transition, inode) : new Result.None();
     }
     checkAllowed(inode, wish.name(), wish.credentials());
-    Refusal.when(!Xattrs.remove(transition, inode, wish.name()), Errno.ENODATA);
+    Refusal.when(!Xattrs.remove(transition.transaction(), inode, wish.name()), Errno.ENODATA);
     return changed(transition, inode);
   }
 
-  /** ERANGE for a name no filesystem has, EOPNOTSUPP for a namespace this one does not have. */
-  static void checkName(ByteString name) {
-    int length = name.length();
-    Refusal.when(length == 0 || length > Limits.XATTR_NAME_BYTES_MAX, Errno.ERANGE);
-    ByteBuffer bytes = name.asBuffer();
-    for (int i = 0; i < length; i++) {
-      Refusal.when(bytes.get(i) == 0, Errno.EINVAL);
-    }
-    for (byte[] prefix : new byte[][] {USER, TRUSTED, SECURITY}) {
-      if (startsWith(bytes, prefix)) {
-        Refusal.when(length == prefix.length, Errno.EINVAL);
-        return;
-      }
-    }
-    Refusal.when(!AccessListNames.has(name), Errno.EOPNOTSUPP);
-  }
-
   private static void checkAllowed(Inode inode, ByteString name, Credentials who) {
-    if (startsWith(name.asBuffer(), USER)) {
+    if (XattrNames.isUser(name)) {
       Refusal.when(!inode.isRegular() && !inode.isDirectory(), Errno.EPERM);
       boolean sticky = inode.isDirectory() && (inode.mode & STICKY) != 0;
       Refusal.when(sticky && !who.isRoot() && who.uid() != inode.uid, Errno.EPERM);
@@ -85,10 +63,5 @@ final class XattrRule {
     inode.ctime = transition.now();
     transition.touch(inode);
     return new Result.None();
-  }
-
-  private static boolean startsWith(ByteBuffer name, byte[] prefix) {
-    return name.remaining() >= prefix.length
-        && name.slice(name.position(), prefix.length).equals(ByteBuffer.wrap(prefix));
   }
 }

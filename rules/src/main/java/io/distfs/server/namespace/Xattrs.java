@@ -16,8 +16,8 @@ final class Xattrs {
   }
 
   /** Sets or replaces it; false if it has that value. ENOSPC beyond what an inode may have. */
-  static boolean put(Transition transition, Inode inode, ByteString name, ByteString value) {
-    ByteString old = get(transition.records(), inode, name);
+  static boolean put(MetaTransaction transaction, Inode inode, ByteString name, ByteString value) {
+    ByteString old = get(new Records(transaction), inode, name);
     if (old != null) {
       if (old.equals(value)) {
         return false;
@@ -29,18 +29,18 @@ final class Xattrs {
         inode.xattrBytes > Limits.XATTR_TOTAL_BYTES_MAX
             || inode.xattrListBytes > Limits.XATTR_LIST_BYTES_MAX,
         Errno.ENOSPC);
-    transition.transaction().put(Table.XATTR, Keys.xattr(inode.id, name), encodeValue(value));
+    transaction.put(Table.XATTR, Keys.xattr(inode.id, name), encodeValue(value));
     return true;
   }
 
   /** Removes it; false if there is none. */
-  static boolean remove(Transition transition, Inode inode, ByteString name) {
-    ByteString old = get(transition.records(), inode, name);
+  static boolean remove(MetaTransaction transaction, Inode inode, ByteString name) {
+    ByteString old = get(new Records(transaction), inode, name);
     if (old == null) {
       return false;
     }
     count(inode, name, old, -1);
-    transition.transaction().delete(Table.XATTR, Keys.xattr(inode.id, name));
+    transaction.delete(Table.XATTR, Keys.xattr(inode.id, name));
     return true;
   }
 

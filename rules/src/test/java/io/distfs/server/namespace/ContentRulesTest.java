@@ -82,8 +82,7 @@ class ContentRulesTest {
 
     StateFacts facts = new StateFacts(scenario.store());
     assertThat(facts.block(old.block())).isNull();
-    assertThat(facts.reclaims(SERVER, 0, 10))
-        .containsExactly(new StateFacts.Reclaim(1, old.block(), false));
+    assertThat(facts.reclaims(SERVER, 0, 10)).containsExactly(new Reclaim(1, old.block(), false));
     scenario.system(new Mutation.ReclaimDone(SERVER, 1));
     assertThat(facts.reclaims(SERVER, 0, 10)).isEmpty();
     assertThat(facts.reclaims(new ServerId(1), 0, 10)).hasSize(1);

@@ -119,8 +119,7 @@ class HealingRulesTest {
     update(0, List.of(ONE, TWO), THREE);
     assertThat(row().info().servers()).containsExactly(ONE, TWO);
     assertThat(row().info().replicasWanted()).isEqualTo(2);
-    assertThat(facts.reclaims(THREE, 0, 9))
-        .containsExactly(new StateFacts.Reclaim(1, block, false));
+    assertThat(facts.reclaims(THREE, 0, 9)).containsExactly(new Reclaim(1, block, false));
     assertThat(scenario.problems()).isEmpty();
   }
 
@@ -140,7 +139,7 @@ class HealingRulesTest {
   void copyOfABlockThatWasFreedMeanwhileIsDeleted() {
     scenario.writeBlock(file, 0, 100);
     update(0, List.of(ONE));
-    assertThat(facts.reclaims(ONE, 1, 9)).containsExactly(new StateFacts.Reclaim(2, block, false));
+    assertThat(facts.reclaims(ONE, 1, 9)).containsExactly(new Reclaim(2, block, false));
   }
 
   @Test

@@ -75,7 +75,7 @@ class MoveRuleTest {
   }
 
   private List<BlockId> deletedOnOne() {
-    return facts.reclaims(ONE, 0, 9).stream().map(StateFacts.Reclaim::block).toList();
+    return facts.reclaims(ONE, 0, 9).stream().map(Reclaim::block).toList();
   }
 
   @Test
@@ -85,7 +85,7 @@ class MoveRuleTest {
     assertThat(move(codedOn(1, 2, 3), 0, true)).isEqualTo(Errno.ESTALE);
     assertThat(facts.reclaims(ONE, 0, 9))
         .as("no grace period, in which the block could return")
-        .containsExactly(new StateFacts.Reclaim(1, block.block(), false));
+        .containsExactly(new Reclaim(1, block.block(), false));
     assertThat(scenario.map(file).blocks().getFirst().location()).isEqualTo(Location.REPLICATED);
     assertThat(new StorageTable(scenario.store()).usage(List.of()).classes())
         .containsExactly(new StorageUsage.OfClass("ec:2+1", 1, 5000, 3 * 4096));

@@ -93,7 +93,7 @@ class PackRuleTest {
     scenario.system(pack);
     assertThat(scenario.map(file).segments()).containsExactly(Scenario.inline(0, 100, 2));
     assertThat(facts.reclaims(new ServerId(1), 0, 9))
-        .map(StateFacts.Reclaim::block)
+        .map(Reclaim::block)
         .containsExactly(pack.block().block());
   }
 

@@ -56,7 +56,7 @@ class RenameRuleTest {
             Clusters.ofThree(),
             new Containment(scenario.store()),
             new QuotaIndex());
-    assertThat(Directories.isWithin(transition.records(), transition.directory(to), ROOT)).isTrue();
+    assertThat(transition.records().isWithin(transition.directory(to), ROOT)).isTrue();
 
     transaction.delete(Table.INODE, Keys.of(above));
 

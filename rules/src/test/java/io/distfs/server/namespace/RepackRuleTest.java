@@ -73,9 +73,7 @@ class RepackRuleTest {
     assertThat(scenario.stat(file)).isEqualTo(before);
     assertThat(scenario.namespace().churn()).isEmpty();
     assertThat(facts.reclaims(SERVER, 0, 9))
-        .containsExactly(
-            new StateFacts.Reclaim(1, first.block(), true),
-            new StateFacts.Reclaim(2, second.block(), true));
+        .containsExactly(new Reclaim(1, first.block(), true), new Reclaim(2, second.block(), true));
     assertThat(scenario.store().get(Table.RECLAIM, Keys.reclaim(SERVER, 1)))
         .asHexString()
         .isEqualTo("01" + "0000000000000001" + "01");
@@ -112,7 +110,7 @@ class RepackRuleTest {
     scenario.system(repack);
     assertThat(extents(file)).containsExactly(Scenario.extent(0, 100, newer, 0));
     assertThat(facts.reclaims(SERVER, 1, 9))
-        .containsExactly(new StateFacts.Reclaim(2, repack.block().block(), false));
+        .containsExactly(new Reclaim(2, repack.block().block(), false));
   }
 
   @Test

@@ -272,7 +272,7 @@ final class SnapshotRulesTest {
 
   @Test
   void hardLinksFromBeforeTheUpgradeAreIndexedFirst() {
-    IntStream.range(0, LinkIndex.ENTRIES_PER_COMMAND)
+    IntStream.range(0, LinkRule.ENTRIES_PER_COMMAND)
         .forEach(i -> scenario.ok(scenario.link(file, ROOT, "l" + i)));
     scenario.ok(scenario.link(file, ROOT, "newest"));
     scenario.ok(scenario.unlink(ROOT, "newest")); // the inode now knows none of its entries
@@ -337,7 +337,7 @@ final class SnapshotRulesTest {
       do {
         InMemoryMetaStore damaged = store.copy();
         damaged.write(List.of(new MetaStore.Change(table, rows.key(), null)));
-        assertThat(Verifier.problems(damaged)).as(Inspection.hex(rows.key())).isNotEmpty();
+        assertThat(Verifier.problems(damaged)).as(Keys.hex(rows.key())).isNotEmpty();
       } while (rows.next());
     }
   }
@@ -357,16 +357,14 @@ final class SnapshotRulesTest {
       assertThat(rows.toString())
           .isEqualTo(new String(sample.readAllBytes(), StandardCharsets.US_ASCII));
     }
-    assertThat(Inspection.hex(LinkIndex.start())).isEqualTo("010000000000000000");
+    assertThat(Keys.hex(LinkIndex.start())).isEqualTo("010000000000000000");
   }
 
   private String dump(Table table, byte[] from, byte[] to) {
     StringBuilder text = new StringBuilder();
     try (MetaReader.Cursor rows = store.scan(table, from, to)) {
       while (rows.next()) {
-        text.append(
-            "%s %s %s%n"
-                .formatted(table, Inspection.hex(rows.key()), Inspection.hex(rows.value())));
+        text.append("%s %s %s%n".formatted(table, Keys.hex(rows.key()), Keys.hex(rows.value())));
       }
     }
     return text.toString();

@@ -2,6 +2,7 @@ package io.distfs.server.metadata;
 
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.namespace.MetaStore;
+import io.distfs.server.namespace.Reclaim;
 import io.distfs.server.namespace.SessionTerm;
 import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.namespace.StoredSnapshots;
@@ -182,7 +183,7 @@ public final class LeaderDuties {
     for (ServerInfo server : facts.clusterMap().servers()) {
       ServerReport report = board.last(server.id());
       if (report != null && report.reclaimedUpTo() > 0) {
-        List<StateFacts.Reclaim> oldest = facts.reclaims(server.id(), 0, 1);
+        List<Reclaim> oldest = facts.reclaims(server.id(), 0, 1);
         if (!oldest.isEmpty() && oldest.get(0).sequence() <= report.reclaimedUpTo()) {
           Mutation done = new Mutation.ReclaimDone(server.id(), report.reclaimedUpTo());
           propose(done, outstanding, outcome -> {});

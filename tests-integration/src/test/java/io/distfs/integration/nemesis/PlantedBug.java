@@ -62,7 +62,7 @@ public enum PlantedBug {
     public List<SourceEdit> edits() {
       return List.of(
           new SourceEdit(
-              "rules", "server/namespace/RepackGrant", "!grant.contains(block)", "false"),
+              "rules", "server/namespace/RepackGrantRule", "!grant.contains(block)", "false"),
           new SourceEdit(
               "server",
               "server/compaction/Repacker",
