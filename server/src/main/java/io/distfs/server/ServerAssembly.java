@@ -1,5 +1,6 @@
 package io.distfs.server;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.Closing;
 import io.distfs.server.assembly.MonitoringServices;
 import io.distfs.server.assembly.ServerNetwork;
@@ -11,7 +12,6 @@ import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.membership.FirstContact;
 import io.distfs.server.metadata.LastChanges;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.rebuild.DamageWatch;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;

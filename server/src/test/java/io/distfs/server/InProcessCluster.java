@@ -2,11 +2,11 @@ package io.distfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerParts;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

@@ -3,8 +3,8 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.ServerSettings;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;

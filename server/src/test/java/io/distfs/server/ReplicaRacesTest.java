@@ -3,12 +3,12 @@ package io.distfs.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.assembly.ServerParts;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.RewrittenLog;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.repair.CopyClient;
 import io.distfs.shared.cluster.ServerInfo;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.recovery.Backup;
 import io.distfs.server.recovery.Recovery;
 import io.distfs.server.recovery.Restore;

@@ -1,7 +1,7 @@
 package io.distfs.benchmark.apply;
 
-import io.distfs.server.namespace.Genesis;
-import io.distfs.server.namespace.Namespace;
+import io.distfs.rules.apply.Genesis;
+import io.distfs.rules.apply.Namespace;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

@@ -2,6 +2,7 @@ package io.distfs.client.lock;
 
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
+import io.distfs.rules.inode.SessionLocks;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
@@ -11,7 +12,6 @@ import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
-import io.distfs.shared.rules.SessionLocks;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;

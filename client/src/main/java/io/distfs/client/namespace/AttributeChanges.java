@@ -1,18 +1,18 @@
 package io.distfs.client.namespace;
 
-import static io.distfs.shared.rules.CacheView.CAPABILITY;
+import static io.distfs.rules.inode.CacheView.CAPABILITY;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.rules.inode.Effect;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.rules.Effect;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package io.distfs.client.tree;
 
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -8,7 +9,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.rules.Protection;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.Setting;

@@ -1,5 +1,6 @@
 package io.distfs.client.tree;
 
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -10,7 +11,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
-import io.distfs.shared.rules.Protection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

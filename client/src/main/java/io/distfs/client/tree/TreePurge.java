@@ -1,5 +1,6 @@
 package io.distfs.client.tree;
 
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
@@ -7,7 +8,6 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
-import io.distfs.shared.rules.Protection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.distfs.client.tree;
 
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
@@ -11,7 +12,6 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.SessionMode;
-import io.distfs.shared.rules.Protection;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.ArrayDeque;

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.NamespaceParts;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
@@ -17,7 +18,6 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.message.TrashEntry;
-import io.distfs.shared.rules.Permission;
 import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.ServiceAttribute;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.distfs.client.fake;
 import io.distfs.client.block.Placement;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.uplink.Uplink;
-import io.distfs.server.namespace.SessionIdentity;
+import io.distfs.rules.row.SessionIdentity;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;

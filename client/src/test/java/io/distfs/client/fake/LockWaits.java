@@ -1,6 +1,6 @@
 package io.distfs.client.fake;
 
-import io.distfs.server.lock.LockQueue;
+import io.distfs.rules.lock.LockQueue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;

@@ -1,15 +1,15 @@
 package io.distfs.client.fake;
 
 import io.distfs.client.clock.ClientClock;
-import io.distfs.server.namespace.Genesis;
-import io.distfs.server.namespace.InMemoryMetaStore;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.Namespace;
-import io.distfs.server.namespace.NamespaceReader;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.SpaceNeed;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.apply.Genesis;
+import io.distfs.rules.apply.Namespace;
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.SpaceNeed;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.InMemoryMetaStore;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,6 +1,6 @@
 package io.distfs.client.fake;
 
-import io.distfs.server.namespace.SpaceNeed;
+import io.distfs.rules.query.SpaceNeed;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;

@@ -2,10 +2,10 @@ package io.distfs.client.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.TrashIntake;
-import io.distfs.server.namespace.TrashState;
-import io.distfs.server.namespace.TrashSweep;
+import io.distfs.rules.plan.TrashIntake;
+import io.distfs.rules.plan.TrashSweep;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.TrashState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;

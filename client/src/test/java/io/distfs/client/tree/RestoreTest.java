@@ -3,9 +3,9 @@ package io.distfs.client.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.TrashIntake;
-import io.distfs.server.namespace.TrashState;
+import io.distfs.rules.plan.TrashIntake;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.TrashState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;

@@ -2,6 +2,7 @@ package io.distfs.csi.controller;
 
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.tree.TreeAccess;
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -15,7 +16,6 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
-import io.distfs.shared.rules.Protection;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.nio.charset.StandardCharsets;

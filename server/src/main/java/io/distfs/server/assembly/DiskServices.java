@@ -1,5 +1,8 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.disk.BlockSpace;
 import io.distfs.server.disk.DiskArray;
@@ -9,9 +12,6 @@ import io.distfs.server.disk.Disks;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.scrub.ListedReplicas;
 import io.distfs.server.security.LeaderRelay;

@@ -1,6 +1,6 @@
 package io.distfs.server.assembly;
 
-import io.distfs.server.namespace.Limits;
+import io.distfs.rules.row.Limits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

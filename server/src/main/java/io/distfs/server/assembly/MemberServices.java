@@ -1,5 +1,6 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.maintenance.MaintenanceService;
@@ -9,7 +10,6 @@ import io.distfs.server.membership.SessionAgreement;
 import io.distfs.server.membership.Standing;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.security.AccessParts;
 import io.distfs.server.security.AdminService;

@@ -1,5 +1,9 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredSnapshots;
+import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.InspectService;
 import io.distfs.server.metadata.LeaderDuties;
 import io.distfs.server.metadata.LeaderFigures;
@@ -11,10 +15,6 @@ import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
-import io.distfs.server.namespace.Limits;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;

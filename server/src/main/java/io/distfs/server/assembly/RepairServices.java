@@ -1,12 +1,12 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.membership.ServerMonitor;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.repair.CopyMessages;
 import io.distfs.server.repair.Inventory;
 import io.distfs.server.repair.LostCopiesService;

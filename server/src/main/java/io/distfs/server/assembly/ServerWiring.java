@@ -1,5 +1,6 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
@@ -20,7 +21,6 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.monitor.OwnReport;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.offload.StoreFences;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;

@@ -1,10 +1,10 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.StorageTable;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.maintenance.PooledHandler;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.StorageTable;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.server.offload.BackupObjects;
 import io.distfs.server.offload.BackupRecords;
 import io.distfs.server.offload.StoreCommands;

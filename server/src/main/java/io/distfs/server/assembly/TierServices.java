@@ -1,10 +1,10 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Packer;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.server.tier.BlockRows;
 import io.distfs.server.tier.Gateway;

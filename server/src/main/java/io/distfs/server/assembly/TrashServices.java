@@ -1,9 +1,9 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.server.trash.TrashKeeper;
 import io.distfs.shared.error.Errno;

@@ -1,5 +1,8 @@
 package io.distfs.server.assembly;
 
+import io.distfs.rules.query.StoredUsage;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.compaction.BlockBuilder;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Compactor;
@@ -10,9 +13,6 @@ import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StoredUsage;
 import io.distfs.server.rebuild.MetadataScrub;
 import io.distfs.server.schedule.SnapshotScheduler;
 import io.distfs.server.scrub.ClusterScrub;

@@ -1,6 +1,6 @@
 package io.distfs.server.cluster;
 
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;

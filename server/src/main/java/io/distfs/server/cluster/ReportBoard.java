@@ -1,7 +1,7 @@
 package io.distfs.server.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.namespace.Space;
+import io.distfs.rules.query.Space;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;

@@ -1,8 +1,8 @@
 package io.distfs.server.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.SpaceNeed;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.SpaceNeed;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;

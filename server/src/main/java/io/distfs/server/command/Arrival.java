@@ -1,9 +1,9 @@
 package io.distfs.server.command;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.security.PeerClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.ByteSize;

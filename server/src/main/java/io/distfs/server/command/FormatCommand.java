@@ -1,7 +1,7 @@
 package io.distfs.server.command;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.ClassArchive;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

@@ -1,9 +1,9 @@
 package io.distfs.server.command;
 
+import io.distfs.rules.row.Limits;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.disk.DiskSetup;
-import io.distfs.server.namespace.Limits;
 import io.distfs.server.setup.OwnAddress;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;

@@ -1,6 +1,6 @@
 package io.distfs.server.compaction;
 
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,7 +1,7 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.row.ExtentTable;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.namespace.ExtentTable;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

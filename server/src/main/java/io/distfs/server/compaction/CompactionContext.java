@@ -1,12 +1,12 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredExtents;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.task.Cancellation;
 import io.distfs.shared.error.Errno;

@@ -1,10 +1,10 @@
 package io.distfs.server.compaction;
 
-import io.distfs.server.namespace.ExtentTable;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoragePolicies;
-import io.distfs.server.namespace.StoredExtents;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoragePolicies;
+import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;

@@ -1,8 +1,8 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.row.ExtentTable;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.ExtentTable;
 import io.distfs.server.task.Blocked;
 import io.distfs.server.task.Failures;
 import io.distfs.server.task.RetrySet;

@@ -1,6 +1,6 @@
 package io.distfs.server.compaction;
 
-import io.distfs.server.namespace.ExtentTable;
+import io.distfs.rules.row.ExtentTable;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.InodeId;
 import java.util.ArrayList;

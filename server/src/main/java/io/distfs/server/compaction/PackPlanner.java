@@ -1,6 +1,6 @@
 package io.distfs.server.compaction;
 
-import io.distfs.server.namespace.FileWalk;
+import io.distfs.rules.plan.FileWalk;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.message.Mutation;

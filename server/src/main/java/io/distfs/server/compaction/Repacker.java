@@ -1,7 +1,7 @@
 package io.distfs.server.compaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.StateFacts;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

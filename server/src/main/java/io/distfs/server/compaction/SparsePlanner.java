@@ -1,7 +1,7 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.row.ExtentTable;
 import io.distfs.server.block.BlockStoreSettings;
-import io.distfs.server.namespace.ExtentTable;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;

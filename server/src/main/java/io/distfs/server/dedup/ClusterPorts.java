@@ -1,8 +1,8 @@
 package io.distfs.server.dedup;
 
+import io.distfs.rules.row.DedupTable;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.DedupTable;
-import io.distfs.server.namespace.MetaStore;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;

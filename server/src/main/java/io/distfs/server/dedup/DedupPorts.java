@@ -1,6 +1,6 @@
 package io.distfs.server.dedup;
 
-import io.distfs.server.namespace.DedupTable;
+import io.distfs.rules.row.DedupTable;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;

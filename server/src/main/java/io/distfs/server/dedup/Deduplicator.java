@@ -1,8 +1,8 @@
 package io.distfs.server.dedup;
 
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.DedupTable;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.DedupTable;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.task.Blocked;
 import io.distfs.server.task.Failures;

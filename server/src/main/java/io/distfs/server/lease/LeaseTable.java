@@ -1,6 +1,6 @@
 package io.distfs.server.lease;
 
-import io.distfs.server.namespace.Written;
+import io.distfs.rules.row.Written;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;

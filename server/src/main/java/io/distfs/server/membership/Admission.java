@@ -1,11 +1,11 @@
 package io.distfs.server.membership;
 
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.Members;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.Members;
-import io.distfs.server.namespace.ServerStates;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftGroup;
 import io.distfs.server.raft.Voters;

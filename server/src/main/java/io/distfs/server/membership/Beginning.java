@@ -1,6 +1,6 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.transport.Greeting;

@@ -1,6 +1,6 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.id.ServerId;
 import java.util.List;
 import java.util.Set;

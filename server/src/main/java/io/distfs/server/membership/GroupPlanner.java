@@ -1,8 +1,8 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.Members;
-import io.distfs.server.namespace.ServerState;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.Members;
+import io.distfs.rules.row.ServerState;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.server.raft.RaftGroup;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;

@@ -1,9 +1,9 @@
 package io.distfs.server.membership;
 
+import io.distfs.rules.row.LogEnds;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.LogEnds;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.message.ClusterState;

@@ -1,6 +1,6 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.Members;
+import io.distfs.rules.row.Members;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;

@@ -1,6 +1,6 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.ServerState;
+import io.distfs.rules.row.ServerState;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.ServerReport;

@@ -1,9 +1,9 @@
 package io.distfs.server.membership;
 
+import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.SessionTerm;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;

@@ -1,7 +1,7 @@
 package io.distfs.server.membership;
 
-import io.distfs.server.namespace.Members;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.Members;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;

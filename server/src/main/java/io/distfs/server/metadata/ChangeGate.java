@@ -1,10 +1,10 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.rules.row.Written;
 import io.distfs.server.lease.Entrant;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
-import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;

@@ -1,7 +1,7 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.DelegationRow;
-import io.distfs.server.namespace.MetaStore;
+import io.distfs.rules.row.DelegationRow;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;

@@ -1,11 +1,11 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.DelegationRow;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.NamespaceReader;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.DelegationRow;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;

@@ -1,11 +1,11 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.DelegationRow;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.SessionIdentity;
-import io.distfs.server.namespace.SessionTerm;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.DelegationRow;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.SessionIdentity;
+import io.distfs.rules.row.SessionTerm;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;

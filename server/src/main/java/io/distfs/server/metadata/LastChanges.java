@@ -1,7 +1,7 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.runtime.Scheduler;
 
 /**

@@ -1,12 +1,12 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredSnapshots;
+import io.distfs.rules.query.StoredUsage;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Reclaim;
+import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Reclaim;
-import io.distfs.server.namespace.SessionTerm;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredSnapshots;
-import io.distfs.server.namespace.StoredUsage;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;

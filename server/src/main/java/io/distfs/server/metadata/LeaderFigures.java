@@ -1,10 +1,10 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.DataServiceTotals;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.namespace.DataServiceTotals;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.StateFacts;
 
 /**
  * Counts of the filesystem at one moment, as the leader knows them. Immutable.

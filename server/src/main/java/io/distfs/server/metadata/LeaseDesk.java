@@ -1,13 +1,13 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.apply.QuotaRecalls;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredUsage;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Written;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.LeaseTimes;
 import io.distfs.server.lease.Told;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.QuotaRecalls;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredUsage;
-import io.distfs.server.namespace.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;

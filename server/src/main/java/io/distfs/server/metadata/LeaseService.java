@@ -1,10 +1,10 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Timestamp;

@@ -1,12 +1,12 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lock.LockQueue;
-import io.distfs.server.lock.LockQueue.Told;
-import io.distfs.server.namespace.DelegationRow;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.lock.LockQueue;
+import io.distfs.rules.lock.LockQueue.Told;
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.DelegationRow;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,8 +1,8 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.Space;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.ServerRoles;
-import io.distfs.server.namespace.Space;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;

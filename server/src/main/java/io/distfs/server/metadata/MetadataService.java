@@ -1,17 +1,17 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.LimitReader;
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.SpaceNeed;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.DelegationRow;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.SpacePromises;
 import io.distfs.server.lease.Told;
-import io.distfs.server.namespace.DelegationRow;
-import io.distfs.server.namespace.LimitReader;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.NamespaceReader;
-import io.distfs.server.namespace.SessionTerm;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.SpaceNeed;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

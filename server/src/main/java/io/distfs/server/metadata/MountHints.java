@@ -1,9 +1,9 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredUsage;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredUsage;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.message.LeasedKeepAlive;
 import java.util.EnumSet;
 import java.util.Set;

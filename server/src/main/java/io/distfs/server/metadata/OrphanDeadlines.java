@@ -1,8 +1,8 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.ReadOnlySession;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.ReadOnlySession;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaReader;
 import io.distfs.shared.id.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.LimitReader;
-import io.distfs.server.namespace.MetaStore;
+import io.distfs.rules.query.LimitReader;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.maintenance.Activity;

@@ -1,6 +1,6 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.Limits;
+import io.distfs.rules.row.Limits;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;

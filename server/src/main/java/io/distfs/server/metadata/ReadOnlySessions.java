@@ -1,10 +1,10 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.namespace.Limits;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.ReadOnlySession;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.ReadOnlySession;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;

@@ -1,11 +1,11 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.SessionIdentity;
 import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.LockReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.SessionIdentity;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.Timestamp;

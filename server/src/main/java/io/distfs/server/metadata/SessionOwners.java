@@ -1,8 +1,8 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.SessionIdentity;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.SessionIdentity;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

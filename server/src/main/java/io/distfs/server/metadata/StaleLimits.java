@@ -1,6 +1,6 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.Limits;
+import io.distfs.rules.row.Limits;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Verifier;
+import io.distfs.rules.check.Verifier;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.StateSum;

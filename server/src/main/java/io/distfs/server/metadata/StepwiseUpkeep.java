@@ -1,6 +1,6 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.MetaReader;
+import io.distfs.rules.row.MetaReader;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,10 +1,10 @@
 package io.distfs.server.monitor;
 
+import io.distfs.rules.query.StateFacts;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.shared.id.ServerId;

@@ -1,7 +1,7 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.query.StateFacts;
 import io.distfs.server.maintenance.PooledHandler;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,8 +1,8 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.BackupTable;
+import io.distfs.rules.row.SessionIdentity;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.BackupTable;
-import io.distfs.server.namespace.SessionIdentity;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;

@@ -1,6 +1,6 @@
 package io.distfs.server.offload;
 
-import io.distfs.server.namespace.StoreTable;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

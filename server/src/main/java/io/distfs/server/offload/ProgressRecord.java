@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * docs/internals/deletions.md}. Immutable.
  *
  * @param index the log entry up to which the writer had applied
- * @param stamp the store's {@linkplain io.distfs.server.namespace.StoreRecord#scrubbedSeconds
- *     stamp} at that entry
+ * @param stamp the store's {@linkplain io.distfs.rules.row.StoreRecord#scrubbedSeconds stamp} at
+ *     that entry
  * @param previousStamp the newest stamp that the writer knew before
  * @param scrubbedSeconds when the last scrub ended
  * @param isComplete whether the metadata was shown to know all objects from before the first

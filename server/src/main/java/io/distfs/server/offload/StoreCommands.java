@@ -1,10 +1,10 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.StorageTable;
+import io.distfs.rules.row.StoreRecord;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.ThreadJob;
-import io.distfs.server.namespace.StorageTable;
-import io.distfs.server.namespace.StoreRecord;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;

@@ -1,7 +1,7 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ObjectId;

@@ -1,9 +1,9 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.StoreRecord;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoreRecord;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.server.offload.BucketProgress.Position;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.shared.error.Errno;

@@ -1,8 +1,8 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.StoreRecord;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.StoreRecord;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.task.Cancellation;
 import io.distfs.shared.error.Errno;

@@ -1,7 +1,7 @@
 package io.distfs.server.offload;
 
-import io.distfs.server.namespace.StoreRecord;
-import io.distfs.server.namespace.StoreTable;
+import io.distfs.rules.row.StoreRecord;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.task.Blocked;
 import io.distfs.server.task.RetrySet;
 import io.distfs.server.task.Step;

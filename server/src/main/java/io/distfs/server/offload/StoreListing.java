@@ -1,7 +1,7 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.BlockRow;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.BlockRow;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.error.Errno;

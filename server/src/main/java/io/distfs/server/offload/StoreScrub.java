@@ -1,7 +1,7 @@
 package io.distfs.server.offload;
 
-import io.distfs.server.namespace.StorageTable;
-import io.distfs.server.namespace.StoredExtents;
+import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.row.StorageTable;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ObjectId;

@@ -1,9 +1,9 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,8 +1,8 @@
 package io.distfs.server.rebuild;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

@@ -1,10 +1,10 @@
 package io.distfs.server.recovery;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;

@@ -1,14 +1,14 @@
 package io.distfs.server.recovery;
 
+import io.distfs.rules.apply.Renewal;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.Members;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.NextFolder;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.Members;
-import io.distfs.server.namespace.Renewal;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.JRaftEngine;
 import io.distfs.server.raft.NewGroup;
 import io.distfs.server.raft.RaftSettings;

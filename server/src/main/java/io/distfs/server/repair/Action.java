@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.BlockRow;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;

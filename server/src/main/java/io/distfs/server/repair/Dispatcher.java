@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.BlockRow;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;

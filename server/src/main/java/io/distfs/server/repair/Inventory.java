@@ -1,9 +1,9 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.disk.DiskArray;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.LostCopies;

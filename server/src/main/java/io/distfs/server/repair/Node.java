@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.ServerState;
+import io.distfs.rules.row.ServerState;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerReport;

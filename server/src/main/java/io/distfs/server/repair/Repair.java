@@ -1,15 +1,15 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.ServerState;
+import io.distfs.rules.row.ServerStates;
+import io.distfs.rules.row.SessionIdentity;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.ServerRoles;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.ServerState;
-import io.distfs.server.namespace.ServerStates;
-import io.distfs.server.namespace.SessionIdentity;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;

@@ -1,9 +1,9 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.StorageTable;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StorageTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;

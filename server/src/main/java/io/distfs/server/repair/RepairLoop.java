@@ -1,7 +1,7 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;

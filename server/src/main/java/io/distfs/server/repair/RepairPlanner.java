@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.BlockRow;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.ServerId;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Picks the next action for one block. Pure. Safety does not rest on it: the state machine checks
- * each action against {@link io.distfs.server.namespace.ReplicaInvariant}.
+ * each action against {@link io.distfs.rules.apply.ReplicaInvariant}.
  *
  * <p>The ring only chooses among targets. A replica is never moved because the ring would place it
  * elsewhere.

@@ -1,10 +1,10 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.ServerStates;
-import io.distfs.server.namespace.StateFacts;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;

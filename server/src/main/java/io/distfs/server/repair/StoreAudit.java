@@ -1,10 +1,10 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.replication.Sweeper;
 import io.distfs.shared.fs.BlockInfo;

@@ -1,6 +1,6 @@
 package io.distfs.server.repair;
 
-import io.distfs.server.namespace.BlockRow;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.id.BlockId;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.distfs.server.schedule;
 
+import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.query.StoredSnapshots;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.StoredSettings;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StoredExtents;
-import io.distfs.server.namespace.StoredSettings;
-import io.distfs.server.namespace.StoredSnapshots;
 import io.distfs.server.task.Cancellation;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;

@@ -1,12 +1,12 @@
 package io.distfs.server.scrub;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.ServerStates;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoredExtents;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;

@@ -1,8 +1,8 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

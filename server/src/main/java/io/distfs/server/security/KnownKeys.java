@@ -1,10 +1,10 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.query.AccessReader;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.AppliedCommands;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.AccessReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyHolder;

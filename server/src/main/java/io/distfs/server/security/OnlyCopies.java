@@ -1,9 +1,9 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

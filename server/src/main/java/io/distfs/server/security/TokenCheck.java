@@ -1,8 +1,8 @@
 package io.distfs.server.security;
 
-import io.distfs.server.namespace.AccessReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.TokenRow;
+import io.distfs.rules.query.AccessReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.TokenRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;

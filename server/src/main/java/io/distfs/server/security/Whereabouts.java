@@ -1,7 +1,7 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.row.Members;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Members;
 import io.distfs.server.replication.Peers;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

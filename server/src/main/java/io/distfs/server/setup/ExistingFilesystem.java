@@ -1,10 +1,10 @@
 package io.distfs.server.setup;
 
+import io.distfs.rules.query.DataServiceTotals;
+import io.distfs.rules.query.StateFacts;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.DataServiceTotals;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.recovery.Recovery;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.PeerClient;

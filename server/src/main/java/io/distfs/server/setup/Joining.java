@@ -1,10 +1,10 @@
 package io.distfs.server.setup;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.JoiningFolder;
 import io.distfs.server.cluster.Predecessor;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.security.MachineName;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.PeerClient;

@@ -1,6 +1,6 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,7 @@
 package io.distfs.server.store;
 
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.damage.MetadataDamage;
-import io.distfs.server.namespace.MetaStore;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Table;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;

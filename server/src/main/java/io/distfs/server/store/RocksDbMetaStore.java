@@ -1,7 +1,7 @@
 package io.distfs.server.store;
 
+import io.distfs.rules.row.Table;
 import io.distfs.server.damage.MetadataDamage;
-import io.distfs.server.namespace.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;

@@ -1,8 +1,8 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Table;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,6 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.MetaStore.Change;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaStore.Change;
+import io.distfs.rules.row.Table;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.distfs.server.tier;
 
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.row.Level;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.config.TimeSpan;

@@ -1,10 +1,10 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.plan.FileWalk;
+import io.distfs.rules.query.StateFacts;
 import io.distfs.server.compaction.PackPlan;
 import io.distfs.server.compaction.PackPlanner;
 import io.distfs.server.compaction.Packer;
-import io.distfs.server.namespace.FileWalk;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.fs.InlineSegment;

@@ -1,7 +1,7 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.row.Limits;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.namespace.Limits;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;

@@ -1,12 +1,12 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.plan.FileWalk;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.StorageTable;
 import io.distfs.server.compaction.PackPlan;
 import io.distfs.server.compaction.PackPlanner;
 import io.distfs.server.compaction.PackSource;
-import io.distfs.server.namespace.FileWalk;
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StorageTable;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;

@@ -1,9 +1,9 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.query.StoragePolicies;
 import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.SurveySchedule;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.namespace.StoragePolicies;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.error.Errno;

@@ -1,9 +1,9 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;

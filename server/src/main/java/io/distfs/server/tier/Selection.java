@@ -1,6 +1,6 @@
 package io.distfs.server.tier;
 
-import io.distfs.server.namespace.FileWalk;
+import io.distfs.rules.plan.FileWalk;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;

@@ -1,7 +1,7 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.plan.FileWalk;
 import io.distfs.server.compaction.OwnedExtent;
-import io.distfs.server.namespace.FileWalk;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;

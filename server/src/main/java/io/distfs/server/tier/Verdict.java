@@ -1,6 +1,6 @@
 package io.distfs.server.tier;
 
-import io.distfs.server.namespace.FileWalk;
+import io.distfs.rules.plan.FileWalk;
 import io.distfs.shared.fs.StorageClass;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.distfs.server.trash;
 
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.TrashSurvey;
+import io.distfs.rules.plan.TrashSurvey;
+import io.distfs.rules.query.Space;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.maintenance.Activity;

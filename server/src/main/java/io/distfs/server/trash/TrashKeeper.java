@@ -1,15 +1,15 @@
 package io.distfs.server.trash;
 
-import io.distfs.server.namespace.LinkRecount;
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.TrashBatch;
-import io.distfs.server.namespace.TrashIntake;
-import io.distfs.server.namespace.TrashState;
-import io.distfs.server.namespace.TrashSurvey;
-import io.distfs.server.namespace.TrashSweep;
+import io.distfs.rules.plan.LinkRecount;
+import io.distfs.rules.plan.TrashBatch;
+import io.distfs.rules.plan.TrashIntake;
+import io.distfs.rules.plan.TrashSurvey;
+import io.distfs.rules.plan.TrashSweep;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.TrashState;
 import io.distfs.server.task.Blocked;
 import io.distfs.server.task.RetrySet;
 import io.distfs.server.task.Step;

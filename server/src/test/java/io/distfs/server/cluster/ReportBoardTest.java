@@ -2,8 +2,8 @@ package io.distfs.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.Space;
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.query.Space;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;

@@ -2,8 +2,8 @@ package io.distfs.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Space;
-import io.distfs.server.namespace.SpaceNeed;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.SpaceNeed;
 import org.junit.jupiter.api.Test;
 
 final class SpacePromisesTest {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.ServerAssembly;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.NodeKey;

@@ -2,7 +2,7 @@ package io.distfs.server.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.ExtentTable;
+import io.distfs.rules.row.ExtentTable;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;

@@ -2,9 +2,9 @@ package io.distfs.server.dedup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.DedupTable;
-import io.distfs.server.namespace.Scenario;
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.apply.Scenario;
+import io.distfs.rules.row.DedupTable;
 import io.distfs.server.task.ManualTask;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;

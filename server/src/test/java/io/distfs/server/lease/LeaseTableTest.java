@@ -2,7 +2,7 @@ package io.distfs.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Written;
+import io.distfs.rules.row.Written;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;

@@ -2,7 +2,7 @@ package io.distfs.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Introduction;

@@ -2,8 +2,8 @@ package io.distfs.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.ServerState;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.ServerState;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.id.ServerId;
 import java.util.Arrays;
 import java.util.Set;

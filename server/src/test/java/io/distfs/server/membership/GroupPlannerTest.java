@@ -2,9 +2,9 @@ package io.distfs.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Members;
-import io.distfs.server.namespace.ServerState;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.row.Members;
+import io.distfs.rules.row.ServerState;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.server.raft.RaftGroup;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;

@@ -2,8 +2,8 @@ package io.distfs.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.rules.row.Members;
 import io.distfs.server.membership.Membership.Step;
-import io.distfs.server.namespace.Members;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;

@@ -2,8 +2,8 @@ package io.distfs.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.ServerState;
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.row.ServerState;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;

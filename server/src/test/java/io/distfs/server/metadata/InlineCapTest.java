@@ -2,8 +2,8 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.InlineTotal;
-import io.distfs.server.namespace.Limits;
+import io.distfs.rules.apply.InlineTotal;
+import io.distfs.rules.row.Limits;
 import io.distfs.shared.key.Token;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.row.Level;
 import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.store.RocksDbMetaStore;

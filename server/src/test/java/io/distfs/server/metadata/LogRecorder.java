@@ -2,7 +2,7 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.LogTap;
+import io.distfs.rules.apply.LogTap;
 import io.distfs.shared.fs.Timestamp;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

@@ -1,9 +1,9 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.namespace.Genesis;
-import io.distfs.server.namespace.InMemoryMetaStore;
-import io.distfs.server.namespace.Namespace;
-import io.distfs.server.namespace.StateHash;
+import io.distfs.rules.apply.Genesis;
+import io.distfs.rules.apply.Namespace;
+import io.distfs.rules.query.StateHash;
+import io.distfs.rules.row.InMemoryMetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;

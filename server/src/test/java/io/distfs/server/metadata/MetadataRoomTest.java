@@ -2,8 +2,8 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.rules.apply.Clusters;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.namespace.Clusters;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerReport;
 import java.util.concurrent.TimeUnit;

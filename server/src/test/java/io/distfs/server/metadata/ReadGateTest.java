@@ -2,7 +2,7 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.InMemoryMetaStore;
+import io.distfs.rules.row.InMemoryMetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;

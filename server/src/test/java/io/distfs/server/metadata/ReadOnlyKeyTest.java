@@ -3,9 +3,9 @@ package io.distfs.server.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distfs.server.lock.LockQueue;
+import io.distfs.rules.lock.LockQueue;
+import io.distfs.rules.row.Limits;
 import io.distfs.server.metadata.SimulatedLeader.Sender;
-import io.distfs.server.namespace.Limits;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;

@@ -2,9 +2,9 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.StateHash;
+import io.distfs.rules.query.StateHash;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;

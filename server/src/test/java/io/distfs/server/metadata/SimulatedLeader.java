@@ -1,9 +1,9 @@
 package io.distfs.server.metadata;
 
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.error.Errno;

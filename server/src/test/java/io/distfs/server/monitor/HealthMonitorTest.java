@@ -2,9 +2,9 @@ package io.distfs.server.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.rules.query.DataServiceTotals;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.metadata.LeaderFigures;
-import io.distfs.server.namespace.DataServiceTotals;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

@@ -2,11 +2,11 @@ package io.distfs.server.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Clusters;
-import io.distfs.server.namespace.Genesis;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.apply.Genesis;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Table;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import java.nio.file.Path;

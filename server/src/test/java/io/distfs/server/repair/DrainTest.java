@@ -3,8 +3,8 @@ package io.distfs.server.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.rules.row.ServerState;
 import io.distfs.server.cluster.ServerRoles;
-import io.distfs.server.namespace.ServerState;
 import io.distfs.shared.maintenance.JobProgress;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

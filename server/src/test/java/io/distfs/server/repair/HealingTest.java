@@ -3,8 +3,8 @@ package io.distfs.server.repair;
 import static io.distfs.server.repair.SimulatedCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.ServerState;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.ServerState;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;

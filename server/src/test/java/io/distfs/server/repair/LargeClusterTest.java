@@ -2,8 +2,8 @@ package io.distfs.server.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.ServerState;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.ServerState;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.ring.Ring;

@@ -2,11 +2,11 @@ package io.distfs.server.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.ReplicaInvariant;
-import io.distfs.server.namespace.ServerState;
-import io.distfs.server.namespace.ServerStates;
+import io.distfs.rules.apply.ReplicaInvariant;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.ServerState;
+import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;

@@ -3,9 +3,9 @@ package io.distfs.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.Formatter;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;

@@ -1,7 +1,7 @@
 package io.distfs.server.store;
 
-import io.distfs.server.namespace.InMemoryMetaStore;
-import io.distfs.server.namespace.MetaStore;
+import io.distfs.rules.row.InMemoryMetaStore;
+import io.distfs.rules.row.MetaStore;
 
 /** The store of the core's tests keeps the contract of the real one. */
 class InMemoryMetaStoreTest extends MetaStoreContract {

@@ -2,9 +2,9 @@ package io.distfs.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

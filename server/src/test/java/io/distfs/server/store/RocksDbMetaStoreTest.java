@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.MetaStore;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.Table;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.distfs.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.MetaStore.Change;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.row.MetaStore.Change;
+import io.distfs.rules.row.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

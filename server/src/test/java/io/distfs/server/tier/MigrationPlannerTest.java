@@ -2,8 +2,8 @@ package io.distfs.server.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.server.namespace.FileWalk;
-import io.distfs.server.namespace.StoragePolicy;
+import io.distfs.rules.plan.FileWalk;
+import io.distfs.rules.query.StoragePolicy;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.StorageClass;

@@ -73,8 +73,7 @@ class LibraryHomeTest {
   static final ArchRule pureCodeHasNoInstruments =
       noClasses()
           .that()
-          .resideInAnyPackage(
-              "io.distfs.shared.rules..", "io.distfs.server.lease..", "io.distfs.server.lock..")
+          .resideInAnyPackage("io.distfs.rules..", "io.distfs.server.lease..")
           .or()
           .haveSimpleNameEndingWith("Planner")
           .should()

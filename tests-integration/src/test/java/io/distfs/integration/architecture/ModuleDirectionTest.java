@@ -1,5 +1,7 @@
 package io.distfs.integration.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -13,6 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
  */
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class ModuleDirectionTest {
+  private static final String RULES = "io.distfs.rules..";
   private static final String SERVER = "io.distfs.server..";
   private static final String CLIENT = "io.distfs.client..";
   private static final String MOUNT = "io.distfs.mount..";
@@ -27,7 +30,25 @@ class ModuleDirectionTest {
           .resideInAPackage("io.distfs.shared..")
           .should()
           .dependOnClassesThat()
+          .resideInAnyPackage(RULES, SERVER, CLIENT, MOUNT, CLI, BENCHMARK, INTEGRATION);
+
+  @ArchTest
+  static final ArchRule rulesSeeOnlyShared =
+      noClasses()
+          .that()
+          .resideInAPackage(RULES)
+          .should()
+          .dependOnClassesThat()
           .resideInAnyPackage(SERVER, CLIENT, MOUNT, CLI, BENCHMARK, INTEGRATION);
+
+  @ArchTest
+  static final ArchRule clientsSeeOnlyTheInodeRules =
+      noClasses()
+          .that()
+          .resideInAnyPackage(CLIENT, MOUNT, CLI)
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage(RULES).and(resideOutsideOfPackage("io.distfs.rules.inode")));
 
   @ArchTest
   static final ArchRule serverSeesOnlyShared =

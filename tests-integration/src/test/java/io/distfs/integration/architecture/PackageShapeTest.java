@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class PackageShapeTest {
   @ArchTest static final ArchRule packagesOfSharedFormNoCircle = noCircle("shared");
+  @ArchTest static final ArchRule packagesOfRulesFormNoCircle = noCircle("rules");
 
   @ArchTest static final ArchRule packagesOfServerFormNoCircle = noCircle("server");
 

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  */
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class PureCoreTest {
-  private static final String CORE = "io.distfs.server.namespace..";
+  private static final String CORE = "io.distfs.rules.[row|query|apply|check|plan]..";
 
   @ArchTest
   static final ArchRule coreSeesOnlyTheLanguageAndTheSharedVocabulary =
@@ -42,7 +42,7 @@ class PureCoreTest {
               "io.distfs.shared.message..",
               "io.distfs.shared.setting..",
               "io.distfs.shared.store..",
-              "io.distfs.shared.rules..",
+              "io.distfs.rules.inode..",
               "org.jspecify..",
               "com.google.errorprone.annotations..");
 

@@ -78,6 +78,7 @@ class SchedulerHomeTest {
   private static final DescribedPredicate<JavaClass> SIMULATED =
       resideInAnyPackage(
               "io.distfs.shared..",
+              "io.distfs.rules..",
               "io.distfs.server..",
               "io.distfs.client..",
               "io.distfs.mount.adapter..")

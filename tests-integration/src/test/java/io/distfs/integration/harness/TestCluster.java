@@ -1,8 +1,8 @@
 package io.distfs.integration.harness;
 
 import io.distfs.client.admin.AdminClient;
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;

@@ -61,8 +61,7 @@ public enum PlantedBug {
     @Override
     public List<SourceEdit> edits() {
       return List.of(
-          new SourceEdit(
-              "rules", "server/namespace/RepackGrantRule", "!grant.contains(block)", "false"),
+          new SourceEdit("rules", "rules/apply/RepackGrantRule", "!grant.contains(block)", "false"),
           new SourceEdit(
               "server",
               "server/compaction/Repacker",
@@ -78,7 +77,7 @@ public enum PlantedBug {
       return List.of(
           new SourceEdit(
               "rules",
-              "server/namespace/RepackRule",
+              "rules/apply/RepackRule",
               "StoredExtents.isPartOf(found, source)",
               "found.offset() >= source.offset()"));
     }
@@ -91,7 +90,7 @@ public enum PlantedBug {
       return List.of(
           new SourceEdit(
               "rules",
-              "server/namespace/StateFacts",
+              "rules/query/StateFacts",
               "RepackGrant.read(records.reader()).contains(block)",
               "false"),
           new SourceEdit("server", "server/repair/StoreAudit", "last == null ||", "true ||"),

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminClient;
 import io.distfs.integration.harness.Ports;
+import io.distfs.rules.row.Level;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.namespace.Level;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;

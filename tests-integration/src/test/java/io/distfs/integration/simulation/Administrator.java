@@ -10,7 +10,7 @@ import io.distfs.client.tree.TreeRestore;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.Violation.Invariant;
-import io.distfs.server.namespace.Level;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;

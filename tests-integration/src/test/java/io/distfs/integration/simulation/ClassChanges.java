@@ -1,8 +1,8 @@
 package io.distfs.integration.simulation;
 
 import io.distfs.client.meta.MetadataClient;
-import io.distfs.server.namespace.BlockRow;
-import io.distfs.server.namespace.FileWalk;
+import io.distfs.rules.plan.FileWalk;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;

@@ -1,9 +1,9 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.JoiningFolder;
 import io.distfs.server.cluster.Predecessor;
 import io.distfs.server.disk.DiskSetup;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.security.Neighbours;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

@@ -1,8 +1,8 @@
 package io.distfs.integration.simulation;
 
 import io.distfs.integration.simulation.Scenario.Knob;
-import io.distfs.server.namespace.StateFacts;
-import io.distfs.server.namespace.Table;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Table;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;

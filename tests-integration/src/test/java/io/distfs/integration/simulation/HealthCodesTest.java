@@ -3,12 +3,12 @@ package io.distfs.integration.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.rules.row.Level;
 import io.distfs.server.InProcessCluster;
 import io.distfs.server.Polling;
 import io.distfs.server.TestClient;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerParts;
-import io.distfs.server.namespace.Level;
 import io.distfs.server.repair.CopyClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;

@@ -134,10 +134,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             "A_MOVE_IGNORES_THE_VERSION",
             List.of(
                 new SourceEdit(
-                    "rules",
-                    "server/namespace/MoveRule",
-                    "old.version() != move.version()",
-                    "false"))),
+                    "rules", "rules/apply/MoveRule", "old.version() != move.version()", "false"))),
         inSource(
             "A_SHARD_IS_NOT_READ_BACK",
             List.of(
@@ -148,7 +145,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             List.of(
                 new SourceEdit(
                     "rules",
-                    "server/namespace/ReplicaInvariant",
+                    "rules/apply/ReplicaInvariant",
                     "!Collections.disjoint(servers, row.siblings())",
                     "false"),
                 new SourceEdit(
@@ -158,7 +155,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             List.of(
                 new SourceEdit(
                     "rules",
-                    "server/namespace/StateFacts",
+                    "rules/query/StateFacts",
                     "RepackGrant.ofMoves(records.reader()).contains(block)",
                     "false"))),
         inSource(
@@ -168,16 +165,12 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "server", "server/offload/Bucket", "if (!read(", "if (false && !read("))),
         inSource(
             "THE_STORE_SCRUB_IGNORES_OPEN_TICKETS",
-            List.of(
-                new SourceEdit("rules", "server/namespace/StoreTable", "&& !isOpen(ticket)", ""))),
+            List.of(new SourceEdit("rules", "rules/row/StoreTable", "&& !isOpen(ticket)", ""))),
         inSource(
             "THE_STORE_SCRUB_IGNORES_THE_UUID",
             List.of(
                 new SourceEdit(
-                    "rules",
-                    "server/namespace/StoreTable",
-                    "owns(store, object.cluster())",
-                    "true"),
+                    "rules", "rules/row/StoreTable", "owns(store, object.cluster())", "true"),
                 new SourceEdit(
                     "server",
                     "server/offload/StoreListing",
@@ -209,7 +202,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             List.of(
                 new SourceEdit(
                     "rules",
-                    "server/namespace/PackRule",
+                    "rules/apply/PackRule",
                     "range.contentVersion()",
                     "inode.contentVersion"))),
         inSource(
@@ -217,7 +210,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             List.of(
                 new SourceEdit(
                     "rules",
-                    "server/namespace/SegmentScan",
+                    "rules/row/SegmentScan",
                     "!SnapshotIds.isVirtual(inode.id)",
                     "true"))));
   }

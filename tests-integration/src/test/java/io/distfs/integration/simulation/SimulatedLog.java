@@ -1,6 +1,6 @@
 package io.distfs.integration.simulation;
 
-import io.distfs.server.namespace.InMemoryMetaStore;
+import io.distfs.rules.row.InMemoryMetaStore;
 import io.distfs.server.raft.RaftGroup;
 import io.distfs.shared.id.ServerId;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.rules.row.InMemoryMetaStore;
+import io.distfs.rules.row.Table;
 import io.distfs.server.damage.MetadataDamage;
-import io.distfs.server.namespace.InMemoryMetaStore;
-import io.distfs.server.namespace.Table;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

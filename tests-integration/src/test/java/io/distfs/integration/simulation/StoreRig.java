@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.vfs.Vfs;
-import io.distfs.server.namespace.StoreTable;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.ObjectId;

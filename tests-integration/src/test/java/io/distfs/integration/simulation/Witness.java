@@ -1,10 +1,10 @@
 package io.distfs.integration.simulation;
 
 import io.distfs.integration.simulation.Violation.Invariant;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaReader;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.namespace.Level;
-import io.distfs.server.namespace.MetaReader;
-import io.distfs.server.namespace.StateFacts;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;

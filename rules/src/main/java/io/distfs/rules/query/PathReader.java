@@ -1,0 +1,105 @@
+package io.distfs.rules.query;
+
+import io.distfs.rules.row.Dentry;
+import io.distfs.rules.row.DentryCodec;
+import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Records;
+import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.Table;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A path to an inode, for people. A directory knows its name; another inode has the hint of its
+ * newest one, and when that was removed its names are searched for, a bounded number of entries.
+ * Stateless.
+ */
+public final class PathReader {
+  private PathReader() {}
+
+  /** ENOENT for an orphan or if the search found nothing; ENAMETOOLONG. */
+  static Answer path(Records records, InodeId id) {
+    Inode inode = records.require(id);
+    Refusal.when(inode.nlink == 0, Errno.ENOENT);
+    if (id.equals(InodeId.ROOT)) {
+      return new Answer.Bytes(ByteString.of("/"));
+    }
+    Deque<byte[]> names = new ArrayDeque<>();
+    int bytes = 0;
+    Place place = place(records, inode);
+    while (true) {
+      byte[] name = place.entry().name().bytes();
+      bytes += name.length + 1;
+      Refusal.when(bytes > Limits.PATH_BYTES_MAX, Errno.ENAMETOOLONG);
+      names.addFirst(name);
+      if (place.directory().equals(InodeId.ROOT)) {
+        return new Answer.Bytes(joined(names, bytes));
+      }
+      place = place(records, records.require(place.directory()));
+    }
+  }
+
+  /**
+   * As {@link #path}; empty if it is removed and still open, or its name is not found soon enough.
+   */
+  public static Optional<ByteString> find(Records records, InodeId id) {
+    try {
+      return Optional.of(((Answer.Bytes) path(records, id)).bytes());
+    } catch (Refusal _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Its path, or else its number. */
+  static ByteString describe(Records records, InodeId id) {
+    return find(records, id).orElseGet(() -> ByteString.of("inode " + id));
+  }
+
+  private static Place place(Records records, Inode inode) {
+    InodeId parent = new InodeId(inode.parent);
+    Dentry hinted = records.entryAt(parent, inode.parentCookie);
+    if (hinted != null && hinted.inode().equals(inode.id)) {
+      return new Place(parent, hinted);
+    }
+    Place found = search(records, inode.id);
+    if (found == null) {
+      throw new Refusal(Errno.ENOENT);
+    }
+    return found;
+  }
+
+  private static @Nullable Place search(Records records, InodeId inode) {
+    int looked = 0;
+    try (MetaReader.Cursor cursor = records.reader().scan(Table.COOKIE, Keys.FIRST, Keys.END)) {
+      while (looked < Limits.PATH_SCAN_MAX && cursor.next()) {
+        looked++;
+        long cookie = Keys.numberAt(cursor.key(), Long.BYTES);
+        Dentry entry = DentryCodec.decodeCookie(cookie, cursor.value());
+        if (entry.inode().equals(inode)) {
+          return new Place(new InodeId(Keys.numberAt(cursor.key(), 0)), entry);
+        }
+      }
+    }
+    return null;
+  }
+
+  private static ByteString joined(Deque<byte[]> names, int bytes) {
+    ByteBuffer path = ByteBuffer.allocate(bytes);
+    for (byte[] name : names) {
+      path.put((byte) '/').put(name);
+    }
+    return ByteString.wrap(path.array());
+  }
+
+  private record Place(InodeId directory, Dentry entry) {}
+}

@@ -1,0 +1,178 @@
+package io.distfs.rules.query;
+
+import io.distfs.rules.row.BigEndian;
+import io.distfs.rules.row.Containment;
+import io.distfs.rules.row.DentryCodec;
+import io.distfs.rules.row.HistoryKey;
+import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.InodeCodec;
+import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.SnapshotRecord;
+import io.distfs.rules.row.SnapshotTable;
+import io.distfs.rules.row.StoredSettings;
+import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VersionCursor;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.setting.SettingsOwner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows snapshots as ordinary rows under the ids of {@link SnapshotIds}, beside the live ones, so
+ * that every query works on them unchanged. A scan must stay within one virtual inode, and scans of
+ * live directories never show {@code .snapshots}. Not thread-safe.
+ */
+public final class SnapshotReader implements MetaReader {
+  private final MetaReader base;
+  private @Nullable Containment containment;
+
+  /** Over the state between two log entries. */
+  public SnapshotReader(MetaReader base) {
+    this.base = base;
+  }
+
+  /** Over pending changes, with the containment from before them. */
+  public SnapshotReader(MetaReader base, Containment containment) {
+    this.base = base;
+    this.containment = containment;
+  }
+
+  @Override
+  public byte @Nullable [] get(Table table, byte[] key) {
+    if (table == Table.SETTINGS) {
+      return settings(key);
+    }
+    InodeId id = virtualInode(table, key);
+    if (id == null) {
+      byte[] value = base.get(table, key);
+      return value == null && HistoryKey.isVersioned(table)
+          ? SnapshotDirectory.ownEntry(base, table, key)
+          : value;
+    }
+    InodeId live = SnapshotIds.live(id);
+    if (SnapshotIds.slot(id) == 0) {
+      return SnapshotDirectory.get(base, live, table, key);
+    }
+    SnapshotRecord snapshot = snapshotOf(id);
+    byte[] value =
+        snapshot == null
+            ? null
+            : VersionCursor.get(base, snapshot.number(), table, withInode(key, live));
+    if (snapshot == null || value == null) {
+      return null;
+    }
+    return table == Table.INODE
+        ? inode(snapshot, InodeCodec.decode(live, value))
+        : translated(snapshot.number(), table, value);
+  }
+
+  @Override
+  public Cursor scan(Table table, byte[] from, byte[] to) {
+    InodeId id = virtualInode(table, from);
+    if (id != null && SnapshotIds.slot(id) == 0) {
+      return SnapshotDirectory.scan(base, SnapshotIds.live(id), table, from, to);
+    }
+    SnapshotRecord snapshot = id == null ? null : snapshotOf(id);
+    if (id == null || snapshot == null) {
+      return base.scan(table, from, to);
+    }
+    InodeId live = SnapshotIds.live(id);
+    byte[] end = Keys.numberAt(to, 0) == id.value() ? withInode(to, live) : Keys.after(live);
+    return new Translated(
+        new VersionCursor(base, snapshot.number(), table, withInode(from, live), end),
+        snapshot.number(),
+        table,
+        id);
+  }
+
+  private byte @Nullable [] settings(byte[] key) {
+    InodeId id = new InodeId(Keys.numberAt(key, 1));
+    SnapshotRecord snapshot = SnapshotIds.isVirtual(id) ? snapshotOf(id) : null;
+    if (snapshot == null) {
+      return base.get(Table.SETTINGS, key);
+    }
+    InodeId live = SnapshotIds.live(id);
+    byte[] value = base.get(Table.SETTINGS, StoredSettings.key(SettingsOwner.of(live)));
+    return VersionCursor.orOlder(value, base, snapshot.number(), Table.SETTINGS, Keys.of(live));
+  }
+
+  private @Nullable SnapshotRecord snapshotOf(InodeId virtual) {
+    SnapshotRecord snapshot = SnapshotTable.inSlot(base, SnapshotIds.slot(virtual));
+    return snapshot == null || snapshot.isDeleted() ? null : snapshot;
+  }
+
+  /** The inode with a parent inside the snapshot; null if the snapshot does not contain it. */
+  private byte @Nullable [] inode(SnapshotRecord snapshot, Inode inode) {
+    long number = snapshot.number();
+    Containment known = containment == null ? new Containment(base) : containment;
+    containment = known;
+    if (number > known.counters().newest()) {
+      return null; // taken in the entry that is being applied, and not final yet
+    }
+    if (inode.id.equals(snapshot.directory())) {
+      InodeId parent = snapshot.name() == null ? inode.id : SnapshotIds.listOf(inode.id);
+      return withParent(inode, parent, SnapshotDirectory.cookie(number));
+    }
+    InodeId primary = new InodeId(inode.parent);
+    if (inode.parentCookie != 0 && known.contains(number, primary)) {
+      return withParent(inode, SnapshotIds.of(number, primary), inode.parentCookie);
+    }
+    for (Containment.Link link : known.links(inode.id)) {
+      if (link.birth() <= number
+          && number <= link.last()
+          && known.contains(number, link.directory())) {
+        return withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
+      }
+    }
+    return null;
+  }
+
+  private static byte[] withParent(Inode inode, InodeId parent, long cookie) {
+    inode.parent = parent.value();
+    inode.parentCookie = cookie;
+    return InodeCodec.encode(inode);
+  }
+
+  private static byte[] translated(long snapshot, Table table, byte[] value) {
+    return table == Table.DENTRY || table == Table.COOKIE
+        ? DentryCodec.withInode(value, SnapshotIds.of(snapshot, DentryCodec.inode(value)))
+        : value;
+  }
+
+  private static @Nullable InodeId virtualInode(Table table, byte[] key) {
+    if (key.length < Long.BYTES || !HistoryKey.isVersioned(table)) {
+      return null;
+    }
+    InodeId id = new InodeId(Keys.numberAt(key, 0));
+    return SnapshotIds.isVirtual(id) ? id : null;
+  }
+
+  private static byte[] withInode(byte[] key, InodeId inode) {
+    byte[] changed = key.clone();
+    BigEndian.putLong(changed, 0, inode.value());
+    return changed;
+  }
+
+  private record Translated(Cursor rows, long snapshot, Table table, InodeId id) implements Cursor {
+    @Override
+    public boolean next() {
+      return rows.next();
+    }
+
+    @Override
+    public byte[] key() {
+      return withInode(rows.key(), id);
+    }
+
+    @Override
+    public byte[] value() {
+      return translated(snapshot, table, rows.value());
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+}

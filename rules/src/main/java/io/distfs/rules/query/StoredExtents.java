@@ -1,0 +1,171 @@
+package io.distfs.rules.query;
+
+import io.distfs.rules.row.Alias;
+import io.distfs.rules.row.Birth;
+import io.distfs.rules.row.BlockRecord;
+import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Records;
+import io.distfs.rules.row.SegmentCodec;
+import io.distfs.rules.row.Table;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Extent;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Mutation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What compaction and scrub read of files and their extents. Thread-safe if its reader is. */
+public final class StoredExtents implements ExtentTable {
+  private static final int ROWS_PER_CHECK = 4096;
+
+  private final Records records;
+  private final Runnable check;
+
+  /** Over a view of the state. */
+  public StoredExtents(MetaReader reader) {
+    this(reader, () -> {});
+  }
+
+  /** With a check that runs now and then during a scan, and ends it by throwing. */
+  public StoredExtents(MetaReader reader, Runnable check) {
+    this.records = new Records(reader);
+    this.check = check;
+  }
+
+  @Override
+  public void forEach(Inodes inodes, BiConsumer<InodeId, Extent> visitor) {
+    try (MetaReader.Cursor cursor =
+        records.reader().scan(Table.EXTENT, Keys.of(inodes.from()), Keys.of(inodes.to()))) {
+      for (long rows = 0; cursor.next(); rows++) {
+        if (rows % ROWS_PER_CHECK == 0) {
+          check.run();
+        }
+        byte[] key = cursor.key();
+        visitor.accept(new InodeId(Keys.numberAt(key, 0)), decode(key, cursor.value()));
+      }
+    }
+  }
+
+  @Override
+  public Referenced referenced(BlockId block) {
+    BlockRecord record = records.referenced(block);
+    BlockInfo info = record.info();
+    // The data of an alias is shared, so no count of its extents may seem to cover all references.
+    long references = info.block().equals(block) ? record.references() : Long.MAX_VALUE;
+    return new Referenced(
+        info.logicalLength(),
+        references,
+        info.length(),
+        info.encoding().dedup() || info.location().isMoved());
+  }
+
+  /** The block that holds an extent's data: its own, or the one that this was merged into. */
+  public BlockId holderOf(Extent extent) {
+    Alias alias = Alias.read(records.reader(), extent.block());
+    return alias == null ? extent.block() : alias.original();
+  }
+
+  @Override
+  public ExtentTable withHistory() {
+    return new HistoryExtents(this, records.reader(), check);
+  }
+
+  @Override
+  public boolean supportsPacks() {
+    return records.level() >= Level.RESILIENCE;
+  }
+
+  /** Every block that exists has a lower ID. */
+  public long blockLimit() {
+    return records.counters().nextBlock;
+  }
+
+  /** The attributes of an inode, or null if it is gone. */
+  public @Nullable Attributes attributes(InodeId id) {
+    Inode inode = records.inode(id);
+    return inode == null ? null : inode.attributes();
+  }
+
+  /** A path of an inode for people; its number if it has no name, or none is found soon. */
+  public String path(InodeId id) {
+    return FileName.printable(
+        PathReader.describe(new Records(new SnapshotReader(records.reader())), id).toByteArray());
+  }
+
+  /**
+   * The paths of the first files, live or in snapshots, with data in these blocks. Reads all
+   * extents.
+   */
+  public List<String> pathsOf(Set<BlockId> blocks, int countMax) {
+    Set<InodeId> files = new HashSet<>();
+    withHistory()
+        .forEach(
+            Inodes.ALL,
+            (inode, extent) -> {
+              if (files.size() < countMax && blocks.contains(holderOf(extent))) {
+                files.add(inode);
+              }
+            });
+    return files.stream().map(this::path).sorted().toList();
+  }
+
+  /** What overwrites have left of an extent that was read earlier. */
+  public List<Extent> remainsOf(InodeId inode, Extent earlier) {
+    if (SnapshotIds.isVirtual(inode)) { // history rows are never cut
+      return HistoryExtents.find(records.reader(), inode, earlier) == null
+          ? List.of()
+          : List.of(earlier);
+    }
+    return endingIn(inode, earlier, Mutation.Repack.VISITS_MAX).stream()
+        .filter(found -> isPartOf(found, earlier))
+        .toList();
+  }
+
+  /** The first extents whose last byte lies in the file range of another. */
+  public List<Extent> endingIn(InodeId inode, Extent range, int countMax) {
+    byte[] unchanged = records.reader().get(Table.EXTENT, Keys.segment(inode, range));
+    if (countMax > 0
+        && unchanged != null
+        && Arrays.equals(Birth.stamp(0, unchanged), SegmentCodec.encodeExtent(range))) {
+      return List.of(range); // the usual case, for a fraction of what a cursor costs
+    }
+    List<Extent> found = new ArrayList<>();
+    try (MetaReader.Cursor cursor =
+        records
+            .reader()
+            .scan(
+                Table.EXTENT,
+                Keys.of(inode.value(), range.offset()),
+                Keys.of(inode.value(), range.end()))) {
+      while (found.size() < countMax && cursor.next()) {
+        found.add(decode(cursor.key(), cursor.value()));
+      }
+    }
+    return found;
+  }
+
+  /** Whether an extent lies inside another and maps to the same bytes of the same block. */
+  public static boolean isPartOf(Extent part, Extent whole) {
+    return part.offset() >= whole.offset()
+        && part.end() <= whole.end()
+        && part.block().equals(whole.block())
+        && part.blockOffset() - whole.blockOffset() == part.offset() - whole.offset();
+  }
+
+  public static Extent decode(byte[] key, byte[] value) {
+    return SegmentCodec.decodeExtent(Keys.numberAt(key, Long.BYTES), value);
+  }
+}

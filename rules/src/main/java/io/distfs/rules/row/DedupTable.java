@@ -1,0 +1,105 @@
+package io.distfs.rules.row;
+
+import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ServerId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Reads {@link Table#DEDUP}, in which each block with the dedup flag has exactly one key.
+ * Thread-safe if its reader is.
+ *
+ * <pre>
+ *  queue: 1 | block i64
+ *  index: 2 | stored length i32 | checksum i32 | block i64
+ * </pre>
+ */
+public final class DedupTable {
+  private static final int QUEUE_TAG = 1;
+  private static final int INDEX_TAG = 2;
+
+  private final MetaReader reader;
+
+  /** Over a view of the state. */
+  public DedupTable(MetaReader reader) {
+    this.reader = reader;
+  }
+
+  /** The length of the queue. */
+  public long pending() {
+    return SavingsRow.read(reader).dedupPendingBlocks();
+  }
+
+  /** The first queued blocks with at least this ID. */
+  public List<BlockRow> queued(long from, int countMax) {
+    return rows(queueKey(new BlockId(from)), new byte[] {INDEX_TAG}, countMax);
+  }
+
+  /** The first indexed blocks with the length and checksum of this one. */
+  public List<BlockRow> candidates(BlockInfo block, int countMax) {
+    byte[] prefix = Arrays.copyOf(indexKey(block), 1 + 2 * Integer.BYTES);
+    return rows(prefix, Keys.afterPrefix(prefix), countMax);
+  }
+
+  /**
+   * Whether a merge may delete a duplicate once these replicas of its original are verified. As for
+   * a trim, that takes the wanted number on servers that stay.
+   */
+  public boolean areEnough(BlockRow original, List<ServerId> verified, ClusterMap map) {
+    ServerStates states = ServerStates.read(reader);
+    if (original.info().location().isMoved()) { // one server verifies all of its moved form
+      return !verified.isEmpty() && original.isMovedWhole(states.inService(map)::contains);
+    }
+    long lasting =
+        verified.stream()
+            .distinct()
+            .filter(
+                server ->
+                    original.isIntactOn(server)
+                        && map.server(server) != null
+                        && states.of(server).acceptsBlocks())
+            .count();
+    return lasting >= Math.min(map.replicas(), map.servers().size());
+  }
+
+  private List<BlockRow> rows(byte[] from, byte[] to, int countMax) {
+    Records records = new Records(reader);
+    List<BlockRow> rows = new ArrayList<>();
+    try (MetaReader.Cursor cursor = reader.scan(Table.DEDUP, from, to)) {
+      while (rows.size() < countMax && cursor.next()) {
+        byte[] key = cursor.key();
+        BlockRecord record =
+            records.block(new BlockId(Keys.numberAt(key, key.length - Long.BYTES)));
+        if (record == null) {
+          throw new CorruptStateException("deduplication key " + Keys.hex(key) + " has no block");
+        }
+        rows.add(record.row());
+      }
+    }
+    return rows;
+  }
+
+  public boolean isQueued(BlockInfo block) {
+    return reader.get(Table.DEDUP, queueKey(block.block())) != null;
+  }
+
+  public boolean isIndexed(BlockInfo block) {
+    return reader.get(Table.DEDUP, indexKey(block)) != null;
+  }
+
+  public static byte[] queueKey(BlockId block) {
+    return Keys.tagged(QUEUE_TAG, block.value());
+  }
+
+  public static byte[] indexKey(BlockInfo block) {
+    byte[] key = new byte[1 + 2 * Long.BYTES];
+    key[0] = INDEX_TAG;
+    BigEndian.putInt(key, 1, block.length());
+    BigEndian.putInt(key, 1 + Integer.BYTES, block.checksum());
+    BigEndian.putLong(key, 1 + Long.BYTES, block.block().value());
+    return key;
+  }
+}

@@ -1,0 +1,64 @@
+package io.distfs.rules.row;
+
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.store.Store;
+import io.distfs.shared.store.StoreAccess;
+import io.distfs.shared.store.StoreCredentials;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+
+/**
+ * The row of an object store. Immutable.
+ *
+ * @param adopted how many of the {@linkplain StateFacts#formerClusters former clusters} were
+ *     declared gone
+ * @param scrubbedSeconds the store's <i>stamp</i>: when the leader last found that the bucket was
+ *     not ahead, or the store was added. Version 0.3.0 sets it at the end of a scrub
+ */
+public record StoreRecord(Store store, int adopted, long scrubbedSeconds) {
+  private static final int VERSION = 1;
+  private static final int BYTES_USUAL = 256;
+
+  public byte[] encode() {
+    StoreAccess access = store.access();
+    ValueWriter out =
+        new ValueWriter(VERSION, BYTES_USUAL)
+            .i64(store.id().number())
+            .u8(access.virtualHost() ? 1 : 0);
+    Stream.of(
+            access.endpoint(),
+            access.region(),
+            access.bucket(),
+            access.caPem(),
+            access.credentials().accessKey(),
+            access.credentials().secretKey(),
+            store.prefix())
+        .map(ByteString::of)
+        .forEach(out::bytes);
+    return out.i32(adopted).i64(scrubbedSeconds).toBytes();
+  }
+
+  static StoreRecord decode(byte[] value) {
+    ValueReader in = new ValueReader("store", VERSION, value);
+    if (!(StorageClass.find(in.i64()) instanceof StorageClass.InStore id)) {
+      throw new CorruptStateException("a store has no valid name");
+    }
+    boolean virtualHost = in.u8() != 0;
+    var access =
+        new StoreAccess(
+            text(in),
+            text(in),
+            text(in),
+            virtualHost,
+            text(in),
+            new StoreCredentials(text(in), text(in)));
+    var record = new StoreRecord(new Store(id, access, text(in)), in.i32(), in.i64());
+    in.end();
+    return record;
+  }
+
+  private static String text(ValueReader in) {
+    return new String(in.bytes().toByteArray(), StandardCharsets.UTF_8);
+  }
+}

@@ -1,6 +1,0 @@
-package io.distfs.server.namespace;
-
-import io.distfs.shared.id.BlockId;
-
-/** A block to delete, its number in the server's queue, and whether compaction freed it. */
-public record Reclaim(long sequence, BlockId block, boolean repacked) {}

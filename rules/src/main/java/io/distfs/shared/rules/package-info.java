@@ -1,5 +1,0 @@
-/** Rules that the servers keep, and by which clients know beforehand what they will say. */
-@NullMarked
-package io.distfs.shared.rules;
-
-import org.jspecify.annotations.NullMarked;
