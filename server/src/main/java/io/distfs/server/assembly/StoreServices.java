@@ -3,7 +3,7 @@ package io.distfs.server.assembly;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreTable;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.offload.BackupObjects;
 import io.distfs.server.offload.BackupRecords;
@@ -54,7 +54,7 @@ final class StoreServices implements UploadGate {
   private final ExecutorService transfers =
       Scheduler.current().newCachedPool("distfs-backup-", TRANSFERS_MAX, IDLE_MAX);
 
-  StoreServices(ServerCore core, CompactionContext cluster, BlockServices blocks) {
+  StoreServices(ServerCore core, LeaderContext cluster, BlockServices blocks) {
     this.core = core;
     StoreFences fences = new StoreFences(cluster, core.raft(), blocks.buckets());
     core.state().onApplied((applied, _) -> fences.noteApplied(applied));

@@ -1,9 +1,9 @@
 package io.distfs.server.assembly;
 
 import io.distfs.rules.row.Level;
-import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Packer;
 import io.distfs.server.disk.DiskArray;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.server.tier.BlockRows;
@@ -35,7 +35,7 @@ final class TierServices {
 
   TierServices(
       ServerCore core,
-      CompactionContext cluster,
+      LeaderContext cluster,
       Packer packer,
       BlockServices blocks,
       DiskArray store,

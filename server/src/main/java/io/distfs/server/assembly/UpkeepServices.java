@@ -4,10 +4,10 @@ import io.distfs.rules.query.StoredUsage;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.compaction.BlockBuilder;
-import io.distfs.server.compaction.CompactionContext;
 import io.distfs.server.compaction.Compactor;
 import io.distfs.server.dedup.Deduplicator;
 import io.distfs.server.disk.DiskArray;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.maintenance.PooledHandler;
@@ -80,10 +80,9 @@ final class UpkeepServices {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
-    CompactionContext context =
-        new CompactionContext(
-            core.raft(), state, core.board(), metadata.commands(), this::orderBuild, core.tasks());
-    compactor = new Compactor(context);
+    LeaderContext context =
+        new LeaderContext(core.raft(), state, core.board(), metadata.commands(), core.tasks());
+    compactor = new Compactor(context, this::orderBuild);
     stores = new StoreServices(core, context, services);
     tiers = new TierServices(core, context, compactor.packer(), services, blocks, stores);
     compactor.skipClasses(stores::isDown);

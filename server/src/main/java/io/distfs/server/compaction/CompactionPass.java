@@ -5,6 +5,7 @@ import io.distfs.rules.query.StoragePolicies;
 import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.Level;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -45,7 +46,7 @@ final class CompactionPass {
   /** After so many failures in a row the cause is not in single blocks. */
   private static final int FAILURES_MAX = 32;
 
-  private final CompactionContext context;
+  private final LeaderContext context;
   private final Repacker repacker;
   private final boolean throttled;
   private volatile long bytesLeft;
@@ -57,7 +58,7 @@ final class CompactionPass {
   private BiConsumer<InodeId, FsException> onFailure = (_, _) -> {};
 
   /** A throttled pass rests as long as it works, unless space is low. */
-  CompactionPass(CompactionContext context, Repacker repacker, boolean throttled) {
+  CompactionPass(LeaderContext context, Repacker repacker, boolean throttled) {
     this.context = context;
     this.repacker = repacker;
     this.throttled = throttled;

@@ -1,6 +1,10 @@
 package io.distfs.server.compaction;
 
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.server.leader.Capacity;
+import io.distfs.server.leader.JobQueue;
+import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.leader.SurveySchedule;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.task.Blocked;
@@ -9,13 +13,14 @@ import io.distfs.server.task.RetrySet;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.TimeToGo;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
@@ -23,13 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +57,6 @@ public final class Compactor implements Task {
 
   private static final int DEAD_PART_LOW = 128;
   private static final long DEAD_BYTES_MIN = 1 << 20;
-  private static final int COMMANDS_MAX = 16;
 
   /** Merging the extents of a file that is still being written would be undone at once. */
   private static final Duration IDLE = Duration.ofMinutes(1);
@@ -60,11 +64,11 @@ public final class Compactor implements Task {
   private static final Duration RETRY_MIN = Duration.ofSeconds(5);
   private static final Duration RETRY_MAX = Duration.ofMinutes(30);
 
-  private final CompactionContext context;
+  private final LeaderContext context;
   private final Repacker repacker;
   private final ConcurrentMap<InodeId, Long> deadBytes = new ConcurrentHashMap<>();
   private final AtomicLong changes = new AtomicLong();
-  private final Queue<CompactJob> commands = new ArrayBlockingQueue<>(COMMANDS_MAX);
+  private final JobQueue jobs;
   private final Set<CompactionPass> running = ConcurrentHashMap.newKeySet();
   private volatile Measurement reclaimable = new Measurement(-1, -1);
   private volatile @Nullable String obstacle;
@@ -72,17 +76,23 @@ public final class Compactor implements Task {
 
   // Each confined to the thread of the task that uses it.
   private final TimeToGo timeToGo = new TimeToGo();
-  private final SurveySchedule schedule = new SurveySchedule();
+  private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
   private final RetrySet<InodeId> stuck = new RetrySet<>("inode", Scheduler.current()::nanos);
-  private long retryNanos = RETRY_MIN.toNanos();
   private long changesSeen;
 
   private record Measurement(long term, long bytes) {}
 
-  /** A compactor that works while this server leads. */
-  public Compactor(CompactionContext context) {
+  /**
+   * A compactor that works while this server leads.
+   *
+   * @param builders sends a build order to a server and yields the checksum; bounded in time
+   */
+  public Compactor(
+      LeaderContext context,
+      BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders) {
     this.context = context;
-    this.repacker = new Repacker(context);
+    this.repacker = new Repacker(context, builders);
+    this.jobs = new JobQueue(context, "compactions", changes::incrementAndGet);
   }
 
   /** Takes a hint from the thread that applies the log; see {@link MetadataState#onChurn}. */
@@ -119,22 +129,18 @@ public final class Compactor implements Task {
 
   /** Queues a command for one inode, or for all files if that is 0. */
   public Job start(long inode) {
-    CompactJob job =
+    return jobs.add(
         new CompactJob(
             context,
             repacker,
-            inode == 0 ? ExtentTable.Inodes.ALL : ExtentTable.Inodes.of(new InodeId(inode)));
-    if (!commands.offer(job)) {
-      throw new FsException(
-          Errno.EBUSY, COMMANDS_MAX + " compactions are queued already; try again later");
-    }
-    return job;
+            inode == 0 ? ExtentTable.Inodes.ALL : ExtentTable.Inodes.of(new InodeId(inode)),
+            bytes -> reclaimable = new Measurement(context.raft().term(), bytes)));
   }
 
   /** The line for {@code distfs status}, if there is work. */
   public List<Activity> activities() {
     long left = bytesLeft();
-    if (left > 0 || !commands.isEmpty()) {
+    if (left > 0 || !jobs.isEmpty()) {
       return List.of(
           new Activity(
               "compact", "rewriting sparse and fragmented blocks", left, secondsLeft, false));
@@ -152,18 +158,13 @@ public final class Compactor implements Task {
 
   private long bytesLeft() {
     return running.stream().mapToLong(CompactionPass::bytesLeft).sum()
-        + commands.stream().mapToLong(CompactJob::bytesLeft).sum();
+        + jobs.progress().stream().mapToLong(JobProgress::bytesLeft).sum();
   }
 
   /** Task: runs the queued commands. */
   public void runCommands() {
-    for (CompactJob job = commands.peek(); job != null; job = commands.peek()) {
-      try {
-        job.run(bytes -> reclaimable = new Measurement(context.raft().term(), bytes));
-      } finally {
-        commands.remove();
-        changes.incrementAndGet();
-      }
+    while (!jobs.isEmpty()) {
+      jobs.runNext();
     }
   }
 
@@ -194,7 +195,7 @@ public final class Compactor implements Task {
   @Override
   public Step step() {
     repacker.closeAbandonedIds();
-    if (context.board().isComplete(context.state().clusterMap())) {
+    if (context.hasReports()) {
       survey();
     }
     return Step.IDLE;
@@ -222,16 +223,18 @@ public final class Compactor implements Task {
     CompactionPass pass = new CompactionPass(context, repacker, true);
     pass.onFailure(this::noteFailure);
     AtomicBoolean putOff = new AtomicBoolean();
-    OptionalLong repeat = OptionalLong.of(retryNanos);
-    retryNanos = Math.min(RETRY_MAX.toNanos(), 2 * retryNanos);
+    boolean complete = false;
     try {
-      if (run(pass, _ -> putOff.set(!surveyAll(pass, situation)))) {
-        retryNanos = RETRY_MIN.toNanos();
-        repeat = putOff.get() ? OptionalLong.of(IDLE.toNanos()) : OptionalLong.empty();
-        obstacle = null;
-      }
+      complete = run(pass, _ -> putOff.set(!surveyAll(pass, situation)));
     } finally {
-      schedule.ended(situation, Scheduler.current().nanos(), pass.scanNanos(), repeat);
+      long now = Scheduler.current().nanos();
+      if (complete) {
+        obstacle = null;
+        OptionalLong repeat = putOff.get() ? OptionalLong.of(IDLE.toNanos()) : OptionalLong.empty();
+        schedule.ended(situation, now, pass.scanNanos(), repeat);
+      } else {
+        schedule.failed(situation, now, pass.scanNanos(), OptionalLong.empty());
+      }
       stuck.endPass();
     }
   }

@@ -1,5 +1,6 @@
 package io.distfs.server.compaction;
 
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -11,7 +12,7 @@ import java.util.function.BiConsumer;
 
 /** Writes packs, leaving out the files that would hold up the others. Thread-safe. */
 public final class Packer {
-  private final CompactionContext context;
+  private final LeaderContext context;
   private final Repacker repacker;
   private final boolean rewritesSingleBlocks;
 
@@ -19,7 +20,7 @@ public final class Packer {
   public record Written(BlockInfo block, int files) {}
 
   /** Rewriting a single block pays only if it is sparse; else it would be repeated without end. */
-  Packer(CompactionContext context, Repacker repacker, boolean rewritesSingleBlocks) {
+  Packer(LeaderContext context, Repacker repacker, boolean rewritesSingleBlocks) {
     this.rewritesSingleBlocks = rewritesSingleBlocks;
     this.context = context;
     this.repacker = repacker;

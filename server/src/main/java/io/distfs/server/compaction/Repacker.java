@@ -2,6 +2,9 @@ package io.distfs.server.compaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.rules.query.StateFacts;
+import io.distfs.server.leader.Capacity;
+import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.leader.LeaderGrant;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -12,9 +15,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.BlockBuild;
-import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.ring.Ring;
 import io.distfs.shared.runtime.Scheduler;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -51,7 +53,8 @@ final class Repacker {
   /** A server that refuses a longer block may only lack the space in one run. */
   static final int SMALL_BYTES = 256 << 10;
 
-  private final CompactionContext context;
+  private final LeaderContext context;
+  private final BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders;
   private final AtomicLong freedBytes = new AtomicLong();
   private volatile Predicate<StorageClass> downClasses = _ -> false;
   private volatile long freeingUntilNanos = Scheduler.current().nanos();
@@ -60,13 +63,7 @@ final class Repacker {
   private final ReentrantLock turn = Scheduler.current().newFairLock();
 
   @GuardedBy("turn")
-  private long nextBlock;
-
-  @GuardedBy("turn")
-  private long grantEnd;
-
-  @GuardedBy("turn")
-  private long grantTerm;
+  private final LeaderGrant grant;
 
   @GuardedBy("turn")
   private Placement placement;
@@ -77,8 +74,12 @@ final class Repacker {
     }
   }
 
-  Repacker(CompactionContext context) {
+  Repacker(
+      LeaderContext context,
+      BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders) {
     this.context = context;
+    this.builders = builders;
+    this.grant = LeaderGrant.ofRepacks(context);
     this.placement = Placement.of(context.state().clusterMap());
   }
 
@@ -198,14 +199,15 @@ final class Repacker {
     }
     List<ServerId> holders = capacity.holders(placement.ring(), order.block(), order.length());
     try {
-      return commit(command.apply(build(order, holders, capacity)));
+      return grant.commit(command.apply(build(order, holders, capacity)));
     } catch (FsException e) {
       // Harmless if the command was applied after all: the ID is closed then.
-      commit(
-          new Mutation.Repack(
-              order.inode(),
-              new BlockInfo(order.block(), (int) order.length(), 0, holders, holders.size()),
-              List.of()));
+      Result _ =
+          grant.commit(
+              new Mutation.Repack(
+                  order.inode(),
+                  new BlockInfo(order.block(), (int) order.length(), 0, holders, holders.size()),
+                  List.of()));
       throw e;
     }
   }
@@ -224,7 +226,7 @@ final class Repacker {
   /** Each holder builds its own replica: in parallel, and mostly from its own disk. */
   private BlockInfo build(BlockBuild order, List<ServerId> holders, Capacity capacity) {
     List<CompletableFuture<BlockBuild.Built>> builds =
-        holders.stream().map(holder -> context.builders().apply(holder, order)).toList();
+        holders.stream().map(holder -> builders.apply(holder, order)).toList();
     List<ServerId> durable = new ArrayList<>();
     Set<BlockBuild.Built> checksums = new HashSet<>();
     FsException failure = null;
@@ -272,50 +274,19 @@ final class Repacker {
 
   @GuardedBy("turn")
   private BlockId drawId() {
-    if (nextBlock == grantEnd || grantTerm != context.raft().term()) {
-      renewGrant();
+    if (!grant.has(1)) {
+      grant.renew();
     }
-    return new BlockId(nextBlock++);
+    return new BlockId(grant.draw(1));
   }
 
-  /**
-   * Replaces an earlier leader's grant. A block that was being built would otherwise never be
-   * swept, and hold up a drain.
-   */
   void closeAbandonedIds() {
     if (turn.tryLock()) { // else a block is being written, under a new grant
       try {
-        if (grantTerm != context.raft().term() && context.facts(StateFacts::repackGrantEnd) > 0) {
-          renewGrant();
-        }
+        grant.closeAbandonedIds();
       } finally {
         turn.unlock();
       }
     }
-  }
-
-  @GuardedBy("turn")
-  private void renewGrant() {
-    long term = context.raft().term();
-    Result.Granted grant = (Result.Granted) commit(new Mutation.GrantRepack());
-    nextBlock = grant.first();
-    grantEnd = grant.first() + grant.count();
-    grantTerm = term;
-  }
-
-  @GuardedBy("turn")
-  private Result commit(Mutation mutation) {
-    context.requireActive();
-    Outcome outcome =
-        context.await(
-            Footprint.of(mutation).affectsLeases()
-                ? context.commands().proposeGated(mutation)
-                : context.commands().propose(mutation));
-    if (outcome.errno() != Errno.OK) {
-      grantEnd = nextBlock; // another leader has replaced the grant in between
-      throw new FsException(
-          Errno.EAGAIN, mutation.getClass().getSimpleName() + " was refused: " + outcome.errno());
-    }
-    return outcome.result();
   }
 }

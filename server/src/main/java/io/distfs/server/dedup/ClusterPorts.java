@@ -1,16 +1,15 @@
 package io.distfs.server.dedup;
 
 import io.distfs.rules.row.DedupTable;
-import io.distfs.rules.row.MetaStore;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.cluster.ClusterMap;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@link DedupPorts} of a running server. Waits end when it stops leading. Thread-safe. */
 record ClusterPorts(
-    CompactionContext context,
+    LeaderContext context,
     ReplicaReader replicas,
     BiFunction<ServerId, BlockCopy, CompletableFuture<?>> copies)
     implements DedupPorts {
@@ -42,9 +41,7 @@ record ClusterPorts(
 
   @Override
   public <T> T read(Function<DedupTable, T> reading) {
-    try (MetaStore.Snapshot snapshot = context.state().snapshot()) {
-      return reading.apply(new DedupTable(snapshot));
-    }
+    return context.read(state -> reading.apply(new DedupTable(state)));
   }
 
   @Override
@@ -85,9 +82,7 @@ record ClusterPorts(
 
   @Override
   public void commit(Mutation.MergeBlocks command) {
-    Errno errno = context.await(context.commands().propose(command)).errno();
-    if (errno != Errno.OK) {
-      throw new FsException(errno, "merging blocks was refused");
-    }
+    Result _ =
+        context.commit(command, errno -> new FsException(errno, "merging blocks was refused"));
   }
 }

@@ -2,7 +2,7 @@ package io.distfs.server.dedup;
 
 import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.DedupTable;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.task.Blocked;
 import io.distfs.server.task.Failures;
@@ -54,7 +54,7 @@ public final class Deduplicator implements Task {
    * @param copies sends a copy order, which a holder carries out by verifying its replica
    */
   public Deduplicator(
-      CompactionContext context,
+      LeaderContext context,
       ReplicaReader replicas,
       BiFunction<ServerId, BlockCopy, CompletableFuture<?>> copies) {
     this(new ClusterPorts(context, replicas, copies), Scheduler.current()::nanos);

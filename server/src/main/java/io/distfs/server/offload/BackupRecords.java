@@ -2,7 +2,7 @@ package io.distfs.server.offload;
 
 import io.distfs.rules.row.BackupTable;
 import io.distfs.rules.row.SessionIdentity;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
@@ -19,7 +19,7 @@ import java.util.Optional;
 public record BackupRecords(StoreContext context) {
   /** The response's header. */
   public ByteBuffer serve(ByteBuffer request) {
-    CompactionContext cluster = context.cluster();
+    LeaderContext cluster = context.cluster();
     boolean _ = cluster.await(cluster.raft().readBarrier().thenApply(_ -> true));
     if (!request.hasRemaining()) {
       return BackupCodec.encodeState(cluster.read(state -> new BackupTable(state).state()));

@@ -3,8 +3,8 @@ package io.distfs.server.offload;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreRecord;
 import io.distfs.rules.row.StoreTable;
+import io.distfs.server.leader.LeaderJob;
 import io.distfs.server.maintenance.Job;
-import io.distfs.server.maintenance.ThreadJob;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
@@ -42,13 +42,13 @@ public record StoreCommands(
       case StoreRequest.ShowKey _ -> job(this::key);
       case StoreRequest.Scrub wanted -> {
         StoreScrub scrub = new StoreScrub(context, existing(wanted.store()).id(), wanted.reads());
-        yield ThreadJob.start(threads, scrub::runNow, scrub::progress);
+        yield LeaderJob.start(threads, scrub::runNow, scrub::progress);
       }
     };
   }
 
   private Job job(Supplier<String> work) {
-    return ThreadJob.start(
+    return LeaderJob.start(
         threads,
         () -> JobProgress.done(work.get()),
         () -> JobProgress.running("waiting for the store", 0));

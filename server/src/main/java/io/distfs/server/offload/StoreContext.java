@@ -1,12 +1,12 @@
 package io.distfs.server.offload;
 
 import io.distfs.rules.row.StoreTable;
-import io.distfs.server.compaction.CompactionContext;
-import io.distfs.shared.error.Errno;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.message.StoreChange;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the leader's work on stores needs. Thread-safe. */
-public record StoreContext(CompactionContext cluster, Buckets buckets, StoreFences fences) {
+public record StoreContext(LeaderContext cluster, Buckets buckets, StoreFences fences) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreContext.class);
 
   /** Leaves most of a store's requests to readers. */
@@ -39,12 +39,13 @@ public record StoreContext(CompactionContext cluster, Buckets buckets, StoreFenc
 
   /** Throws a refusal. */
   public void commit(StoreChange change) {
-    cluster.requireActive();
-    Errno errno = cluster.await(cluster.commands().propose(new Mutation.Storage(change))).errno();
-    if (errno != Errno.OK) {
-      throw new FsException(
-          errno, "the stores have changed meanwhile (" + errno + "); see 'distfs stores'");
-    }
+    Result _ =
+        cluster.commit(
+            new Mutation.Storage(change),
+            errno ->
+                new FsException(
+                    errno,
+                    "the stores have changed meanwhile (" + errno + "); see 'distfs stores'"));
   }
 
   /** Runs a few requests at a time, and throws the first failure. */

@@ -3,7 +3,7 @@ package io.distfs.server.offload;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.StoreRecord;
 import io.distfs.rules.row.StoreTable;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.offload.BucketProgress.Position;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.shared.error.Errno;
@@ -38,7 +38,7 @@ final class StoreFence {
   /** The log's time stands still for up to 11 s after a leader whose clock was ahead. */
   private static final int STANDSTILL_SECONDS_MAX = 11;
 
-  private final CompactionContext cluster;
+  private final LeaderContext cluster;
   private final RaftMember raft;
   private final Buckets buckets;
   private final StorageClass.InStore store;
@@ -62,8 +62,7 @@ final class StoreFence {
   /** It holds until the stamp changes, even if the bucket stops showing it. */
   private record Rollback(String evidence, long stamp) {}
 
-  StoreFence(
-      CompactionContext cluster, RaftMember raft, Buckets buckets, StorageClass.InStore store) {
+  StoreFence(LeaderContext cluster, RaftMember raft, Buckets buckets, StorageClass.InStore store) {
     this.cluster = cluster;
     this.raft = raft;
     this.buckets = buckets;

@@ -2,7 +2,7 @@ package io.distfs.server.offload;
 
 import io.distfs.rules.row.StoreRecord;
 import io.distfs.rules.row.StoreTable;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.task.Cancellation;
 import io.distfs.shared.error.Errno;
@@ -37,14 +37,14 @@ public final class StoreFences implements AutoCloseable {
 
   private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-  private final CompactionContext cluster;
+  private final LeaderContext cluster;
   private final RaftMember raft;
   private final Buckets buckets;
   private final ChangeWatch changes = new ChangeWatch();
   private final Map<StorageClass.InStore, FenceWorker> workers = new ConcurrentHashMap<>();
 
   /** Over these parts, which stay the caller's. */
-  public StoreFences(CompactionContext cluster, RaftMember raft, Buckets buckets) {
+  public StoreFences(LeaderContext cluster, RaftMember raft, Buckets buckets) {
     this.cluster = cluster;
     this.raft = raft;
     this.buckets = buckets;

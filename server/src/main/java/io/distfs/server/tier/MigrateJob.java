@@ -1,84 +1,53 @@
 package io.distfs.server.tier;
 
 import io.distfs.rules.row.Limits;
-import io.distfs.server.maintenance.Job;
+import io.distfs.server.leader.JobQueue;
+import io.distfs.server.leader.JobRetry;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.AwaitedMount;
-import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * The work of one {@code distfs migrate}: passes, until one finds nothing to do. One thread runs
  * it; any polls it.
  */
-final class MigrateJob implements Job {
-  /** Without any success. A restarted server returns within this time. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+final class MigrateJob implements JobQueue.Work {
   private final TierContext context;
   private final InodeId top;
   private final boolean ignoresAge;
-  private final long term;
   private final MigrationTotals totals = new MigrationTotals();
   private volatile String phase = "queued";
-  private volatile @Nullable JobProgress result;
 
   MigrateJob(TierContext context, InodeId top, boolean ignoresAge) {
     this.context = context;
     this.top = top;
     this.ignoresAge = ignoresAge;
-    this.term = context.cluster().raft().term();
   }
 
   @Override
   public JobProgress progress() {
-    context.cluster().requireActive();
-    JobProgress ended = result;
-    return totals.addTo(ended != null ? ended : JobProgress.running(detail(), totals.bytesLeft()));
+    return totals.addTo(JobProgress.running(phase + "; " + totals.summary(), totals.bytesLeft()));
   }
 
-  Activity activity() {
-    return new Activity(Migrator.ACTIVITY, detail(), totals.bytesLeft(), -1, false);
-  }
+  @Override
+  public String run() {
+    phase = "scanning files";
+    List<AwaitedMount> _ = context.cluster().await(context.cluster().commands().flushMounts());
+    Selection selection = measure();
+    boolean _ = migrate(selection);
+    do {
+      phase = "waiting for the servers to delete the old blocks";
+      context.cluster().awaitDeletions();
+    } while (migrate(selection)); // compaction may have rewritten cold data meanwhile
 
-  /** Its command starts a new job in each term. */
-  boolean isOutdated() {
-    return term != context.cluster().raft().term();
-  }
-
-  private String detail() {
-    return phase + "; " + totals.summary();
-  }
-
-  void run() {
-    JobProgress end = JobProgress.failed("internal error; see the log of the leader");
-    try {
-      phase = "scanning files";
-      List<AwaitedMount> _ = context.cluster().await(context.cluster().commands().flushMounts());
-      Selection selection = measure();
-      boolean _ = migrate(selection);
-      do {
-        phase = "waiting for the servers to delete the old blocks";
-        context.cluster().awaitDeletions();
-      } while (migrate(selection)); // compaction may have rewritten cold data meanwhile
-
-      context.mover().recordUploads();
-      end = JobProgress.done(totals.sentence());
-    } catch (FsException e) {
-      end = JobProgress.failed(e.detail());
-    } finally {
-      result = end;
-    }
+    context.mover().recordUploads();
+    return totals.sentence();
   }
 
   /**
@@ -104,7 +73,7 @@ final class MigrateJob implements Job {
   private boolean migrate(Selection selection) {
     long atStart = totals.achieved();
     phase = "migrating";
-    long succeededNanos = Scheduler.current().nanos();
+    JobRetry retry = new JobRetry(context.cluster(), Set.of(Errno.EIO), text -> phase = text);
     while (true) {
       long before = totals.achieved();
       MigrationPass pass = new MigrationPass(context, selection, totals);
@@ -113,19 +82,13 @@ final class MigrateJob implements Job {
         return before > atStart;
       }
       if (totals.achieved() > before) {
-        succeededNanos = Scheduler.current().nanos();
-        continue;
+        retry.progressed();
+      } else {
+        retry.pauseOrThrow(
+            Objects.requireNonNullElse(
+                pass.obstacle(),
+                new FsException(Errno.EBUSY, "the files keep changing; try again later")));
       }
-      FsException cause =
-          Objects.requireNonNullElse(
-              pass.obstacle(),
-              new FsException(Errno.EBUSY, "the files keep changing; try again later"));
-      if (cause.errno() == Errno.EIO
-          || Scheduler.current().nanos() - succeededNanos > PATIENCE_NANOS) {
-        throw cause;
-      }
-      phase = "retrying: " + cause.detail();
-      context.cluster().rest(RETRY_NANOS);
     }
   }
 }

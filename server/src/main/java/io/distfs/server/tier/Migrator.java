@@ -1,23 +1,23 @@
 package io.distfs.server.tier;
 
 import io.distfs.rules.query.StoragePolicies;
-import io.distfs.server.compaction.CompactionContext;
-import io.distfs.server.compaction.SurveySchedule;
+import io.distfs.server.leader.JobQueue;
+import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.leader.SurveySchedule;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -30,24 +30,25 @@ import org.slf4j.LoggerFactory;
  * which rests as long as it works. Thread-safe but for the methods of {@link Task}.
  */
 public final class Migrator implements Task {
-  static final String ACTIVITY = "migrate";
-
   private static final Logger LOG = LoggerFactory.getLogger(Migrator.class);
-  private static final int COMMANDS_MAX = 16;
-  private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
-  private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+  private static final String ACTIVITY = "migrate";
+
+  /** A pass that found work is followed by another, until one finds none. */
+  private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final Duration RETRY_MIN = Duration.ofSeconds(10);
+  private static final Duration RETRY_MAX = Duration.ofMinutes(2);
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final TierContext context;
-  private final Queue<MigrateJob> commands = new ArrayBlockingQueue<>(COMMANDS_MAX);
+  private final JobQueue jobs;
   private final AtomicLong changes = new AtomicLong();
   private volatile @Nullable MigrationTotals working;
   private volatile @Nullable String obstacle;
 
   // Confined to the lane.
-  private final SurveySchedule schedule = new SurveySchedule();
+  private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
   private @Nullable Background background;
-  private long retryNanos = RETRY_NANOS_MIN;
 
   private record Background(
       MigrationPass pass, MigrationTotals totals, SurveySchedule.Situation situation) {}
@@ -55,6 +56,7 @@ public final class Migrator implements Task {
   /** A task that works while this server leads. */
   public Migrator(TierContext context) {
     this.context = context;
+    this.jobs = new JobQueue(context.cluster(), "migrations", changes::incrementAndGet);
   }
 
   /**
@@ -73,23 +75,19 @@ public final class Migrator implements Task {
 
   /** Queues a command for a file or tree, or for all files if the inode is 0. */
   public Job start(long inode, boolean ignoresAge) {
-    commands.removeIf(MigrateJob::isOutdated);
-    MigrateJob job =
-        new MigrateJob(context, inode == 0 ? InodeId.ROOT : new InodeId(inode), ignoresAge);
-    if (!commands.offer(job)) {
-      throw new FsException(
-          Errno.EBUSY, COMMANDS_MAX + " migrations are queued already; try again later");
-    }
-    return job;
+    jobs.removeOutdated();
+    return jobs.add(
+        new MigrateJob(context, inode == 0 ? InodeId.ROOT : new InodeId(inode), ignoresAge));
   }
 
   /** The line for {@code distfs status}, if there is work. */
   public List<Activity> activities() {
-    MigrateJob job = commands.peek();
+    List<JobProgress> queued = jobs.progress();
     MigrationTotals totals = working;
     String cause = obstacle;
-    if (job != null) {
-      return List.of(job.activity());
+    if (!queued.isEmpty()) {
+      JobProgress job = queued.getFirst();
+      return List.of(new Activity(ACTIVITY, job.detail(), job.bytesLeft(), -1, false));
     }
     if (cause != null) {
       return List.of(
@@ -103,26 +101,16 @@ public final class Migrator implements Task {
   @Override
   public Step step() {
     context.mover().closeAbandonedIds();
-    commands.removeIf(MigrateJob::isOutdated);
-    MigrateJob job = commands.peek();
-    if (job != null) {
-      run(job);
+    jobs.removeOutdated();
+    if (!jobs.isEmpty()) {
+      background = null;
+      working = null;
+      jobs.runNext();
       return Step.MORE;
     }
     Background current = background == null ? begin() : background;
     background = null; // a pass that throws starts anew
     return Step.of(current != null && advance(current));
-  }
-
-  private void run(MigrateJob job) {
-    background = null;
-    working = null;
-    try {
-      job.run();
-    } finally {
-      commands.remove(job);
-      changes.incrementAndGet();
-    }
   }
 
   @Override
@@ -133,13 +121,12 @@ public final class Migrator implements Task {
   }
 
   private @Nullable Background begin() {
-    CompactionContext cluster = context.cluster();
+    LeaderContext cluster = context.cluster();
     var situation =
         new SurveySchedule.Situation(
             cluster.raft().term(), changes.get(), false, cluster.capacity().usable().size());
     long began = Scheduler.current().nanos();
-    if (!schedule.isDue(situation, began)
-        || !cluster.board().isComplete(cluster.state().clusterMap())) {
+    if (!schedule.isDue(situation, began) || !cluster.hasReports()) {
       return null;
     }
     if (!cluster.read(StoragePolicies::exist)) {
@@ -172,14 +159,19 @@ public final class Migrator implements Task {
     }
     working = null;
     obstacle = failure == null ? null : failure.detail();
-    retryNanos = failure == null ? RETRY_NANOS_MIN : Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
-    long now = Selection.currentTime().seconds();
+    long nowSeconds = Selection.currentTime().seconds();
+    boolean repeats = failure == null && !ended.pass.isClean();
     OptionalLong repeat =
         LongStream.concat(
                 ended.pass.nextColdSeconds().stream()
-                    .map(cold -> TimeUnit.SECONDS.toNanos(cold - now)),
-                ended.pass.isClean() ? LongStream.empty() : LongStream.of(retryNanos))
+                    .map(cold -> TimeUnit.SECONDS.toNanos(cold - nowSeconds)),
+                repeats ? LongStream.of(REPEAT_NANOS) : LongStream.empty())
             .min();
-    schedule.ended(ended.situation, Scheduler.current().nanos(), ended.pass.scanNanos(), repeat);
+    long now = Scheduler.current().nanos();
+    if (failure == null) {
+      schedule.ended(ended.situation, now, ended.pass.scanNanos(), repeat);
+    } else {
+      schedule.failed(ended.situation, now, ended.pass.scanNanos(), repeat);
+    }
   }
 }

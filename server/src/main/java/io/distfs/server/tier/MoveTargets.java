@@ -1,7 +1,7 @@
 package io.distfs.server.tier;
 
 import io.distfs.rules.row.BlockRow;
-import io.distfs.server.compaction.Capacity;
+import io.distfs.server.leader.Capacity;
 import io.distfs.shared.cluster.ShardPlacement;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

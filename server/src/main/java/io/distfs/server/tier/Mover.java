@@ -3,7 +3,8 @@ package io.distfs.server.tier;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.StoreTable;
-import io.distfs.server.compaction.CompactionContext;
+import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.leader.LeaderGrant;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -13,7 +14,6 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.BlockMove;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.StorageChange;
 import io.distfs.shared.runtime.Scheduler;
@@ -60,16 +60,15 @@ public final class Mover {
           + StorageChange.MoveBlocks.MOVES_MAX
               * (StorageClass.Coded.DATA_MAX + StorageClass.Coded.PARITY_MAX);
 
-  private final CompactionContext cluster;
+  private final LeaderContext cluster;
   private final Orders orders;
   private final UploadGate uploads;
   private final Set<StorageClass.InStore> unrecorded = new LinkedHashSet<>();
   private final LongAdder bytesMoved = new LongAdder();
-  private long nextId;
-  private long endId;
+  private final LeaderGrant grant;
 
-  /** The term of the grant; -1 while IDs are in use whose command may never arrive. */
-  private long grantTerm = -1;
+  /** The term of the last check for abandoned IDs; -1 if the grant was used since. */
+  private long checkedTerm = -1;
 
   /** A block and where it belongs. */
   record Request(BlockId block, StorageClass target, long bytes) {}
@@ -91,10 +90,11 @@ public final class Mover {
       Map<ServerId, CompletableFuture<ByteBuffer>> responses) {}
 
   /** A mover that works while this server leads. */
-  public Mover(CompactionContext cluster, Orders orders, UploadGate uploads) {
+  public Mover(LeaderContext cluster, Orders orders, UploadGate uploads) {
     this.uploads = uploads;
     this.cluster = cluster;
     this.orders = orders;
+    this.grant = LeaderGrant.ofMoves(cluster);
   }
 
   /** By this server since it started. Thread-safe. */
@@ -102,14 +102,11 @@ public final class Mover {
     return bytesMoved.sum();
   }
 
-  /** Lets the servers sweep what an interrupted batch has left, which would hold up a drain. */
   void closeAbandonedIds() {
     long term = cluster.raft().term();
-    if (grantTerm != term) {
-      if (cluster.facts(StateFacts::moveGrantEnd) > 0) {
-        renewGrant();
-      }
-      grantTerm = term;
+    if (checkedTerm != term) {
+      grant.closeAbandonedIds();
+      checkedTerm = term;
     }
   }
 
@@ -117,19 +114,22 @@ public final class Mover {
   List<Ended> move(List<Request> requests, Predicate<Route> isOpen) {
     List<Ended> ended = new ArrayList<>();
     List<Request> admitted = admit(requests, isOpen, ended::add);
-    long term = cluster.raft().term();
-    if (grantTerm != term
-        || endId - nextId < IDS_PER_BATCH_MAX
-        || !cluster.read(state -> new StoreTable(state).isOpen(nextId))) {
-      renewGrant();
+    checkedTerm = -1;
+    if (!grant.has(IDS_PER_BATCH_MAX)
+        || !cluster.read(state -> new StoreTable(state).isOpen(grant.nextId()))) {
+      grant.renew();
     }
-    grantTerm = -1;
-    long firstId = nextId++; // so that a batch without shards is applied once, too
+    ended.addAll(grant.abandonOnFailure(() -> moveAdmitted(admitted, isOpen)));
+    return ended;
+  }
+
+  private List<Ended> moveAdmitted(List<Request> admitted, Predicate<Route> isOpen) {
+    List<Ended> ended = new ArrayList<>();
+    long firstId = grant.draw(1); // so that a batch without shards is applied once, too
     List<Flight> flights = cluster.facts(facts -> beginAll(admitted, isOpen, facts, ended::add));
     if (!flights.isEmpty()) {
       ended.addAll(finish(firstId, flights));
     }
-    grantTerm = term;
     return ended;
   }
 
@@ -199,7 +199,7 @@ public final class Mover {
       if (!route.from().equals(route.to()) && isOpen.test(route)) {
         try {
           requireSource(row);
-          BlockInfo planned = targets.plan(row.info(), route.to(), this::drawIds);
+          BlockInfo planned = targets.plan(row.info(), route.to(), grant::draw);
           flights.add(
               new Flight(
                   route,
@@ -265,7 +265,9 @@ public final class Mover {
         failures.put(flight.planned().block(), e);
       }
     }
-    Result _ = commit(new StorageChange.MoveBlocks(firstId, nextId, moves));
+    Result _ =
+        grant.commit(
+            new Mutation.Storage(new StorageChange.MoveBlocks(firstId, grant.nextId(), moves)));
     return cluster.facts(
         facts ->
             flights.stream()
@@ -298,27 +300,5 @@ public final class Mover {
     }
     FsException cause = row != null && row.version() == flight.version() ? failure : null;
     return new Ended(flight.route(), 0, cause, cause != null && cause.errno() != Errno.EIO);
-  }
-
-  private long drawIds(int count) {
-    nextId += count;
-    return nextId - count;
-  }
-
-  private void renewGrant() {
-    Result.Granted grant = (Result.Granted) commit(new StorageChange.GrantMoves());
-    nextId = grant.first();
-    endId = grant.first() + grant.count();
-  }
-
-  private Result commit(StorageChange change) {
-    cluster.requireActive();
-    Outcome outcome = cluster.await(cluster.commands().propose(new Mutation.Storage(change)));
-    if (outcome.errno() != Errno.OK) {
-      throw new FsException(
-          outcome.errno() == Errno.ESTALE ? Errno.EAGAIN : outcome.errno(),
-          change.getClass().getSimpleName() + " was refused: " + outcome.errno());
-    }
-    return outcome.result();
   }
 }

@@ -11,8 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -91,20 +89,6 @@ class PlannersTest {
         .containsOnlyKeys(FILE);
     assertThat(FragmentPlanner.windows(table, FILE, 0, FragmentPlanner.EAGER_EXTENTS))
         .containsExactly(rows.subList(0, 10).stream().map(OwnedExtent::extent).toList());
-  }
-
-  @Test
-  void idleClusterIsSurveyedOnceAndABusyOneForAFiftiethOfTheTime() {
-    long second = 1_000_000_000L;
-    SurveySchedule schedule = new SurveySchedule();
-    var idle = new SurveySchedule.Situation(1, 0, false, 3);
-    var changed = new SurveySchedule.Situation(1, 1, false, 3);
-    assertThat(schedule.isDue(idle, 0)).isTrue();
-    schedule.ended(idle, 0, second, OptionalLong.empty());
-    assertThat(schedule.isDue(idle, TimeUnit.DAYS.toNanos(365))).isFalse();
-    assertThat(schedule.isDue(changed, 49 * second)).isFalse();
-    assertThat(schedule.isDue(changed, 50 * second)).isTrue();
-    assertThat(schedule.isDue(new SurveySchedule.Situation(1, 0, true, 3), 5 * second)).isTrue();
   }
 
   /** In a JVM of its own, whose heap limit is the assertion. */

@@ -64,9 +64,9 @@ public enum PlantedBug {
           new SourceEdit("rules", "rules/apply/RepackGrantRule", "!grant.contains(block)", "false"),
           new SourceEdit(
               "server",
-              "server/compaction/Repacker",
-              "Outcome outcome =",
-              "context.commands().propose(mutation); Outcome outcome ="));
+              "server/leader/LeaderGrant",
+              "return context.commit(",
+              "if (renewal instanceof Mutation.GrantRepack) context.commands().propose(mutation); return context.commit("));
     }
   },
 

@@ -194,7 +194,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             List.of(
                 new SourceEdit(
                     "server",
-                    "server/compaction/Repacker",
+                    "server/leader/LeaderContext",
                     "Footprint.of(mutation).affectsLeases()",
                     "false"))),
         inSource(

@@ -1,4 +1,4 @@
-package io.distfs.server.compaction;
+package io.distfs.server.leader;
 
 import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
@@ -57,7 +57,7 @@ public record Capacity(ClusterMap map, List<ServerReport> usable) {
   }
 
   /** What every server can take before space is low. */
-  long headroomBytes() {
+  public long headroomBytes() {
     return usable.stream()
         .mapToLong(report -> free(report) - report.totalBytes() / LOW_PART)
         .min()
@@ -65,7 +65,7 @@ public record Capacity(ClusterMap map, List<ServerReport> usable) {
   }
 
   /** Replicas that a new block must have: all, or when space is low as many as a write needs. */
-  int replicasNeeded() {
+  public int replicasNeeded() {
     return isLow() ? wanted() / 2 + 1 : wanted();
   }
 

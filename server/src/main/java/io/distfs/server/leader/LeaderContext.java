@@ -1,4 +1,4 @@
-package io.distfs.server.compaction;
+package io.distfs.server.leader;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredExtents;
@@ -12,28 +12,27 @@ import io.distfs.server.task.Cancellation;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * What compaction works with, and its ways to wait. Every wait and scan ends with FsException
- * EAGAIN once this server stops leading. Thread-safe.
- *
- * @param builders sends a build order to a server and yields the checksum; bounded in time
+ * How the leader's work on blocks reads the state, commits and waits. Every wait and scan ends with
+ * FsException EAGAIN once this server stops leading. Thread-safe.
  */
-public record CompactionContext(
+public record LeaderContext(
     RaftEngine raft,
     MetadataState state,
     ReportBoard board,
     SystemCommands commands,
-    BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders,
     Cancellation cancellation) {
   private static final long CHECK_NANOS = Cancellation.CHECK_NANOS;
 
@@ -47,6 +46,11 @@ public record CompactionContext(
     if (!isActive()) {
       throw new FsException(Errno.EAGAIN, "this server no longer leads");
     }
+  }
+
+  /** Whether the reports since the election suffice to plan by. */
+  public boolean hasReports() {
+    return board.isComplete(state.clusterMap());
   }
 
   /** The servers that take blocks now. */
@@ -66,14 +70,35 @@ public record CompactionContext(
     return read(reader -> reading.apply(new StateFacts(reader)));
   }
 
-  <T> T extents(Function<StoredExtents, T> reading) {
+  /** As {@link #read}, for long scans. */
+  public <T> T extents(Function<StoredExtents, T> reading) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       return reading.apply(new StoredExtents(snapshot, this::requireActive));
     }
   }
 
+  /**
+   * Commits a command, after recalling the leases on its footprint.
+   *
+   * @param refusal makes the exception for an errno of the state machine
+   * @throws FsException that one; EAGAIN if the outcome is unknown; EBUSY if a mount keeps its
+   *     lease
+   */
+  public Result commit(Mutation mutation, Function<Errno, FsException> refusal) {
+    requireActive();
+    Outcome outcome =
+        await(
+            Footprint.of(mutation).affectsLeases()
+                ? commands.proposeGated(mutation)
+                : commands.propose(mutation));
+    if (outcome.errno() != Errno.OK) {
+      throw refusal.apply(outcome.errno());
+    }
+    return outcome.result();
+  }
+
   /** Waits a tenth of a second. */
-  void pause() {
+  public void pause() {
     rest(CHECK_NANOS);
   }
 
