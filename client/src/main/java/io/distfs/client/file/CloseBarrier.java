@@ -4,7 +4,9 @@ import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +20,14 @@ import org.jspecify.annotations.Nullable;
  * its copy. Thread-safe.
  *
  * <p>Changes that destroy no data return at once and are held behind a barrier in the dirty queue.
- * The others wait here, so that they can still fail if the upload does.
+ * The others wait here, so that they can still fail if the upload does. {@link CloseOrder} says
+ * which is which. Callers hold no lock.
  */
 final class CloseBarrier {
   private final MetadataClient metadata;
   private final WriteBehind behind;
+  private final FileParts.AttributeSink attributes;
+  private final OpenInodes open;
   private final Map<InodeId, Closed> pending = new ConcurrentHashMap<>();
 
   /** Those of the pending that concern every change: without a barrier in the queue, or failed. */
@@ -30,14 +35,6 @@ final class CloseBarrier {
 
   /** The file closed last, until something else changes: more of its data overtakes nothing. */
   private volatile @Nullable InodeId newest;
-
-  /** What a change does, which decides the uploads that it waits for. */
-  enum Change {
-    /** Removes or replaces data, or is synchronous: waits for all. */
-    DESTRUCTIVE,
-    /** Waits only for its own file, and for files without a barrier in the queue. */
-    ADDITIVE
-  }
 
   private record Closed(
       OpenInode file,
@@ -61,9 +58,11 @@ final class CloseBarrier {
     }
   }
 
-  CloseBarrier(MetadataClient metadata, WriteBehind behind) {
-    this.behind = behind;
-    this.metadata = metadata;
+  CloseBarrier(FileParts parts, OpenInodes open) {
+    this.metadata = parts.metadata();
+    this.behind = parts.behind();
+    this.attributes = parts.attributes();
+    this.open = open;
   }
 
   /** Starts to flush a file that is being closed. Does not block. */
@@ -107,37 +106,65 @@ final class CloseBarrier {
   }
 
   /** Whether all that is buffered of a file precedes its barrier in the queue. */
-  boolean covers(InodeId file) {
+  private boolean covers(InodeId file) {
     Closed closed = pending.get(file);
     return closed != null && closed.holdsQueue && closed.writeCount == closed.file.writeCount();
   }
 
-  /** As {@link #admit} for data, which travels with the file's batches. */
-  void admitData(Change change, InodeId file) {
-    if (file.equals(newest) && !behind.isFollowed(file)) {
-      admitAfterOthers(change, file);
-    } else {
-      admit(change, file);
+  /**
+   * Returns when a mutation may be made. ETIMEDOUT, or the error with which a closed file failed.
+   */
+  CloseOrder admit(Mutation mutation, CloseOrder.Renames renames) {
+    CloseOrder order = CloseOrder.of(mutation, this::sizeMax, renames);
+    pass(order.awaitsAll(), order.resized());
+    InodeId renamed = order.renamed();
+    OpenInode unordered = renamed == null || covers(renamed) ? null : open.find(renamed);
+    if (unordered != null) {
+      unordered.emptyBuffer();
     }
+    return order;
+  }
+
+  private long sizeMax(InodeId inode) {
+    Attributes known = attributes.known(inode);
+    return known == null ? Long.MAX_VALUE : open.merged(known).size();
   }
 
   /**
-   * Returns when a change may be made. ETIMEDOUT, or the error with which a closed file failed.
-   *
-   * @param subject the existing file whose content changes, if any
+   * As {@link #admit} for any mutation that is not written behind. Here it waits for as long as the
+   * uploads progress; in the queue it would time out after one deadline.
    */
-  void admit(Change change, @Nullable InodeId subject) {
+  void admitSynchronous() {
+    pass(true, null);
+  }
+
+  /**
+   * As {@link #admit} for data, which travels with the file's batches.
+   *
+   * @param offset negative for the end of the file
+   */
+  void admitWrite(OpenInode file, long offset) {
+    boolean overwrites = offset >= 0 && offset < file.content().size();
+    InodeId inode = file.inode();
+    if (inode.equals(newest) && !behind.isFollowed(inode)) {
+      awaitOthers(overwrites, inode);
+    } else {
+      pass(overwrites, inode);
+    }
+  }
+
+  /** The subject is the existing file whose content changes, if any. */
+  private void pass(boolean awaitsAll, @Nullable InodeId subject) {
     newest = null;
     Closed own = subject == null ? null : pending.get(subject);
     if (own != null) {
       requireSaved(own);
     }
-    admitAfterOthers(change, subject);
+    awaitOthers(awaitsAll, subject);
   }
 
-  private void admitAfterOthers(Change change, @Nullable InodeId subject) {
-    Collection<Closed> awaited =
-        change == Change.DESTRUCTIVE ? pending.values() : blocking.values();
+  private void awaitOthers(boolean awaitsAll, @Nullable InodeId subject) {
+    Collection<Closed> awaited = awaitsAll ? pending.values() : blocking.values();
     if (awaited.isEmpty()) {
       return;
     }

@@ -5,6 +5,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -15,6 +16,7 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
@@ -33,16 +35,53 @@ final class FileChanges {
   private final SpaceWait space;
   private final RoomGate room;
   private final ContentAhead ahead;
+  private final CloseBarrier closed;
+  private final LossFence fence;
 
-  FileChanges(FileParts parts, SpaceWait space, RoomGate room) {
+  FileChanges(
+      FileParts parts, SpaceWait space, RoomGate room, CloseBarrier closed, LossFence fence) {
     this.parts = parts;
     this.space = space;
     this.room = room;
     this.ahead = new ContentAhead(parts);
+    this.closed = closed;
+    this.fence = fence;
   }
 
   /**
-   * chmod, chown, truncate, utimens of an inode that may be in use.
+   * Returns when a change of a file may begin; throws if it would build on lost data. Called
+   * without locks.
+   */
+  void admit(Mutation mutation) {
+    admit(mutation, () -> {});
+  }
+
+  /**
+   * As {@link #admit(Mutation)}, with a step that may wait for the servers. An upload that fails
+   * meanwhile must fail the change, so the step follows the barrier and precedes the fence.
+   */
+  void admit(Mutation mutation, Runnable prepare) {
+    CloseOrder _ = closed.admit(mutation, _ -> null);
+    prepare.run();
+    fence.admitChange(Footprint.of(mutation).inodes());
+  }
+
+  /** As {@link #admit(Mutation)} for a change of an inode that may have to be synchronous. */
+  void admitSynchronous(InodeId inode) {
+    closed.admitSynchronous();
+    fence.admitChange(List.of(inode));
+  }
+
+  /** ftruncate(2); the check as for {@link #inOrder}. */
+  Attributes setThroughDescriptor(
+      OpenInode file, AttributeChange change, Credentials credentials, Runnable check) {
+    admit(new Mutation.SetAttributes(file.inode(), change, credentials));
+    return inOrder(file, change, credentials, check);
+  }
+
+  /**
+   * chmod, chown, truncate, utimens of an inode that may be in use. The caller admits the change
+   * before it looks up the file, whose last use may end during that wait.
    *
    * @return the attributes after it, but for what is not committed
    */
@@ -64,7 +103,7 @@ final class FileChanges {
    *
    * @param check throws if it must not be made any more, once its turn has come
    */
-  Attributes inOrder(
+  private Attributes inOrder(
       OpenInode file, AttributeChange change, Credentials credentials, Runnable check) {
     Lock alone = acquire(file.order().writeLock());
     try {
@@ -132,6 +171,7 @@ final class FileChanges {
    * are set: the promise does not cover them.
    */
   void allocate(OpenInode file, int mode, long offset, long length, Runnable check) {
+    admit(new Mutation.Allocate(file.inode(), mode, offset, length, 0, Timestamp.EPOCH));
     parts.metadata().requireServers();
     var wish =
         new LateReservations.Wish(

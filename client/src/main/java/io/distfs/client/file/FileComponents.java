@@ -33,7 +33,6 @@ record FileComponents(
     var space = new SpaceWait(parts.clock());
     var buffered = new BufferedFiles(parts);
     var throttle = new WriteThrottle(parts, pool, buffered);
-    var closed = new CloseBarrier(parts.metadata(), parts.behind());
     var room = new RoomGate(parts);
     var relocator = new InlineRelocator(parts);
     var shared =
@@ -49,8 +48,9 @@ record FileComponents(
             (inode, errors) -> new OpenInode(inode, shared, errors),
             new KeptErrors(parts.metadata().journal()));
     var reader = new FileReader(parts, prefetched);
-    var changes = new FileChanges(parts, space, room);
-    var opens = new OpenFiles(parts, open, changes, unsaved, rescue.fence());
+    var closed = new CloseBarrier(parts, open);
+    var changes = new FileChanges(parts, space, room, closed, rescue.fence());
+    var opens = new OpenFiles(parts, open, changes, unsaved);
     var copies = new RangeCopy(parts, changes, reader);
     var redelivery = new Redelivery(parts, opens, changes, room, rescue);
     return new FileComponents(

@@ -3,7 +3,6 @@ package io.distfs.client.file;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.CommittedContent;
-import io.distfs.client.file.CloseBarrier.Change;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -64,10 +63,6 @@ final class FileIo {
     this.rescue = components.rescue();
   }
 
-  private void admitChange(InodeId inode) {
-    rescue.fence().admitChange(List.of(inode));
-  }
-
   boolean isMapped(InodeId inode) {
     return open.isMapped(inode);
   }
@@ -94,8 +89,7 @@ final class FileIo {
 
     if (behind.leases().areRequired()) {
       parts.metadata().requireServers();
-      boolean overwrites = offset >= 0 && offset < file.content().size();
-      closed.admitData(overwrites ? Change.DESTRUCTIVE : Change.ADDITIVE, file.inode());
+      closed.admitWrite(file, offset);
       behind.awaitRoom();
       file.awaitLessThan(behind.pace().fileBytesMax());
     }
@@ -107,7 +101,7 @@ final class FileIo {
           offset,
           source,
           from -> {
-            admitChange(file.inode());
+            rescue.fence().admitChange(List.of(file.inode()));
             descriptor.tellLoss(from);
           });
       taken.run();
@@ -169,7 +163,6 @@ final class FileIo {
     long within = Math.min(length, Long.MAX_VALUE - Math.max(0, sourceOffset));
     RangeCopy.Range range = new RangeCopy.Range(source.file(), sourceOffset, within);
     requireWithinLimit(targetOffset, 0);
-    admitChange(target.inode());
     return copies.copy(range, target.file(), targetOffset, check);
   }
 
@@ -183,6 +176,7 @@ final class FileIo {
   }
 
   Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
+    changes.admitSynchronous(inode);
     Attributes known = parts.attributes().known(inode);
     if (change.size() == null
         || known == null
@@ -200,7 +194,6 @@ final class FileIo {
 
   private Attributes setAttributes(
       InodeId inode, @Nullable OpenInode file, AttributeChange change, Credentials credentials) {
-    admitChange(inode);
     Attributes after =
         changes.setAttributes(inode, file, OpenFiles.byName(file, change), credentials);
     Long size = change.size();
@@ -212,8 +205,7 @@ final class FileIo {
 
   Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
-    admitChange(through.inode());
-    return merged(changes.inOrder(through.file(), change, credentials, check));
+    return merged(changes.setThroughDescriptor(through.file(), change, credentials, check));
   }
 
   void allocate(OpenDescriptor descriptor, int mode, long offset, long length, Runnable check) {
@@ -228,13 +220,11 @@ final class FileIo {
     if (!known || both || mode == PUNCH_HOLE) {
       throw new FsException(Errno.EOPNOTSUPP, "fallocate mode " + mode);
     }
-    admitChange(descriptor.inode());
     changes.allocate(descriptor.file(), mode, offset, length, check);
   }
 
   Attributes merged(Attributes attributes) {
-    OpenInode file = attributes.type() == FileType.REGULAR ? open.find(attributes.inode()) : null;
-    return file == null ? attributes : file.content().merged(attributes);
+    return open.merged(attributes);
   }
 
   @Nullable Attributes known(InodeId inode) {

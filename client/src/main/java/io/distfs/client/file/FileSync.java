@@ -4,13 +4,10 @@ import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
-import io.distfs.client.file.CloseBarrier.Change;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.loss.Unsaved;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.AttributeChange;
-import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,9 +29,8 @@ final class FileSync {
   private final CloseBarrier closed;
   private final WriteBehind behind;
   private final Rescue rescue;
-  private final FileIo io;
 
-  FileSync(FileComponents components, FileIo io) {
+  FileSync(FileComponents components) {
     this.parts = components.parts();
     this.pool = components.pool();
     this.open = components.open();
@@ -46,7 +42,6 @@ final class FileSync {
     this.closed = components.closed();
     this.behind = components.parts().behind();
     this.rescue = components.rescue();
-    this.io = io;
   }
 
   void flushWriteBack(InodeId inode, Duration limit) {
@@ -141,34 +136,6 @@ final class FileSync {
       file.emptyBuffer();
     }
     descriptor.tellErrors();
-  }
-
-  void awaitClosed() {
-    closed.admit(Change.DESTRUCTIVE, null);
-  }
-
-  void awaitClosed(InodeId inode, AttributeChange change) {
-    if (change.size() == null) {
-      admitAdditive();
-    } else {
-      closed.admit(mayShrink(inode, change.size()) ? Change.DESTRUCTIVE : Change.ADDITIVE, inode);
-    }
-  }
-
-  private boolean mayShrink(InodeId inode, long size) {
-    Attributes known = parts.attributes().known(inode);
-    return known == null || size < io.merged(known).size();
-  }
-
-  void admitRename(InodeId file) {
-    admitAdditive();
-    if (!closed.covers(file)) {
-      emptyBuffers(List.of(file));
-    }
-  }
-
-  void admitAdditive() {
-    closed.admit(Change.ADDITIVE, null);
   }
 
   boolean isBuffered(InodeId inode) {

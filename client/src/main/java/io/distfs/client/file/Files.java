@@ -39,7 +39,7 @@ public final class Files {
   public Files(FileParts parts, Rescue rescue, MapSource prefetched) {
     this.components = FileComponents.assemble(parts, rescue, prefetched);
     this.io = new FileIo(components);
-    this.sync = new FileSync(components, io);
+    this.sync = new FileSync(components);
     this.events = new FileEvents(components);
   }
 
@@ -176,37 +176,16 @@ public final class Files {
   }
 
   /**
-   * Called before a change, without locks: returns when the content of the files closed so far is
-   * ordered before it. ETIMEDOUT, or the error with which such a file failed.
+   * Internal: returns when the content of the files closed so far is ordered before a namespace
+   * mutation. Called without locks. ETIMEDOUT, or the error with which such a file failed.
    */
-  public void awaitClosed() {
-    sync.awaitClosed();
+  public CloseOrder admit(Mutation mutation, CloseOrder.Renames renames) {
+    return components.closed().admit(mutation, renames);
   }
 
-  /** As {@link #awaitClosed()} before a change of attributes, which seldom has to wait. */
-  public void awaitClosed(InodeId inode, AttributeChange change) {
-    sync.awaitClosed(inode, change);
-  }
-
-  /** As {@link #awaitClosed()} before an inode is created, which seldom has to wait. */
-  public void admitCreation() {
-    sync.admitAdditive();
-  }
-
-  /**
-   * Internal: as {@link #admitCreation}, for an xattr. One that is no mere chmod waits again as it
-   * is sent.
-   */
-  public void admitXattr() {
-    sync.admitAdditive();
-  }
-
-  /**
-   * Internal: as {@link #admitCreation}, for a rename to a free name, which is to follow the file's
-   * content.
-   */
-  public void admitRename(InodeId file) {
-    sync.admitRename(file);
+  /** Internal: as {@link #admit}, once it is known that the mutation cannot be written behind. */
+  public void admitSynchronous() {
+    components.closed().admitSynchronous();
   }
 
   /** Asks for the file anew: what others committed before this call is seen after it. */

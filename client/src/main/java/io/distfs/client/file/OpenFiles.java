@@ -3,7 +3,6 @@ package io.distfs.client.file;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.loss.Unsaved;
-import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -12,10 +11,10 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -34,14 +33,11 @@ public final class OpenFiles {
   private final OpenInodes inodes;
   private final FileChanges changes;
   private final Unsaved unsaved;
-  private final LossFence fence;
 
   /** Descriptors that are closed, and count as open until their files are flushed. */
   private final AtomicInteger closing = new AtomicInteger();
 
-  OpenFiles(
-      FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved, LossFence fence) {
-    this.fence = fence;
+  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved) {
     this.parts = parts;
     this.inodes = inodes;
     this.changes = changes;
@@ -86,7 +82,7 @@ public final class OpenFiles {
         throw new FsException(Errno.ESTALE, "inode " + inode + " is unlinked and no longer held");
       }
       boolean _ = inodes.validate(inode, 1); // as one that was open all the time
-      if (truncates) {
+      if (truncates) { // needs no close barrier: a crash leaves no file that has no name
         AttributeChange empty = AttributeChange.ofSize(0);
         Attributes _ = changes.setAttributes(inode, file, empty, credentials);
       }
@@ -99,10 +95,19 @@ public final class OpenFiles {
 
   /** Opens a file and truncates it, with one command to the server. */
   public OpenDescriptor openTruncated(InodeId inode, Credentials credentials) {
-    fence.admitChange(List.of(inode));
+    return openTruncated(inode, credentials, () -> {});
+  }
+
+  /**
+   * Internal: as {@link #openTruncated(InodeId, Credentials)}, with a step that runs once closed
+   * files are ordered.
+   */
+  public OpenDescriptor openTruncated(InodeId inode, Credentials credentials, Runnable prepare) {
+    AttributeChange empty = AttributeChange.ofSize(0);
+    changes.admit(new Mutation.SetAttributes(inode, empty.requiringName(), credentials), prepare);
     OpenInode file = inodes.acquire(inode);
     try {
-      AttributeChange change = byName(file, AttributeChange.ofSize(0));
+      AttributeChange change = byName(file, empty);
       Attributes attributes = changes.setAttributes(inode, file, change, credentials);
       return described(file, attributes);
     } catch (RuntimeException | Error e) {

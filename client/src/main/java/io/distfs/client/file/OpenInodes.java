@@ -5,6 +5,8 @@ import io.distfs.client.loss.KeptErrors;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,6 +143,12 @@ final class OpenInodes implements HeldInodes {
   @Nullable OpenInode find(InodeId inode) {
     Held found = held.get(inode);
     return found == null ? null : found.file;
+  }
+
+  /** Attributes with the file's uncommitted writes counted in. */
+  Attributes merged(Attributes attributes) {
+    OpenInode file = attributes.type() == FileType.REGULAR ? find(attributes.inode()) : null;
+    return file == null ? attributes : file.content().merged(attributes);
   }
 
   /** Whether the whole map of an open or recently closed file is cached. */

@@ -38,6 +38,7 @@ final class RangeCopy {
    * @param check throws if it must not be made any more, once its turn has come
    */
   long copy(Range source, OpenInode target, long targetOffset, Runnable check) {
+    changes.admit(cloning(source, target, targetOffset));
     check(source, target, targetOffset);
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline().dividedBy(2));
     Lock alone = changes.acquire(target.order().writeLock());
@@ -77,10 +78,13 @@ final class RangeCopy {
     }
   }
 
+  private Mutation cloning(Range source, OpenInode target, long to) {
+    return new Mutation.CloneRange(
+        source.file.inode(), source.offset, target.inode(), to, source.length, parts.clock().now());
+  }
+
   private long step(Range rest, OpenInode target, long to, Runnable check) {
-    Mutation clone =
-        new Mutation.CloneRange(
-            rest.file.inode(), rest.offset, target.inode(), to, rest.length, parts.clock().now());
+    Mutation clone = cloning(rest, target, to);
     long asked = parts.clock().nanos();
     Result result;
     try {

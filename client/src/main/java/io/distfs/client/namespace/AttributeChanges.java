@@ -58,7 +58,7 @@ public final class AttributeChanges {
 
   /** setxattr, removexattr. */
   public void xattr(InodeId inode, Mutation mutation) {
-    if (mutator.tryWriteBehind(mutation) == null) {
+    if (mutator.tryWriteBehind(mutation, () -> {}) == null) {
       files.emptyBuffers(List.of(inode)); // bytes that came later would take a capability away
       Effect _ = mutator.send(mutation);
     }
@@ -66,13 +66,12 @@ public final class AttributeChanges {
 
   /** chmod, chown, truncate, utimens of an inode that a name led to. */
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
-    claims.changing(inode);
     Effect predicted =
-        mutator.tryWriteBehind(new Mutation.SetAttributes(inode, change, credentials));
+        mutator.tryWriteBehind(
+            new Mutation.SetAttributes(inode, change, credentials), () -> claims.changing(inode));
     if (predicted != null) {
       return files.merged(predicted.subject());
     }
-    files.awaitClosed();
     try {
       return files.setAttributes(inode, change, credentials);
     } finally {
@@ -101,8 +100,11 @@ public final class AttributeChanges {
 
   /** chattr(1). */
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
-    files.emptyBuffers(List.of(inode)); // the flags may forbid what waits there
-    Effect _ = mutator.change(new Mutation.SetFlags(inode, flags, credentials));
+    // The flags may forbid the writes that are still buffered.
+    Effect _ =
+        mutator.change(
+            new Mutation.SetFlags(inode, flags, credentials),
+            () -> files.emptyBuffers(List.of(inode)));
   }
 
   /**
@@ -118,7 +120,7 @@ public final class AttributeChanges {
     if (!loses(known, writer) && xattrs.get(inode, CAPABILITY).isEmpty()) {
       return false;
     }
-    Effect _ = mutator.change(new Mutation.DropPrivileges(inode, writer.get()));
+    Effect _ = mutator.change(new Mutation.DropPrivileges(inode, writer.get()), () -> {});
     return true;
   }
 

@@ -3,13 +3,16 @@ package io.distfs.client.namespace;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.file.CloseOrder;
 import io.distfs.client.file.Files;
+import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.rescue.LossFence;
 import io.distfs.rules.inode.Effect;
 import io.distfs.rules.inode.Prediction;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.LeasedKeepAlive;
@@ -29,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * The path of namespace mutations: write behind if the {@link Prediction} is certain, else send and
  * wait. Either way the {@link Effect} is in the cache before the call returns, and a failure
  * invalidates the mutation's footprint. Thread-safe; blocks its callers.
+ *
+ * <p>Every mutation first waits for closed files, as its {@link CloseOrder} says. The caller's
+ * flushes, claims and prefetches follow as {@code prepare}: if they came first, an upload could
+ * fail during them without failing the mutation.
  *
  * <p>Predicting, queueing and updating the cache are one critical section of {@link WriteBehind},
  * which waits neither for a server nor for the kernel.
@@ -61,8 +68,22 @@ final class Mutator {
   }
 
   /** Makes a change that creates no inode. */
-  Effect change(Mutation mutation) {
-    Effect predicted = tryWriteBehind(mutation);
+  Effect change(Mutation mutation, Runnable prepare) {
+    CloseOrder _ = admit(mutation);
+    prepare.run();
+    return queueOrSend(mutation);
+  }
+
+  /**
+   * As {@link #change}. The preparation depends on the order, and returns the rename with its final
+   * flags.
+   */
+  Effect rename(Mutation.Rename rename, Function<CloseOrder, Mutation.Rename> prepare) {
+    return queueOrSend(prepare.apply(admit(rename)));
+  }
+
+  private Effect queueOrSend(Mutation mutation) {
+    Effect predicted = behind.<Effect>ahead(() -> queueChange(mutation));
     return predicted != null ? predicted : send(mutation);
   }
 
@@ -73,8 +94,11 @@ final class Mutator {
    * @param onAssigned receives the id before the mutation is queued, under a lock; and another id
    *     if the session is replaced before anything was created
    */
-  Effect create(Function<InodeId, Mutation> withId, Consumer<InodeId> onAssigned) {
+  Effect create(
+      Function<InodeId, Mutation> withId, Consumer<InodeId> onAssigned, Runnable prepare) {
     Mutation template = withId.apply(UNASSIGNED);
+    CloseOrder _ = admit(template);
+    prepare.run();
     Function<InodeId, Mutation> assign =
         inode -> {
           onAssigned.accept(inode);
@@ -83,11 +107,13 @@ final class Mutator {
     Effect predicted = behind.<Effect>ahead(() -> queueCreation(template, assign));
     return predicted != null
         ? predicted
-        : commit(template, () -> metadata.make(assign, () -> admit(template)));
+        : commit(template, () -> metadata.make(assign, () -> checkFence(template)));
   }
 
   /** Writes a change behind; null, with nothing changed, if it has to be synchronous. */
-  @Nullable Effect tryWriteBehind(Mutation mutation) {
+  @Nullable Effect tryWriteBehind(Mutation mutation, Runnable prepare) {
+    CloseOrder _ = admit(mutation);
+    prepare.run();
     return behind.<Effect>ahead(() -> queueChange(mutation));
   }
 
@@ -95,11 +121,27 @@ final class Mutator {
   Effect send(Mutation mutation) {
     // Without a write lease, only a report keeps an unlinked file for a session that goes stale.
     boolean isUnleased = behind.leases().areRequired() && behind.leases().areSuspended();
-    Effect effect = commit(mutation, () -> metadata.mutate(mutation, () -> admit(mutation)));
+    Effect effect = commit(mutation, () -> metadata.mutate(mutation, () -> checkFence(mutation)));
     if (isUnleased || behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)) {
       effect.updates().forEach(this::reportIfOpen);
     }
     return effect;
+  }
+
+  private CloseOrder admit(Mutation mutation) {
+    return files.admit(mutation, this::fileMovedToFreeName);
+  }
+
+  private @Nullable InodeId fileMovedToFreeName(Mutation.Rename rename) {
+    Attributes moved = cache.target(rename.parent(), rename.name());
+    if (!behind.isOn() || moved == null || moved.type() == FileType.DIRECTORY) {
+      return null;
+    }
+    // If a dirty change has vacated the name, a file is being replaced in two steps, as by mv -b.
+    boolean isFree =
+        cache.isFree(rename.newParent(), rename.newName())
+            && !behind.leases().isDirty(new Name(rename.newParent(), rename.newName()));
+    return isFree ? moved.inode() : null;
   }
 
   /** An open file counts against its quotas again only once the servers know that it is open. */
@@ -110,7 +152,7 @@ final class Mutator {
   }
 
   private @Nullable Effect queueChange(Mutation requested) {
-    admit(requested);
+    checkFence(requested);
     long now = clock.nanos();
     Prediction.Predicted predicted = prediction.ofChange(requested, clock.now());
     if (predicted == null || !allowance.admits(requested)) {
@@ -134,7 +176,7 @@ final class Mutator {
   }
 
   private @Nullable Effect queueCreation(Mutation template, Function<InodeId, Mutation> assign) {
-    admit(template);
+    checkFence(template);
     long now = clock.nanos();
     Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
     if (predicted == null || !allowance.admitsCreation()) {
@@ -156,7 +198,7 @@ final class Mutator {
   }
 
   private Effect commit(Mutation mutation, Supplier<Result> request) {
-    files.awaitClosed(); // for as long as the uploads move; the queue would wait one deadline
+    files.admitSynchronous();
     Footprint footprint = Footprint.of(mutation);
     return behind.waited(
         affectedInodes(footprint),
@@ -174,7 +216,7 @@ final class Mutator {
   }
 
   /** Called once the session is chosen: the losses of the previous one are known by then. */
-  private void admit(Mutation mutation) {
+  private void checkFence(Mutation mutation) {
     LossFence fence = files.rescue().fence();
     if (fence.wasRaised()) {
       Footprint footprint = Footprint.of(mutation);

@@ -5,7 +5,6 @@ import io.distfs.client.cache.NameCache;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.file.OpenFiles;
-import io.distfs.client.lease.Name;
 import io.distfs.rules.inode.Effect;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -107,8 +106,7 @@ public final class NodeChanges {
                 exclusive,
                 mode.umask());
     try {
-      prefetchDefaultAcl(parent);
-      Effect effect = mutator.create(make, reservation::assign);
+      Effect effect = mutator.create(make, reservation::assign, () -> prefetchDefaultAcl(parent));
       Attributes file = effect.subject();
       if (effect.creates()) {
         return new Created(file, files.opens().made(file, parent));
@@ -140,7 +138,8 @@ public final class NodeChanges {
                 credentials,
                 linkable);
     try {
-      return files.opens().made(mutator.create(make, reservation::assign).subject(), directory);
+      Effect effect = mutator.create(make, reservation::assign, () -> {});
+      return files.opens().made(effect.subject(), directory);
     } catch (RuntimeException | Error e) {
       reservation.end();
       throw e;
@@ -170,8 +169,7 @@ public final class NodeChanges {
 
   /** unlink(2) or rmdir(2) of this entry. */
   public void remove(InodeId parent, FileName name, Mutation removal) {
-    claims.taking(parent, name);
-    Effect _ = mutator.change(removal);
+    Effect _ = mutator.change(removal, () -> claims.taking(parent, name));
   }
 
   /** Whether the servers take removals with {@link RemovalRuns}. */
@@ -222,24 +220,27 @@ public final class NodeChanges {
 
   /** renameat2(2). */
   public void rename(Mutation.Rename rename) {
-    Attributes moved = resolver.cache().target(rename.parent(), rename.name());
-    if (behind.isOn()
-        && moved != null
-        && moved.type() != FileType.DIRECTORY
-        && resolver.cache().isFree(rename.newParent(), rename.newName())
-        // Else it replaces a file in two steps, as mv -b does.
-        && !behind.leases().isDirty(new Name(rename.newParent(), rename.newName()))) {
-      files.admitRename(moved.inode());
-    } else {
-      files.awaitClosed();
+    if ((rename.flags() & Mutation.Rename.WHITEOUT) != 0) {
+      Effect _ =
+          mutator.create(
+              inode -> withWhiteout(rename, inode), _ -> {}, () -> prepare(rename, false));
+      return;
+    }
+    Effect _ =
+        mutator.rename(
+            rename,
+            order -> {
+              prepare(rename, order.renamed() != null);
+              return markingOpenTarget(rename);
+            });
+  }
+
+  private void prepare(Mutation.Rename rename, boolean isContentOrdered) {
+    if (!isContentOrdered) {
       flushBefore(rename);
     }
     claims.taking(rename.parent(), rename.name());
     refreshDirectories(rename);
-    Effect _ =
-        (rename.flags() & Mutation.Rename.WHITEOUT) == 0
-            ? mutator.change(markingOpenTarget(rename))
-            : mutator.create(inode -> withWhiteout(rename, inode), _ -> {});
   }
 
   /** Otherwise a quota would admit the moved file in place of one that is not freed. */
@@ -300,15 +301,17 @@ public final class NodeChanges {
   public Attributes link(
       InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
     Mutation.Link link = new Mutation.Link(inode, newParent, newName, credentials);
+    return mutator.change(link, () -> flushBeforeLink(inode)).subject();
+  }
+
+  private void flushBeforeLink(InodeId inode) {
     if (behind.isUsed()) {
       files.emptyBuffers(List.of(inode)); // as before a rename
     }
-    return mutator.change(link).subject();
   }
 
   private Attributes make(InodeId parent, Function<InodeId, Mutation> withId) {
-    prefetchDefaultAcl(parent);
-    return mutator.create(withId, _ -> {}).subject();
+    return mutator.create(withId, _ -> {}, () -> prefetchDefaultAcl(parent)).subject();
   }
 
   /** One query, cached under the directory's lease, lets all further creates be predicted. */

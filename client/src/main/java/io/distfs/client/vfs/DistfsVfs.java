@@ -194,7 +194,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes setAttributes(
       InodeId inode, @Nullable OpenFile through, AttributeChange change, Credentials credentials) {
-    files.awaitClosed(inode, change);
     OpenHandle handle = through == null ? null : opened.sound(through);
     if (handle != null && change.size() != null) {
       handle.requireChangeable();
@@ -230,7 +229,6 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
-    files.awaitClosed();
     inodeChanges.setFlags(inode, flags, credentials);
   }
 
@@ -252,7 +250,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes makeNode(
       InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
-    files.admitCreation();
     runs.added(parent);
     return changes.makeNode(parent, name, mode, rdev, credentials);
   }
@@ -260,27 +257,23 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes makeSymlink(
       InodeId parent, FileName name, ByteString target, Credentials credentials) {
-    files.admitCreation();
     runs.added(parent);
     return changes.makeSymlink(parent, name, target, credentials);
   }
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials) {
-    files.awaitClosed();
     changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials));
   }
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
-    files.awaitClosed();
     changes.remove(parent, name, new Mutation.RemoveDirectory(parent, name, credentials));
   }
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
     long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
-    files.awaitClosed();
     arrivals.expect();
     Attributes before = cache.lastKnown(parent, name);
     changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials, run));
@@ -308,7 +301,6 @@ final class DistfsVfs implements Vfs {
     }
     Attributes known = cache.lastKnown(parent, name);
     InodeId directory = (known != null ? known : resolver.lookup(parent, name)).inode();
-    files.awaitClosed();
     changes.remove(
         parent,
         name,
@@ -360,7 +352,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public Attributes link(
       InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
-    files.awaitClosed();
     runs.added(newParent);
     return merged(changes.link(inode, newParent, newName, credentials));
   }
@@ -368,7 +359,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public OpenFile create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
-    files.admitCreation();
     runs.added(parent);
     return limit.open(() -> opener.create(parent, name, mode, openFlags, credentials));
   }
@@ -382,13 +372,8 @@ final class DistfsVfs implements Vfs {
   @Override
   public OpenFile open(InodeId inode, int openFlags, Credentials credentials) {
     InodeId directory = resolver.lastDirectoryOf(inode);
-    if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
-      files.awaitClosed();
-    }
-    if (OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
-      inodeChanges.beforeWriting(inode);
-    }
-    OpenHandle handle = limit.open(() -> opener.open(inode, openFlags, credentials));
+    Runnable beforeWriting = () -> inodeChanges.beforeWriting(inode);
+    OpenHandle handle = limit.open(() -> opener.open(inode, openFlags, credentials, beforeWriting));
     handle.descriptor().foundIn(directory);
     return handle;
   }
@@ -460,7 +445,6 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void allocate(OpenFile file, int mode, long offset, long length) {
-    files.awaitClosed();
     opened.allocate(file, mode, offset, length);
   }
 
@@ -472,7 +456,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public long copyRange(
       OpenFile source, long sourceOffset, OpenFile target, long targetOffset, long length) {
-    files.awaitClosed();
     return opened.copyRange(source, sourceOffset, target, targetOffset, length);
   }
 
@@ -626,7 +609,6 @@ final class DistfsVfs implements Vfs {
   @Override
   public void setXattr(
       InodeId inode, ByteString name, ByteString value, int flags, Credentials credentials) {
-    files.admitXattr();
     XattrNames.requireChangeable(name);
     XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
@@ -636,7 +618,6 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
-    files.admitXattr();
     XattrNames.requireChangeable(name);
     Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
     inodeChanges.xattr(inode, remove);

@@ -61,7 +61,7 @@ final class FileOpener {
           Errno.ESTALE,
           "'" + name + "' in inode " + parent + " was just created by another client");
     }
-    return open(created.attributes().inode(), openFlags, credentials);
+    return open(created.attributes().inode(), openFlags, credentials, () -> {});
   }
 
   /** As {@link Vfs#createUnnamed}. */
@@ -72,16 +72,18 @@ final class FileOpener {
     return opened(descriptor, openFlags);
   }
 
-  /** As {@link Vfs#open}. */
-  OpenHandle open(InodeId inode, int openFlags, Credentials credentials) {
+  /** As {@link Vfs#open}. The step runs if the file is opened for writing or truncated. */
+  OpenHandle open(InodeId inode, int openFlags, Credentials credentials, Runnable beforeWriting) {
     boolean writes = (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
     requirePermitted(inode, openFlags);
     try {
-      OpenDescriptor descriptor =
-          OpenFlags.has(openFlags, OpenFlags.TRUNCATE)
-              ? files.opens().openTruncated(inode, credentials)
-              : files.opens().open(inode, writes, () -> believed.apply(inode));
-      return opened(descriptor, openFlags);
+      if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
+        return opened(files.opens().openTruncated(inode, credentials, beforeWriting), openFlags);
+      }
+      if (writes) {
+        beforeWriting.run();
+      }
+      return opened(files.opens().open(inode, writes, () -> believed.apply(inode)), openFlags);
     } catch (FsException e) {
       if (e.errno() == Errno.ESTALE) {
         refusedOpens.add(inode); // the kernel looks the name up again, and shall find the truth
