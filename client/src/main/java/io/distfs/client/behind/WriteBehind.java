@@ -6,6 +6,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.DirtyChange;
 import io.distfs.client.meta.DirtyQueue;
@@ -49,6 +50,7 @@ public final class WriteBehind {
   private final boolean wanted;
   private final Owner owner;
   private final Pace pace;
+  private final LossLedger ledger;
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Lock lock;
 
@@ -91,6 +93,7 @@ public final class WriteBehind {
     this.wanted = wanted;
     this.owner = owner;
     this.pace = new Pace(clock);
+    this.ledger = new LossLedger(metadata.journal(), owner.losses());
     this.lock = leases.lock();
   }
 
@@ -225,10 +228,7 @@ public final class WriteBehind {
     lastUsed = queue;
     leases.dirtied(dirty.inodes, dirty.names);
     for (Attributes changed : dirty.change.after()) {
-      metadata
-          .marks()
-          .acquire(
-              new StateRecord.Dirty(changed.inode(), changed.type() == FileType.REGULAR, null));
+      ledger.mark(new StateRecord.Dirty(changed.inode(), changed.type() == FileType.REGULAR, null));
     }
     queuedBytes.addAndGet(Foreseen.wireBytes(dirty.bytes()));
     pace.changed();
@@ -351,7 +351,17 @@ public final class WriteBehind {
     pace.await(queue.count(), () -> metadata.awaitDirty(queue.push(), "commit of earlier changes"));
   }
 
-  /** What is lost whose callers cannot be told any more. */
+  /** Internal: the acknowledged changes that are lost or at risk. */
+  public LossLedger ledger() {
+    return ledger;
+  }
+
+  /**
+   * What is lost whose callers cannot be told any more.
+   *
+   * @deprecated unused by the client
+   */
+  @Deprecated
   public MountLosses losses() {
     return owner.losses();
   }

@@ -41,7 +41,7 @@ final class BufferedFiles {
                 file,
                 (_, known) -> {
                   if (known == null) {
-                    file.mark();
+                    parts.ledger().mark(file.dirtyMark());
                   }
                   return true;
                 });
@@ -81,7 +81,7 @@ final class BufferedFiles {
                   if (file.isBuffered()) {
                     return yes;
                   }
-                  parts.metadata().marks().release(file.inode());
+                  parts.ledger().unmark(file.inode());
                   return null;
                 });
   }

@@ -2,7 +2,6 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
-import io.distfs.client.loss.Unsaved;
 import io.distfs.shared.error.FsException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +14,10 @@ final class ClosingFlush {
 
   private final FileParts parts;
   private final OpenInodes open;
-  private final Unsaved unsaved;
 
-  /**
-   * @param unsaved told what could not be saved
-   */
-  ClosingFlush(FileParts parts, OpenInodes open, Unsaved unsaved) {
+  ClosingFlush(FileParts parts, OpenInodes open) {
     this.parts = parts;
     this.open = open;
-    this.unsaved = unsaved;
   }
 
   /** See {@link Files#flushAll}. */
@@ -64,10 +58,10 @@ final class ClosingFlush {
 
   private void nameUnsaved() {
     for (OpenInode file : open.all()) {
-      file.errors().nameUnreported(file.inode(), unsaved);
+      parts.ledger().addUnreported(file.inode(), file.errors());
       long left = file.content().dirtyBytes();
       if (file.isBuffered()) {
-        unsaved.add(file.inode(), left, "not committed when the client closed");
+        parts.ledger().addUnsaved(file.inode(), left, "not committed when the client closed");
       }
     }
   }

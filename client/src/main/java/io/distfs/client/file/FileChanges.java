@@ -5,7 +5,6 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.lease.WriteLeases;
-import io.distfs.client.rescue.LossFence;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -36,16 +35,13 @@ final class FileChanges {
   private final RoomGate room;
   private final ContentAhead ahead;
   private final CloseBarrier closed;
-  private final LossFence fence;
 
-  FileChanges(
-      FileParts parts, SpaceWait space, RoomGate room, CloseBarrier closed, LossFence fence) {
+  FileChanges(FileParts parts, SpaceWait space, RoomGate room, CloseBarrier closed) {
     this.parts = parts;
     this.space = space;
     this.room = room;
     this.ahead = new ContentAhead(parts);
     this.closed = closed;
-    this.fence = fence;
   }
 
   /**
@@ -63,13 +59,13 @@ final class FileChanges {
   void admit(Mutation mutation, Runnable prepare) {
     CloseOrder _ = closed.admit(mutation, _ -> null);
     prepare.run();
-    fence.admitChange(Footprint.of(mutation).inodes());
+    parts.ledger().reportToChange(Footprint.of(mutation).inodes());
   }
 
   /** As {@link #admit(Mutation)} for a change of an inode that may have to be synchronous. */
   void admitSynchronous(InodeId inode) {
     closed.admitSynchronous();
-    fence.admitChange(List.of(inode));
+    parts.ledger().reportToChange(List.of(inode));
   }
 
   /** ftruncate(2); the check as for {@link #inOrder}. */
@@ -108,7 +104,7 @@ final class FileChanges {
     Lock alone = acquire(file.order().writeLock());
     try {
       // What is cut need not be written, if it is certain to be cut. In an outage it is not.
-      Long size = change.ifNamed() || file.keepsUndelivered() ? null : change.size();
+      Long size = change.ifNamed() || file.rescue().keepsUndelivered() ? null : change.size();
       long discarded = size == null ? 0 : file.content().discardFrom(size);
       file.emptyBuffer();
       try {

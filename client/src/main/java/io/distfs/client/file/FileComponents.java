@@ -1,8 +1,6 @@
 package io.distfs.client.file;
 
 import io.distfs.client.content.ChunkPool;
-import io.distfs.client.loss.KeptErrors;
-import io.distfs.client.loss.Unsaved;
 import io.distfs.client.rescue.Rescue;
 
 /**
@@ -17,7 +15,6 @@ record FileComponents(
     FileReader reader,
     FileChanges changes,
     RangeCopy copies,
-    Unsaved unsaved,
     SpaceWait space,
     RoomGate room,
     InlineRelocator relocator,
@@ -28,7 +25,6 @@ record FileComponents(
     Redelivery redelivery) {
 
   static FileComponents assemble(FileParts parts, Rescue rescue, MapSource prefetched) {
-    var unsaved = new Unsaved(parts.metadata().journal());
     var pool = new ChunkPool(parts.settings().writeBufferBytes());
     var space = new SpaceWait(parts.clock());
     var buffered = new BufferedFiles(parts);
@@ -44,13 +40,11 @@ record FileComponents(
             rescue,
             prefetched);
     var open =
-        new OpenInodes(
-            (inode, errors) -> new OpenInode(inode, shared, errors),
-            new KeptErrors(parts.metadata().journal()));
+        new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors), parts.ledger());
     var reader = new FileReader(parts, prefetched);
     var closed = new CloseBarrier(parts, open);
-    var changes = new FileChanges(parts, space, room, closed, rescue.fence());
-    var opens = new OpenFiles(parts, open, changes, unsaved);
+    var changes = new FileChanges(parts, space, room, closed);
+    var opens = new OpenFiles(parts, open, changes);
     var copies = new RangeCopy(parts, changes, reader);
     var redelivery = new Redelivery(parts, opens, changes, room, rescue);
     return new FileComponents(
@@ -61,7 +55,6 @@ record FileComponents(
         reader,
         changes,
         copies,
-        unsaved,
         space,
         room,
         relocator,

@@ -1,9 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.Foreseen;
-import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.content.CommittedContent;
-import io.distfs.client.loss.Unsaved;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -19,17 +17,13 @@ final class FileEvents {
   private final FileParts parts;
   private final OpenInodes open;
   private final OpenFiles opens;
-  private final Unsaved unsaved;
   private final InlineRelocator relocator;
-  private final WriteBehind behind;
 
   FileEvents(FileComponents components) {
     this.parts = components.parts();
     this.open = components.open();
     this.opens = components.opens();
-    this.unsaved = components.unsaved();
     this.relocator = components.relocator();
-    this.behind = components.parts().behind();
   }
 
   List<InodeId> inUse() {
@@ -62,23 +56,20 @@ final class FileEvents {
   }
 
   void lost(List<Attributes> touched, FsException why) {
-    lostFiles(
-        touched.stream()
-            .filter(one -> one.type() == FileType.REGULAR)
-            .map(Attributes::inode)
-            .toList(),
-        why);
+    parts.ledger().addMountError(why);
+    for (Attributes one : touched) {
+      if (one.type() == FileType.REGULAR) {
+        lostFile(one.inode(), why);
+      }
+    }
   }
 
-  void lostFiles(List<InodeId> inodes, FsException why) {
-    behind.losses().add(why);
-    for (InodeId inode : inodes) {
-      OpenInode file = open.acquire(inode);
-      file.content().told(CommittedContent::forget);
-      file.errors().add(why, 0);
-      parts.metadata().ownContents().forget(inode);
-      opens.letGo(inode);
-    }
+  void lostFile(InodeId inode, FsException why) {
+    OpenInode file = open.acquire(inode);
+    file.content().told(CommittedContent::forget);
+    file.errors().add(why, 0);
+    parts.metadata().ownContents().forget(inode);
+    opens.letGo(inode);
   }
 
   boolean endRelocation(Foreseen change, boolean failed) {
@@ -90,9 +81,5 @@ final class FileEvents {
       opens.letGo(inode);
     }
     return isRelocation;
-  }
-
-  void nameLost(List<String> lines) {
-    lines.forEach(unsaved::add);
   }
 }

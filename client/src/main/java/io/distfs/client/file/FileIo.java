@@ -3,7 +3,6 @@ package io.distfs.client.file;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.CommittedContent;
-import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -13,7 +12,6 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +46,6 @@ final class FileIo {
   private final WriteThrottle throttle;
   private final CloseBarrier closed;
   private final WriteBehind behind;
-  private final Rescue rescue;
 
   FileIo(FileComponents components) {
     this.parts = components.parts();
@@ -60,7 +57,6 @@ final class FileIo {
     this.throttle = components.throttle();
     this.closed = components.closed();
     this.behind = components.parts().behind();
-    this.rescue = components.rescue();
   }
 
   boolean isMapped(InodeId inode) {
@@ -100,10 +96,7 @@ final class FileIo {
           file,
           offset,
           source,
-          from -> {
-            rescue.fence().admitChange(List.of(file.inode()));
-            descriptor.tellLoss(from);
-          });
+          from -> descriptor.errors().reportToWrite(() -> from > file.content().size()));
       taken.run();
       file.publish(errorsBefore);
     } finally {

@@ -4,6 +4,7 @@ import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.block.BlockClient;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
@@ -33,6 +34,18 @@ public record FileParts(
   /** The largest flush that travels inside the metadata now. */
   int inlineBytesMax() {
     return behind.leases().isInlineFull() ? 0 : settings.inlineBytesMax();
+  }
+
+  LossLedger ledger() {
+    return behind.ledger();
+  }
+
+  /**
+   * Whether written bytes wait for the servers without a deadline. That takes leases: without them
+   * other clients do not wait for these bytes, which could overwrite much newer ones.
+   */
+  boolean outlastsOutages() {
+    return behind.leases().areRequired();
   }
 
   /** For whom a block is written now. */

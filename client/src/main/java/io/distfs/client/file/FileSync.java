@@ -5,8 +5,6 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
 import io.distfs.client.loss.MountLosses;
-import io.distfs.client.loss.Unsaved;
-import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
@@ -14,34 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Flush and sync of regular files: when buffered data is ordered and made durable, and which call
- * reports its loss. Thread-safe. {@link Files} documents each operation.
+ * Flush and sync of regular files: when buffered data is ordered and made durable. Thread-safe.
+ * {@link Files} documents each operation.
  */
 final class FileSync {
   private final FileParts parts;
   private final ChunkPool pool;
   private final OpenInodes open;
   private final OpenFiles opens;
-  private final Unsaved unsaved;
   private final RoomGate room;
   private final InlineRelocator relocator;
   private final BufferedFiles buffered;
   private final CloseBarrier closed;
   private final WriteBehind behind;
-  private final Rescue rescue;
 
   FileSync(FileComponents components) {
     this.parts = components.parts();
     this.pool = components.pool();
     this.open = components.open();
     this.opens = components.opens();
-    this.unsaved = components.unsaved();
     this.room = components.room();
     this.relocator = components.relocator();
     this.buffered = components.buffered();
     this.closed = components.closed();
     this.behind = components.parts().behind();
-    this.rescue = components.rescue();
   }
 
   void flushWriteBack(InodeId inode, Duration limit) {
@@ -54,13 +48,10 @@ final class FileSync {
   }
 
   void syncAll() {
-    MountLosses.Watch watch = behind.losses().watch();
+    MountLosses.Watch watch = parts.ledger().watchMount();
     FsException lost = buffered.empty(null);
     behind.commit();
-    watch.report();
-    if (lost != null) {
-      throw new FsException(lost.errno(), "some written data is not durable", lost);
-    }
+    parts.ledger().reportToSyncfs(watch, lost);
   }
 
   void sync(OpenDescriptor descriptor) {
@@ -70,18 +61,10 @@ final class FileSync {
     } else {
       descriptor.file().flush();
     }
-    reportLosses(descriptor.inode(), descriptor::reportErrors);
+    parts.metadata().awaitLossHandled();
+    descriptor.errors().reportToFsync();
     OpenInode file = descriptor.file();
     relocator.afterSync(file.content(), () -> open.find(file.inode()) == file);
-  }
-
-  void reportLosses(InodeId inode, Runnable otherErrors) {
-    parts.metadata().awaitLossHandled();
-    try {
-      otherErrors.run();
-    } finally {
-      rescue.fence().admitSync(inode);
-    }
   }
 
   void syncNames() {
@@ -101,12 +84,12 @@ final class FileSync {
   }
 
   boolean hasWritten() {
-    return pool.usedBytes() > 0 || open.haveLost() || rescue.fence().wasRaised();
+    return pool.usedBytes() > 0 || parts.ledger().hasLosses();
   }
 
   void requireWhole(InodeId inode) {
     OpenInode file = open.find(inode);
-    FsException lost = file == null ? open.untoldError(inode) : null;
+    FsException lost = file == null ? parts.ledger().unreportedError(inode) : null;
     if (file == null && lost == null) {
       file = open.find(inode); // somebody may have opened it, and taken what was kept, meanwhile
     }
@@ -135,7 +118,7 @@ final class FileSync {
     } else {
       file.emptyBuffer();
     }
-    descriptor.tellErrors();
+    descriptor.errors().reportToClose();
   }
 
   boolean isBuffered(InodeId inode) {
@@ -165,6 +148,6 @@ final class FileSync {
   }
 
   Deadline flushAll(Duration within) {
-    return new ClosingFlush(parts, open, unsaved).run(within);
+    return new ClosingFlush(parts, open).run(within);
   }
 }

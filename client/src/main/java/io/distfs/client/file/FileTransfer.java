@@ -2,10 +2,7 @@ package io.distfs.client.file;
 
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
-import java.util.List;
 
 /**
  * Passes open files and their errors between processes. Asks no server. Not part of the supported
@@ -22,15 +19,7 @@ public final class FileTransfer {
 
   /** Continues with a predecessor's errors, before any file is reopened. */
   public void inherit(InheritedState left) {
-    for (StateRecord.Errors errors : left.all(StateRecord.Errors.class)) {
-      if (errors.inode().equals(StateRecord.Errors.MOUNT)) {
-        files.parts().behind().losses().inherit(errors);
-      } else {
-        files.open().inherit(errors);
-      }
-    }
-    left.all(StateRecord.Fence.class).forEach(files.rescue().fence()::inherit);
-    files.unsaved().inherit(left.all(StateRecord.UnsavedLine.class));
+    files.parts().ledger().inherit(left);
   }
 
   /** Registers a predecessor's open, whether or not the file still has a name. */
@@ -55,20 +44,9 @@ public final class FileTransfer {
     return file != null && file.errors().now() > 0;
   }
 
-  /**
-   * Turns a dead predecessor's mark into a loss. The mark goes last, in case this process dies too.
-   */
+  /** Turns a dead predecessor's mark into a loss. */
   public void lose(StateRecord.Dirty dirty) {
-    FsException cause =
-        new FsException(Errno.EIO, "the mount's daemon died before the servers confirmed them");
-    events.lostFiles(dirty.isFile() ? List.of(dirty.inode()) : List.of(), cause);
-    InodeId directory = dirty.directory();
-    files
-        .rescue()
-        .fence()
-        .raise(directory == null ? List.of(dirty.inode()) : List.of(dirty.inode(), directory));
-    files.unsaved().add(dirty.inode(), 0, cause.detail());
-    files.parts().metadata().journal().remove(dirty.key());
+    files.parts().ledger().loseMarked(dirty, cause -> events.lostFile(dirty.inode(), cause));
   }
 
   /** Starts to send all that is buffered or queued. Does not block. */
@@ -79,6 +57,6 @@ public final class FileTransfer {
 
   /** Whether nothing is uncommitted, and no relocation is about to queue a change. */
   public boolean isSettled() {
-    return files.relocator().isIdle() && files.parts().metadata().marks().isEmpty();
+    return files.relocator().isIdle() && !files.parts().ledger().hasMarks();
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.client.file;
 
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.FsException;
@@ -32,7 +33,7 @@ public final class Files {
   private final FileEvents events;
 
   public Files(FileParts parts) {
-    this(parts, new Rescue(List.of(), "", parts.background()), MapSource.NONE);
+    this(parts, new Rescue(List.of(), "", parts.background(), parts.ledger()), MapSource.NONE);
   }
 
   /** Internal: files whose undeliverable content goes to this rescue. */
@@ -56,6 +57,11 @@ public final class Files {
   /** Internal: handles what cannot be delivered. */
   public Rescue rescue() {
     return components.rescue();
+  }
+
+  /** Internal: the acknowledged changes that are lost or at risk. */
+  public LossLedger ledger() {
+    return components.parts().ledger();
   }
 
   /** Which inodes are open here. */
@@ -132,11 +138,6 @@ public final class Files {
    */
   public void sync(OpenDescriptor descriptor) {
     sync.sync(descriptor);
-  }
-
-  /** Ends an fsync(2): one call consumes the inode's own loss together with the other errors. */
-  public void reportLosses(InodeId inode, Runnable otherErrors) {
-    sync.reportLosses(inode, otherErrors);
   }
 
   /** fsync(2) of a directory: returns when all is durable whose callers did not wait for that. */
@@ -285,7 +286,7 @@ public final class Files {
 
   /** Dirty changes are lost, a line each. */
   public void nameLost(List<String> lines) {
-    events.nameLost(lines);
+    ledger().addUnsaved(lines);
   }
 
   /** Begins to flush what lies in buffers for long, and bounds memory. Does not block. */
@@ -316,7 +317,7 @@ public final class Files {
 
   /** Lost data, a line each. */
   public List<String> unsaved() {
-    return components.unsaved().lines();
+    return ledger().unsaved();
   }
 
   /** Memory of all write buffers. */
@@ -331,7 +332,7 @@ public final class Files {
 
   /** How many losses were reported. */
   public long lossCount() {
-    return components.unsaved().count();
+    return ledger().unsavedCount();
   }
 
   /** Whether an upload is waiting for the servers to free space. */

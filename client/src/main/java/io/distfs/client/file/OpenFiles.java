@@ -2,7 +2,6 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.content.FileContent;
-import io.distfs.client.loss.Unsaved;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -32,16 +31,14 @@ public final class OpenFiles {
   private final FileParts parts;
   private final OpenInodes inodes;
   private final FileChanges changes;
-  private final Unsaved unsaved;
 
   /** Descriptors that are closed, and count as open until their files are flushed. */
   private final AtomicInteger closing = new AtomicInteger();
 
-  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes, Unsaved unsaved) {
+  OpenFiles(FileParts parts, OpenInodes inodes, FileChanges changes) {
     this.parts = parts;
     this.inodes = inodes;
     this.changes = changes;
-    this.unsaved = unsaved;
   }
 
   /**
@@ -201,7 +198,7 @@ public final class OpenFiles {
   /** The last use of a descriptor: flushes; what fails is named in the log. */
   public void release(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    if (!file.outlastsOutages()) {
+    if (!parts.outlastsOutages()) {
       file.emptyBuffer();
       end(descriptor);
       return;
@@ -235,11 +232,7 @@ public final class OpenFiles {
 
   private void end(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
-    FsException untold = descriptor.untoldError();
-    descriptor.endRecord();
-    if (untold != null && !file.wasRescued()) {
-      unsaved.add(file.inode(), file.errors().lostBytes(), String.valueOf(untold.getMessage()));
-    }
+    descriptor.errors().release(file.rescue()::wasUsed);
     end(file.inode());
     flushForgotten(file);
   }
@@ -252,8 +245,8 @@ public final class OpenFiles {
     if (inodes.find(file.inode()) != file && file.content().dirtyBytes() > 0) {
       file.flushSoon();
       awaitEmpty(file);
-      file.errors().nameUnreported(file.inode(), unsaved);
-      inodes.keepErrors(file);
+      parts.ledger().addUnreported(file.inode(), file.errors());
+      parts.ledger().releaseErrors(file.inode(), file.errors()); // also those since its last use
     }
   }
 

@@ -10,16 +10,14 @@ import io.distfs.client.content.FlushBatch;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.WriteErrors;
+import io.distfs.client.meta.MetaSession;
 import io.distfs.client.rescue.Rescue;
-import io.distfs.client.rescue.SavedContent;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
-import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Answer;
@@ -32,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +46,7 @@ final class OpenInode implements WriteBehind.Gathering {
   private final ChunkPool pool;
   private final BatchCommitter committer;
   private final BufferedFiles buffered;
-  private final Rescue rescue;
+  private final FileRescue rescue;
   private final ReentrantReadWriteLock order = Scheduler.current().newReadWriteLock();
   private final FileContent content;
   private final WriteErrors errors;
@@ -59,17 +58,8 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile MapSource prefetched;
 
   private final AtomicLong writeCount = new AtomicLong();
-  private volatile boolean closedAhead;
-  private volatile boolean rescued;
   private volatile boolean hasWriteBack;
   private volatile @Nullable InodeId directory;
-
-  /**
-   * End of the rescued appends, and the content they follow. Guarded by the lock of the content.
-   */
-  private long rescuedEnd;
-
-  private long rescuedVersion = -1;
 
   /** What all files have in common. */
   record Shared(
@@ -87,9 +77,9 @@ final class OpenInode implements WriteBehind.Gathering {
     this.committer = shared.committer();
     this.buffered = shared.buffered();
     this.errors = errors;
-    this.rescue = shared.rescue();
+    this.rescue = new FileRescue(parts, shared.rescue());
     this.prefetched = shared.prefetched();
-    this.content = new FileContent(inode, pool, errors, this::rescue);
+    this.content = new FileContent(inode, pool, errors, this::giveUp);
     this.askedNanos = parts.clock().nanos();
   }
 
@@ -193,9 +183,11 @@ final class OpenInode implements WriteBehind.Gathering {
     if (offset < 0) {
       awaitReservations(); // which may move the end
     }
-    if (closedAhead) {
+    if (rescue.isClosedAhead()) {
       // With the closed bytes gone, a failure is this writer's to hear, not the whole mount's.
-      parts.behind().runAtomically(() -> closedAhead = closedAhead && isBuffered());
+      parts
+          .behind()
+          .runAtomically(() -> rescue.setClosedAhead(rescue.isClosedAhead() && isBuffered()));
     }
     int chunks = source.remaining() / ChunkPool.CHUNK_BYTES + 2;
     Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(chunks));
@@ -230,55 +222,20 @@ final class OpenInode implements WriteBehind.Gathering {
     if (oldest != null) {
       var _ = parts.metadata().uplink().demand().until(oldest.over());
     }
-    if (rescue.blocks().bytes() > 0) {
+    if (rescue.retainsBlocks()) {
       var _ = parts.behind().push();
     }
   }
 
-  /** Not what the servers refuse while the file is open: its writer hears of that, as on NFS. */
-  private void rescue(FlushBatch batch, long size) {
-    boolean sessionEnded = !batch.session().alive();
-    boolean isOwed =
-        outlastsOutages()
-            ? sessionEnded || (closedAhead && batch.wasLeased())
-            : rescue.canSave() && !batch.wasRefused();
-    if (isOwed) {
-      rescued = true;
-      mark(); // until the loss is reported
-
-      Attributes known = known();
-      long version = known == null ? -1 : known.content().version();
-      List<ByteRange> places = batch.places(rescueShift(batch, version));
-      boolean mayRetry = outlastsOutages() && !sessionEnded && batch.wasRefused() && known != null;
-      rescue.add(
-          new Rescue.Unsent(
-              inode(),
-              Math.max(size, places.getLast().offset() + places.getLast().length()),
-              places,
-              batch.payload(0, batch.bytes()),
-              sessionEnded && outlastsOutages(),
-              mayRetry ? new SavedContent.Base(batch.session(), version) : null));
-    }
+  private void giveUp(FlushBatch batch, long size) {
+    rescue.offer(content, batch, size, dirtyMark());
   }
 
   /**
-   * A failed append leaves its offset to the next one, which must not overwrite it in the rescue.
+   * Buffers bytes and starts to flush them, if nothing else is buffered and a condition holds under
+   * the write-behind lock. The caller holds {@link #order} alone.
    */
-  private long rescueShift(FlushBatch batch, long version) {
-    long shift = content.shiftOf(batch);
-    if (batch.isAppend()) {
-      shift = version == rescuedVersion ? Math.max(shift, rescuedEnd) : shift;
-      rescuedVersion = version;
-      rescuedEnd = shift + batch.bytes();
-    }
-    return shift;
-  }
-
-  /**
-   * Starts to flush rescued bytes if the write lease proves that the content is still their base.
-   * The caller holds {@link #order} alone.
-   */
-  boolean writeOnto(SavedContent.Base base, long offset, ByteBuffer source) {
+  boolean writeIf(BooleanSupplier condition, MetaSession session, long offset, ByteBuffer source) {
     Deque<ByteBuffer> spare =
         new ArrayDeque<>(acquire(source.remaining() / ChunkPool.CHUNK_BYTES + 2));
     try {
@@ -286,17 +243,12 @@ final class OpenInode implements WriteBehind.Gathering {
           .behind()
           .atomically(
               () -> {
-                Attributes cached = parts.attributes().known(inode());
-                if (cached == null
-                    || !Versions.areEquivalent(cached.content().version(), base.version())
-                    || !parts.behind().leases().mayChange(inode())
-                    || isBuffered()) {
+                if (!condition.getAsBoolean() || isBuffered()) {
                   return false;
                 }
-                closedAhead = false; // if these bytes fail again, they need no second rescue
+                rescue.setClosedAhead(false); // the caller sees a failure, and still has the bytes
                 var writing =
-                    new FileContent.Writing(
-                        base.session(), parts.clock().now(), parts.clock().nanos());
+                    new FileContent.Writing(session, parts.clock().now(), parts.clock().nanos());
                 content.write(offset, source, spare, writing, _ -> {}).forEach(this::start);
                 written();
                 flushSoon();
@@ -307,9 +259,8 @@ final class OpenInode implements WriteBehind.Gathering {
     }
   }
 
-  /** Whether bytes that cannot be delivered now are kept, in memory or by the rescue. */
-  boolean keepsUndelivered() {
-    return outlastsOutages() || rescue.canSave();
+  FileRescue rescue() {
+    return rescue;
   }
 
   /** Where it was last found or created, if that is known. A loss of the file fences that too. */
@@ -323,14 +274,8 @@ final class OpenInode implements WriteBehind.Gathering {
     }
   }
 
-  /** Acquires a dirty mark. */
-  void mark() {
-    parts.metadata().marks().acquire(new StateRecord.Dirty(inode(), true, directory));
-  }
-
-  /** Whether the rescue reports a loss of this file. */
-  boolean wasRescued() {
-    return rescued;
+  StateRecord.Dirty dirtyMark() {
+    return new StateRecord.Dirty(inode(), true, directory);
   }
 
   /** Something was written or reserved. */
@@ -382,16 +327,8 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** As {@link #flushSoon} for a close(2), whose caller will not hear what becomes of it. */
   void closeAhead() {
-    parts.behind().runAtomically(() -> closedAhead = true);
+    parts.behind().runAtomically(() -> rescue.setClosedAhead(true));
     flushSoon();
-  }
-
-  /**
-   * Whether written bytes wait for the servers without a deadline. That takes leases: without them
-   * other clients do not wait for these bytes, which could overwrite much newer ones.
-   */
-  boolean outlastsOutages() {
-    return parts.behind().leases().areRequired();
   }
 
   /**
@@ -399,7 +336,7 @@ final class OpenInode implements WriteBehind.Gathering {
    * ETIMEDOUT where it goes on waiting for servers.
    */
   void emptyBuffer() {
-    if (outlastsOutages()) {
+    if (parts.outlastsOutages()) {
       flushSoon();
     } else {
       List<FlushBatch> batches = content.takeAll();
@@ -420,7 +357,7 @@ final class OpenInode implements WriteBehind.Gathering {
         next = content.firstBatch()) {
       CallTrace.expect(
           next.bytes() > parts.inlineBytesMax() ? WaitReason.BLOCK_WRITE : WaitReason.COMMIT);
-      if (outlastsOutages() || next.isPatient()) {
+      if (parts.outlastsOutages() || next.isPatient()) {
         parts.metadata().awaitDirty(next.over(), "flush of inode " + inode());
       } else {
         Waiting.until(next.over());
@@ -487,7 +424,7 @@ final class OpenInode implements WriteBehind.Gathering {
   }
 
   private void start(FlushBatch batch) {
-    if (outlastsOutages()) {
+    if (parts.outlastsOutages()) {
       batch.bePatient();
     }
     if (parts.behind().leases().has(inode())) {
@@ -527,8 +464,8 @@ final class OpenInode implements WriteBehind.Gathering {
 
   private void end(FlushBatch batch, @Nullable FsException failure) {
     try {
-      if (failure != null && batch.isPatient() && (closedAhead || !batch.session().alive())) {
-        parts.behind().losses().add(failure);
+      if (failure != null) {
+        rescue.failed(batch, failure);
       }
       if (failure != null && failure.errno() == Errno.EDQUOT && isAwaited(batch)) {
         batch.noteUnacknowledged();

@@ -1,10 +1,8 @@
 package io.distfs.client.file;
 
-import io.distfs.client.journal.StateRecord;
-import io.distfs.client.loss.KeptErrors;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.HeldInodes;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OpenInodes implements HeldInodes {
   private final ConcurrentHashMap<InodeId, Held> held = new ConcurrentHashMap<>();
   private final BiFunction<InodeId, WriteErrors, OpenInode> make;
-  private final KeptErrors kept;
+  private final LossLedger ledger;
   private final ClosedFiles closed = new ClosedFiles();
   private final AtomicLong looks = new AtomicLong();
 
@@ -33,14 +31,9 @@ final class OpenInodes implements HeldInodes {
    */
   private record Held(OpenInode file, int opens, boolean validated, boolean wasLive) {}
 
-  OpenInodes(BiFunction<InodeId, WriteErrors, OpenInode> make, KeptErrors kept) {
+  OpenInodes(BiFunction<InodeId, WriteErrors, OpenInode> make, LossLedger ledger) {
     this.make = make;
-    this.kept = kept;
-  }
-
-  /** Before the file is reopened. */
-  void inherit(StateRecord.Errors left) {
-    kept.inherit(left);
+    this.ledger = ledger;
   }
 
   @Override
@@ -68,7 +61,7 @@ final class OpenInodes implements HeldInodes {
 
   private OpenInode again(InodeId inode) {
     OpenInode known = closed.take(inode);
-    return known == null ? make.apply(inode, kept.take(inode)) : known;
+    return known == null ? make.apply(inode, ledger.acquireErrors(inode)) : known;
   }
 
   /**
@@ -107,26 +100,11 @@ final class OpenInodes implements HeldInodes {
               if (before.opens > 1) {
                 return new Held(before.file, before.opens - 1, before.validated, before.wasLive);
               }
-              kept.keep(id, before.file.errors());
+              ledger.releaseErrors(id, before.file.errors());
               closed.add(before.file);
               return null;
             })
         == null;
-  }
-
-  /** Errors that a file met after its last use has ended are for whoever opens it next, too. */
-  void keepErrors(OpenInode file) {
-    kept.keep(file.inode(), file.errors());
-  }
-
-  /** Whether any file has ever lost bytes. */
-  boolean haveLost() {
-    return kept.wereAny();
-  }
-
-  /** What a file that is not in use has lost and no fsync(2) was told of, or null. */
-  @Nullable FsException untoldError(InodeId inode) {
-    return kept.untold(inode);
   }
 
   /** The file was emptied: what was lost before is no loss any more. */
@@ -135,7 +113,7 @@ final class OpenInodes implements HeldInodes {
     if (file != null) {
       file.errors().forgive();
     } else {
-      kept.forgive(inode);
+      ledger.clearErrors(inode);
     }
   }
 

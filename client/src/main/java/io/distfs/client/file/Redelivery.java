@@ -177,7 +177,8 @@ final class Redelivery {
     long errorsBefore = file.errors().now();
     Lock alone = changes.acquire(file.order().writeLock());
     try {
-      if (!file.writeOnto(base, offset, ByteBuffer.wrap(bytes))) {
+      if (!file.writeIf(
+          () -> isStillAt(file.inode(), base), base.session(), offset, ByteBuffer.wrap(bytes))) {
         throw new FsException(Errno.EAGAIN, "it is in use");
       }
     } finally {
@@ -185,5 +186,13 @@ final class Redelivery {
     }
     Waiting.until(parts.metadata().uplink().demand().until(file.content().flushed()));
     file.requireNoLoss(errorsBefore);
+  }
+
+  /** Whether the write lease proves that the content is still what the rescued bytes belong on. */
+  private boolean isStillAt(InodeId inode, SavedContent.Base base) {
+    Attributes cached = parts.attributes().known(inode);
+    return cached != null
+        && Versions.areEquivalent(cached.content().version(), base.version())
+        && parts.behind().leases().mayChange(inode);
   }
 }

@@ -31,13 +31,13 @@ public final class KeptErrors {
     this(StateJournal.NONE);
   }
 
-  /** Internal: errors that outlive the process. */
-  public KeptErrors(StateJournal journal) {
+  /** Errors that outlive the process. */
+  KeptErrors(StateJournal journal) {
     this.journal = journal;
   }
 
-  /** Internal: keeps a predecessor's errors, beyond the limit too, since most are of open files. */
-  public void inherit(StateRecord.Errors left) {
+  /** Keeps a predecessor's errors, beyond the limit too, since most are of open files. */
+  void inherit(StateRecord.Errors left) {
     WriteErrors ofFile = take(left.inode());
     ofFile.inherit(left);
     lock.lock();

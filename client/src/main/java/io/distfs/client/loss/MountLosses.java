@@ -27,8 +27,8 @@ public final class MountLosses {
     this.errors = new WriteErrors(() -> {}, StateRecord.Errors.MOUNT, journal);
   }
 
-  /** Internal: continues with a predecessor's losses. */
-  public void inherit(StateRecord.Errors left) {
+  /** Continues with a predecessor's losses. */
+  void inherit(StateRecord.Errors left) {
     errors.inherit(left);
   }
 

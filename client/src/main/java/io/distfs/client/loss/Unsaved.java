@@ -34,13 +34,13 @@ public final class Unsaved {
     this(StateJournal.NONE);
   }
 
-  /** Internal: lines that outlive the process. */
-  public Unsaved(StateJournal journal) {
+  /** Lines that outlive the process. */
+  Unsaved(StateJournal journal) {
     this.journal = journal;
   }
 
-  /** Internal: continues with a predecessor's lines. */
-  public void inherit(List<StateRecord.UnsavedLine> left) {
+  /** Continues with a predecessor's lines. */
+  void inherit(List<StateRecord.UnsavedLine> left) {
     count.add(left.size());
     lock.lock();
     try {

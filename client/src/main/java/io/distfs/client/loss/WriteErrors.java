@@ -77,10 +77,8 @@ public final class WriteErrors {
     }
   }
 
-  /**
-   * Internal: an inherited descriptor has seen so many. Their record goes once all are reported.
-   */
-  public void advanceTo(long seen) {
+  /** An inherited descriptor has seen so many. Their record goes once all are reported. */
+  void advanceTo(long seen) {
     lock.lock();
     try {
       count = Math.max(count, seen);

@@ -1,4 +1,7 @@
-/** Written bytes that came to no server, and who is told of them. */
+/**
+ * Acknowledged changes that reached no server, and the calls that report them. Start at {@link
+ * io.distfs.client.loss.LossLedger}.
+ */
 @NullMarked
 package io.distfs.client.loss;
 

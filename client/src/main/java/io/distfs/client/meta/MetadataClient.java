@@ -7,7 +7,6 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
-import io.distfs.client.journal.DirtyMarks;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.uplink.Uplink;
@@ -83,7 +82,6 @@ public final class MetadataClient implements AutoCloseable {
   private final LockWaiter lockWaiter;
   private final OwnContents contents = new OwnContents();
   private final Owner owner;
-  private final DirtyMarks marks;
 
   /** Who connects, where to, and how long an operation may take. */
   public record Settings(List<HostPort> servers, Duration deadline, String clientName) {}
@@ -129,7 +127,6 @@ public final class MetadataClient implements AutoCloseable {
     this.timer = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-timer");
     this.orphans = new OrphanReporter(owner, this::queryPatiently, clock, background);
     this.owner = owner;
-    this.marks = new DirtyMarks(owner.journal());
     this.keeper =
         new SessionKeeper(
             new MetaSession.SessionParts(
@@ -194,11 +191,6 @@ public final class MetadataClient implements AutoCloseable {
   /** Internal: see {@link Owner#journal}. */
   public StateJournal journal() {
     return owner.journal();
-  }
-
-  /** Internal: the inodes whose changes a crash would lose. */
-  public DirtyMarks marks() {
-    return marks;
   }
 
   private void startTicking() {

@@ -127,7 +127,7 @@ public final class DirtyOutcomes {
   }
 
   private void unmark(Foreseen change) {
-    change.after().forEach(changed -> metadata.marks().release(changed.inode()));
+    change.after().forEach(changed -> files.ledger().unmark(changed.inode()));
   }
 
   private void lose(Foreseen change) {
@@ -147,9 +147,7 @@ public final class DirtyOutcomes {
       if (all.isEmpty() && !files.rescue().hasUnsent()) {
         return;
       }
-      List<InodeId> unsent = new ArrayList<>();
-      files.nameLost(files.rescue().report(all, cache.entriesByInode(), unsent::add));
-      unsent.forEach(metadata.marks()::release);
+      files.rescue().report(all, cache.entriesByInode());
       all.forEach(this::unmark);
       background.execute(() -> all.forEach(change -> invalidations.add(change.mutation())));
     } finally {

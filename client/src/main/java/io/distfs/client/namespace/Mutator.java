@@ -7,8 +7,8 @@ import io.distfs.client.file.CloseOrder;
 import io.distfs.client.file.Files;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.meta.MetadataClient;
-import io.distfs.client.rescue.LossFence;
 import io.distfs.rules.inode.Effect;
 import io.distfs.rules.inode.Prediction;
 import io.distfs.shared.fs.Attributes;
@@ -217,11 +217,11 @@ final class Mutator {
 
   /** Called once the session is chosen: the losses of the previous one are known by then. */
   private void checkFence(Mutation mutation) {
-    LossFence fence = files.rescue().fence();
-    if (fence.wasRaised()) {
+    LossLedger ledger = behind.ledger();
+    if (ledger.hasFenced()) {
       Footprint footprint = Footprint.of(mutation);
       // A rename may publish a damaged directory. Removing a damaged file does no harm.
-      fence.admitChange(
+      ledger.reportToChange(
           footprint.kind() == MutationKind.REMOVE ? footprint.inodes() : affectedInodes(footprint));
     }
   }

@@ -2,12 +2,14 @@ package io.distfs.client.rescue;
 
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.call.Waiting;
-import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.transport.Payload;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -15,15 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles acknowledged changes that cannot be delivered: raises the {@link LossFence}, logs paths
- * and byte counts, and saves the content on this machine. Thread-safe.
+ * Handles acknowledged changes that cannot be delivered: records them in the {@link LossLedger},
+ * logs paths and byte counts, and saves the content on this machine. Thread-safe.
  */
 public final class Rescue {
   private static final Logger LOG = LoggerFactory.getLogger(Rescue.class);
@@ -38,7 +39,7 @@ public final class Rescue {
   private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
   private final String mount;
   private final Executor background;
-  private final LossFence fence;
+  private final LossLedger ledger;
   private final RetainedBlocks blocks = new RetainedBlocks();
   private final Queue<Unsent> unsent = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
@@ -64,21 +65,11 @@ public final class Rescue {
    * @param directories tried in order; with none, losses are only reported
    * @param mount host and mount point, for the manifest
    */
-  public Rescue(List<Path> directories, String mount, Executor background) {
-    this(directories, mount, background, StateJournal.NONE);
-  }
-
-  /** Internal: with a fence that outlives the process. */
-  public Rescue(List<Path> directories, String mount, Executor background, StateJournal journal) {
-    this.fence = new LossFence(journal);
+  public Rescue(List<Path> directories, String mount, Executor background, LossLedger ledger) {
+    this.ledger = ledger;
     this.directories = List.copyOf(directories);
     this.mount = mount;
     this.background = background;
-  }
-
-  /** The errors that affected inodes have yet to return. */
-  public LossFence fence() {
-    return fence;
   }
 
   /** The content of the blocks that queued writes reference. */
@@ -86,8 +77,12 @@ public final class Rescue {
     return blocks;
   }
 
-  /** Takes over content for the next {@link #report}. Does not block. */
-  public void add(Unsent content) {
+  /**
+   * Takes over content for the next {@link #report}, and holds its file's dirty mark until then.
+   * Does not block.
+   */
+  public void add(Unsent content, StateRecord.Dirty mark) {
+    ledger.mark(mark);
     unsent.add(content);
   }
 
@@ -102,34 +97,25 @@ public final class Rescue {
   }
 
   /**
-   * Fences a loss, and starts to save it. One caller at a time.
+   * Fences and lists a loss, and starts to save it. One caller at a time.
    *
    * @param changes of the write-behind queue, in order; they precede all {@link Unsent} content
    * @param names the last known directory entry of each inode
-   * @return one line for each lost file or change
    */
-  public List<String> report(List<Foreseen> changes, Map<InodeId, Footprint.Entry> names) {
-    return report(changes, names, _ -> {});
-  }
-
-  /**
-   * Internal: as {@link #report(List, Map)}, and names the file of each {@link Unsent} that it
-   * covers.
-   */
-  public List<String> report(
-      List<Foreseen> changes, Map<InodeId, Footprint.Entry> names, Consumer<InodeId> onUnsent) {
+  public void report(List<Foreseen> changes, Map<InodeId, Footprint.Entry> names) {
+    List<InodeId> marked = new ArrayList<>();
     Loss loss = new Loss(names);
     changes.forEach(change -> loss.add(change, blocks));
     for (Unsent next = unsent.poll(); next != null; next = unsent.poll()) {
       loss.content(next.inode).add(next.places, next.data);
       loss.content(next.inode).extendTo(next.size);
       loss.content(next.inode).basedOn(next.base);
-      onUnsent.accept(next.inode);
+      marked.add(next.inode);
       if (next.fences) {
         loss.touch(next.inode);
       }
     }
-    fence.raise(loss.affected());
+    ledger.fence(loss.affected());
     List<String> lines = lines(loss);
     CompletableFuture<Void> earlier = saved;
     saved =
@@ -140,7 +126,8 @@ public final class Rescue {
                   LOG.error("the rescue of unsent content failed", failure);
                   return null;
                 });
-    return lines;
+    ledger.addUnsaved(lines);
+    marked.forEach(ledger::unmark);
   }
 
   private static List<String> lines(Loss loss) {

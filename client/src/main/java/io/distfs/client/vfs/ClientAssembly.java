@@ -138,7 +138,7 @@ final class ClientAssembly {
                     InlineSegment.BYTES_MAX,
                     settings.writebackAge(),
                     deadline)),
-            new Rescue(settings.rescueDirectories(), settings.name(), background, journal),
+            new Rescue(settings.rescueDirectories(), settings.name(), background, behind.ledger()),
             prefetcher);
     prefetcher.skip(files::isMapped);
     AccessTimes access =
@@ -164,7 +164,8 @@ final class ClientAssembly {
     InvalidationQueue invalidations = new InvalidationQueue(cache);
     DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);
     late.frontEnd.openFiles = files::inUse;
-    late.wired = new Wired(cache, files, locks, invalidations, outcomes);
+    OpenFolders folders = new OpenFolders(behind.ledger());
+    late.wired = new Wired(cache, files, folders, locks, invalidations, outcomes);
     LeaseKeeper keeper =
         leased == null
             ? null
@@ -223,7 +224,7 @@ final class ClientAssembly {
             new DistfsVfs.Caches(
                 namespace,
                 access,
-                late.folders,
+                folders,
                 leases,
                 settings.asksAtOpen(),
                 change -> background.execute(() -> invalidations.add(change))),
@@ -236,6 +237,7 @@ final class ClientAssembly {
   private record Wired(
       MetadataCache cache,
       Files files,
+      OpenFolders folders,
       Locks locks,
       InvalidationQueue invalidations,
       DirtyOutcomes outcomes) {}
@@ -244,14 +246,12 @@ final class ClientAssembly {
   private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
     private final MountLosses losses;
     private final StateJournal journal;
-    private final OpenFolders folders;
     private final FrontEnd frontEnd = new FrontEnd();
     private volatile @Nullable Wired wired;
 
     Late(StateJournal journal) {
       this.journal = journal;
       this.losses = new MountLosses(journal);
-      this.folders = new OpenFolders(losses);
     }
 
     @Override
@@ -274,7 +274,7 @@ final class ClientAssembly {
     @Override
     public boolean holds(InodeId inode) {
       wired().cache.invalidate(inode);
-      return folders.holds(inode) || wired().files.held().holds(inode);
+      return wired().folders.holds(inode) || wired().files.held().holds(inode);
     }
 
     @Override

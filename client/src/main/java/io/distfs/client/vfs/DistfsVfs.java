@@ -590,7 +590,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void syncDirectory(InodeId inode) {
     files.syncNames();
-    files.reportLosses(inode, () -> listings.reportLosses(inode));
+    listings.reportLosses(inode);
   }
 
   @Override

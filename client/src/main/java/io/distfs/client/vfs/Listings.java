@@ -69,6 +69,7 @@ final class Listings {
 
   /** fsync(2): throws if changes were lost while it was open, once. */
   void reportLosses(InodeId inode) {
-    folders.watch(inode).report();
+    metadata.awaitLossHandled();
+    folders.reportToFsync(inode);
   }
 }

@@ -1,6 +1,7 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.journal.StateRecord;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.id.InodeId;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * last close, as a file does. As many as the front end holds open; thread-safe.
  */
 final class OpenFolders implements HeldInodes {
-  private final MountLosses losses;
+  private final LossLedger ledger;
   private final ConcurrentHashMap<InodeId, Open> opens = new ConcurrentHashMap<>();
 
   private record Open(int count, MountLosses.Watch watch) {
@@ -30,8 +31,8 @@ final class OpenFolders implements HeldInodes {
     }
   }
 
-  OpenFolders(MountLosses losses) {
-    this.losses = losses;
+  OpenFolders(LossLedger ledger) {
+    this.ledger = ledger;
   }
 
   @Override
@@ -51,7 +52,7 @@ final class OpenFolders implements HeldInodes {
               if (open != null) {
                 return open.plus(1);
               }
-              MountLosses.Watch watch = losses.watch();
+              MountLosses.Watch watch = ledger.watchMount();
               first.accept(watch);
               return new Open(1, watch);
             });
@@ -62,10 +63,10 @@ final class OpenFolders implements HeldInodes {
     open(left.inode(), watch -> watch.inherit(left));
   }
 
-  /** What those who have it open were told of losses; as of a new open if nobody has. */
-  MountLosses.Watch watch(InodeId inode) {
+  /** Throws what an fsync has to report. All opens of a directory share one cursor. */
+  void reportToFsync(InodeId inode) {
     Open open = opens.get(inode);
-    return open == null ? losses.watch() : open.watch;
+    ledger.reportToDirectoryFsync(inode, open == null ? ledger.watchMount() : open.watch);
   }
 
   /** Ends an open; true if it was the last. */

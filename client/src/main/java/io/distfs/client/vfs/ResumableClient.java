@@ -64,7 +64,7 @@ public final class ResumableClient {
 
   private ResumableClient(
       PeerRpc rpc, ClientSettings settings, List<HostPort> seeds, StateJournal journal) {
-    parts =
+    this(
         ClientAssembly.assemble(
             settings,
             new ClientAssembly.Outside(
@@ -72,7 +72,13 @@ public final class ResumableClient {
                 new RingPlacement(),
                 ClientClock.system(),
                 seeds),
-            journal);
+            journal),
+        rpc);
+  }
+
+  /** Over assembled parts. The transport serves only the probe. */
+  ResumableClient(ClientAssembly.Assembled parts, PeerRpc rpc) {
+    this.parts = parts;
     metadata = parts.vfs().metadata();
     files = parts.files().transfer();
     leases = Objects.requireNonNull(parts.leases());
@@ -118,9 +124,13 @@ public final class ResumableClient {
   /** As {@link #successor} over a given transport. */
   public static ResumableClient successorOver(
       PeerRpc rpc, ClientSettings settings, StateJournal journal) {
-    var client = new ResumableClient(rpc, settings, DistfsClient.seeds(settings), journal);
-    client.leases.setPaused(true);
-    return client;
+    return new ResumableClient(rpc, settings, DistfsClient.seeds(settings), journal).asSuccessor();
+  }
+
+  /** Leaves the leases to the predecessor until {@link #resume}. */
+  ResumableClient asSuccessor() {
+    leases.setPaused(true);
+    return this;
   }
 
   /** The filesystem and its probe. */
@@ -153,7 +163,7 @@ public final class ResumableClient {
 
   /** Whether the next change of an inode is to fail. */
   public boolean isFenced(InodeId inode) {
-    return parts.files().rescue().fence().refusesChange(inode);
+    return parts.files().ledger().isFenced(inode);
   }
 
   /** See {@link FileTransfer#hasLostChanges}. */
@@ -288,7 +298,7 @@ public final class ResumableClient {
       drain(Deadline.in(ClientClock.system(), limit));
     } catch (FsException e) {
       MetaSession session = metadata.sessionIfAlive();
-      if (session != null && !metadata.marks().isEmpty()) {
+      if (session != null && parts.files().ledger().hasMarks()) {
         LOG.warn("giving up session {}: {}", session.id(), e.detail());
         session.abandon();
         metadata.awaitLossHandled();

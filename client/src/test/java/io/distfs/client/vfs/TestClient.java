@@ -114,6 +114,10 @@ final class TestClient implements AutoCloseable {
 
   /** From now on it takes leases, and tells what its front end is to forget. */
   void takeLeases(Consumer<InodeId> forget) {
+    takeLeases(vfs, forget);
+  }
+
+  static void takeLeases(Vfs vfs, Consumer<InodeId> forget) {
     vfs.onInvalidate(
         new InvalidationListener() {
           @Override

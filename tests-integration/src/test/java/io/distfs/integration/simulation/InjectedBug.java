@@ -86,11 +86,15 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
         inSource(
             "A_MARK_FOLLOWS_THE_RESPONSE",
             List.of(
-                new SourceEdit("client", "client/file/BufferedFiles", "file.mark();", ""),
                 new SourceEdit(
                     "client",
                     "client/file/BufferedFiles",
-                    "parts.metadata().marks().release(file.inode());",
+                    "parts.ledger().mark(file.dirtyMark());",
+                    ""),
+                new SourceEdit(
+                    "client",
+                    "client/file/BufferedFiles",
+                    "parts.ledger().unmark(file.inode());",
                     ""))),
         inSource(
             "A_MARK_IS_CLEARED_AT_THE_SEND",
@@ -99,7 +103,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "client",
                     "client/behind/WriteBehind",
                     "return new Mutation.Together.Part(",
-                    "inodes.forEach(metadata.marks()::release); return new Mutation.Together.Part("))),
+                    "inodes.forEach(ledger::unmark); return new Mutation.Together.Part("))),
         inSource(
             "A_SESSION_IS_NOT_RESUMED",
             List.of(

@@ -1,5 +1,7 @@
-package io.distfs.client.journal;
+package io.distfs.client.loss;
 
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -7,18 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * Keeps a {@link StateRecord.Dirty} for each inode while any buffer or queued change holds it. Data
  * that moves from one to the other is marked by the second before the first lets go. Thread-safe.
  */
-public final class DirtyMarks {
+final class DirtyMarks {
   private final StateJournal journal;
   private final ConcurrentHashMap<InodeId, Mark> marks = new ConcurrentHashMap<>();
 
   private record Mark(int holders, boolean hasDirectory) {}
 
-  public DirtyMarks(StateJournal journal) {
+  DirtyMarks(StateJournal journal) {
     this.journal = journal;
   }
 
   /** Called before the change is acknowledged; ends with {@link #release}. */
-  public void acquire(StateRecord.Dirty dirty) {
+  void acquire(StateRecord.Dirty dirty) {
     boolean hasDirectory = dirty.directory() != null;
     marks.compute(
         dirty.inode(),
@@ -33,7 +35,7 @@ public final class DirtyMarks {
   }
 
   /** The change is committed, or its loss is in the journal. */
-  public void release(InodeId inode) {
+  void release(InodeId inode) {
     marks.computeIfPresent(
         inode,
         (_, old) -> {
@@ -46,7 +48,7 @@ public final class DirtyMarks {
   }
 
   /** Whether nothing is marked. */
-  public boolean isEmpty() {
+  boolean isEmpty() {
     return marks.isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-package io.distfs.client.rescue;
+package io.distfs.client.loss;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.journal.StateJournal;
@@ -17,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * cannot finish over a gap. The two errors are independent: an fsync by another program must not
  * consume the one that stops the job. Thread-safe.
  */
-public final class LossFence {
+final class LossFence {
   /** More than a full write-behind queue can touch. Beyond it the oldest are dropped. */
   private static final int INODES_MAX = 1 << 17;
 
@@ -37,8 +37,8 @@ public final class LossFence {
     this.journal = journal;
   }
 
-  /** Internal: continues with a predecessor's fence. */
-  public void inherit(StateRecord.Fence left) {
+  /** Continues with a predecessor's fence. */
+  void inherit(StateRecord.Fence left) {
     lock.lock();
     try {
       (left.isOfSync() ? syncs : changes).add(left.inode());
@@ -48,8 +48,8 @@ public final class LossFence {
     }
   }
 
-  /** Internal: these inodes have lost changes. */
-  public void raise(Collection<InodeId> inodes) {
+  /** These inodes have lost changes. */
+  void raise(Collection<InodeId> inodes) {
     lock.lock();
     try {
       for (boolean isSync : List.of(false, true)) {
@@ -67,19 +67,19 @@ public final class LossFence {
   }
 
   /** False as long as this client has lost nothing. */
-  public boolean wasRaised() {
+  boolean wasRaised() {
     return raised;
   }
 
   /** Throws EIO if this is the first change of one of the inodes since its loss. */
-  public void admitChange(List<InodeId> inodes) {
+  void admitChange(List<InodeId> inodes) {
     if (raised) {
       admit(inodes, false);
     }
   }
 
-  /** Internal: whether {@link #admitChange} would throw. */
-  public boolean refusesChange(InodeId inode) {
+  /** Whether {@link #admitChange} would throw. */
+  boolean refusesChange(InodeId inode) {
     lock.lock();
     try {
       return changes.contains(inode);
@@ -89,7 +89,7 @@ public final class LossFence {
   }
 
   /** Throws EIO if this is the first fsync of the inode since its loss. */
-  public void admitSync(InodeId inode) {
+  void admitSync(InodeId inode) {
     if (raised) {
       admit(List.of(inode), true);
     }

@@ -1,0 +1,296 @@
+package io.distfs.client.vfs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
+import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateJournal;
+import io.distfs.client.journal.StateRecord;
+import io.distfs.client.lease.LeasingCluster;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.ServerTrust;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Which call reports which loss, and how often, whether or not another daemon takes over. Each cell
+ * has a client of its own, so that no call consumes another's error.
+ */
+class LossReportsTest {
+  /** An errno is reported once; with a star, again by the same call. */
+  private static final String TABLE =
+      """
+      loss                 WRITE   FSYNC   CLOSE    FSYNC_OTHER  FSYNC_DIRECTORY  SYNCFS  UNMOUNT
+      NONE                 -       -       -        -            -                -       -
+      REFUSED_WHILE_OPEN   ENOSPC  ENOSPC  ENOSPC*  -            -                -       listed
+      REFUSED_AFTER_CLOSE  ENOSPC  ENOSPC  ENOSPC*  EIO          EIO              EIO     listed
+      REJECTED_IN_QUEUE    EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      EXPIRED_IN_BUFFER    EIO     EIO     EIO*     -            EIO              -       listed
+      EXPIRED_IN_QUEUE     EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      DAEMON_DIED          EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      """;
+
+  private static final byte[] SMALL = TestClient.random(1, 100);
+  private static final byte[] LARGE = TestClient.random(2, 200_000);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final long PLENTY_BYTES = 1L << 40;
+
+  /** Never connected: a resumable client needs one for its probe. */
+  private static final NettyRpcClient RPC =
+      new NettyRpcClient(Identity.client(), ServerTrust.own());
+
+  enum Loss {
+    NONE,
+    REFUSED_WHILE_OPEN,
+    REFUSED_AFTER_CLOSE,
+    REJECTED_IN_QUEUE,
+    EXPIRED_IN_BUFFER,
+    EXPIRED_IN_QUEUE,
+    DAEMON_DIED
+  }
+
+  enum Call {
+    WRITE,
+    FSYNC,
+    CLOSE,
+    FSYNC_OTHER,
+    FSYNC_DIRECTORY,
+    SYNCFS,
+    UNMOUNT
+  }
+
+  private record MemoryJournal(Map<StateRecord.Key, StateRecord> records) implements StateJournal {
+    @Override
+    public void put(StateRecord record) {
+      records.put(record.key(), record);
+    }
+
+    @Override
+    public void remove(StateRecord.Key key) {
+      records.remove(key);
+    }
+  }
+
+  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final HurriedClock clock = new HurriedClock();
+  private MemoryJournal journal = new MemoryJournal(new ConcurrentHashMap<>());
+  private int incarnation;
+  private boolean unmounted;
+  private ResumableClient daemon;
+  private DistfsVfs vfs;
+  private Vfs.OpenFile file;
+  private Vfs.OpenFile other;
+
+  static List<Arguments> cells() {
+    List<String[]> rows = TABLE.lines().map(line -> line.split(" +", -1)).toList();
+    String[] calls = rows.getFirst();
+    List<Arguments> cells = new ArrayList<>();
+    for (String[] row : rows.subList(1, rows.size())) {
+      for (int column = 1; column < calls.length; column++) {
+        cells.add(Arguments.of(row[0], calls[column], false, row[column]));
+        cells.add(Arguments.of(row[0], calls[column], true, row[column]));
+      }
+    }
+    assertThat(cells).hasSize(2 * Loss.values().length * Call.values().length);
+    return cells;
+  }
+
+  @BeforeEach
+  void mount() {
+    cluster.letsWrite = true;
+    cluster.spareBytes(PLENTY_BYTES);
+    ClientAssembly.Assembled parts = assemble();
+    daemon = new ResumableClient(parts, RPC);
+    vfs = parts.connect(MetadataClient::connect);
+    TestClient.takeLeases(vfs, _ -> {});
+    clock.run(0); // nothing is flushed for its age
+    file = create("file", 1);
+    other = create("other", 2);
+    vfs.openDirectory(InodeId.ROOT);
+    journal.put(new StateRecord.DirectoryHandle(3, 0, InodeId.ROOT));
+    vfs.syncAll();
+  }
+
+  @AfterEach
+  void unmount() {
+    clock.run(1);
+    if (!unmounted) {
+      unmounted = true;
+      vfs.release(file);
+      vfs.close(LIMIT);
+    }
+  }
+
+  @AfterAll
+  static void closeTransport() {
+    RPC.close();
+  }
+
+  @ParameterizedTest(name = "{0}, {1}, take-overs {2}: {3}")
+  @MethodSource("cells")
+  void callReportsWhatTheTableSays(Loss loss, Call call, boolean takesOver, String expected) {
+    cause(loss);
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> state().all(StateRecord.Dirty.class).isEmpty());
+    heal();
+
+    assertThat(outcome(call, takesOver)).as("first call").isEqualTo(expected.replace("*", ""));
+    if (call != Call.UNMOUNT) {
+      assertThat(outcome(call, takesOver))
+          .as("second call")
+          .isEqualTo(expected.endsWith("*") ? expected.replace("*", "") : "-");
+    }
+  }
+
+  private void cause(Loss loss) {
+    switch (loss) {
+      case NONE -> {
+        write(LARGE);
+        vfs.syncAll();
+      }
+      case REFUSED_WHILE_OPEN -> {
+        fillCluster();
+        write(LARGE);
+        clock.run(10);
+      }
+      case REFUSED_AFTER_CLOSE -> {
+        drop(BlockPiece.class);
+        write(LARGE);
+        vfs.flush(file); // of a duplicate: the open stays
+        cluster.blocks.full.add(new ServerId(1));
+        drop(Void.class);
+        clock.run(10);
+      }
+      case REJECTED_IN_QUEUE -> {
+        cluster.refuse(_ -> true);
+        write(SMALL);
+        vfs.flush(file);
+        clock.run(1);
+      }
+      case EXPIRED_IN_BUFFER -> {
+        write(LARGE);
+        expireSession();
+      }
+      case EXPIRED_IN_QUEUE -> {
+        write(SMALL);
+        vfs.flush(file);
+        expireSession();
+      }
+      case DAEMON_DIED -> {
+        write(LARGE);
+        replaceDaemon();
+      }
+    }
+  }
+
+  private void fillCluster() {
+    cluster.spareBytes(0);
+    clock.advance(Duration.ofSeconds(1)); // the free space is cached for that long
+  }
+
+  /** The client learns of it from its next command. */
+  private void expireSession() {
+    cluster.forgetSessions();
+    var _ = vfs.metadata().session().submit(new Mutation.NoteReads(List.of()));
+  }
+
+  private void drop(Class<?> kind) {
+    cluster.faults =
+        message ->
+            kind.isInstance(message) ? FakeCluster.Fault.LOSE_REQUEST : FakeCluster.Fault.NONE;
+  }
+
+  private void heal() {
+    cluster.blocks.full.clear();
+    cluster.spareBytes(PLENTY_BYTES);
+    cluster.refuse(_ -> false);
+    clock.advance(Duration.ofSeconds(1));
+    clock.run(1);
+  }
+
+  private String outcome(Call call, boolean takesOver) {
+    if (takesOver) {
+      daemon.freeze(Deadline.in(ClientClock.system(), LIMIT));
+      replaceDaemon();
+    }
+    try {
+      switch (call) {
+        case WRITE -> write(SMALL);
+        case FSYNC -> vfs.sync(file, false);
+        case CLOSE -> vfs.flush(file);
+        case FSYNC_OTHER -> vfs.sync(other, false);
+        case FSYNC_DIRECTORY -> vfs.syncDirectory(InodeId.ROOT);
+        case SYNCFS -> vfs.syncAll();
+        case UNMOUNT -> unmount();
+      }
+    } catch (FsException e) {
+      return e.errno().name();
+    }
+    return unmounted && !vfs.unsavedFiles().isEmpty() ? "listed" : "-";
+  }
+
+  /** The successor gets a copy of the journal, which the old daemon's threads cannot change. */
+  private void replaceDaemon() {
+    journal = new MemoryJournal(new ConcurrentHashMap<>(journal.records()));
+    daemon.leave();
+    incarnation++;
+    ClientAssembly.Assembled parts = assemble();
+    daemon = new ResumableClient(parts, RPC).asSuccessor();
+    vfs = parts.vfs();
+    TestClient.takeLeases(vfs, _ -> {});
+    ResumableClient.Reopened reopened = daemon.inherit(state());
+    daemon.resume(reopened);
+    file = Objects.requireNonNull(reopened.files().get(1L));
+    other = Objects.requireNonNull(reopened.files().get(2L));
+  }
+
+  private InheritedState state() {
+    return new InheritedState(incarnation, List.copyOf(journal.records().values()));
+  }
+
+  private ClientAssembly.Assembled assemble() {
+    return ClientAssembly.assemble(
+        ClientSettings.defaults(cluster.addresses(), "test").withWriteBehind(true),
+        new ClientAssembly.Outside(cluster, FakeCluster.placement(), clock, cluster.addresses()),
+        journal);
+  }
+
+  private Vfs.OpenFile create(String name, long handle) {
+    Vfs.OpenFile created =
+        vfs.create(
+            InodeId.ROOT, FileName.of(name), NewMode.of(0644), TestClient.CREATE, Credentials.ROOT);
+    journal.put(new StateRecord.FileHandle(handle, 0, daemon.describe(created)));
+    return created;
+  }
+
+  private void write(byte[] bytes) {
+    int _ = vfs.write(file, 0, ByteBuffer.wrap(bytes));
+  }
+}

@@ -1,0 +1,59 @@
+package io.distfs.integration.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** Each of these mechanisms of the client has one owner, which other classes cannot bypass. */
+@AnalyzeClasses(packages = "io.distfs.client", importOptions = ProductOnly.class)
+class ClientOwnersTest {
+  @ArchTest
+  static final ArchRule onlyTheMutatorPassesTheCloseBarrierFromOutside =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("Mutator")
+          .should()
+          .accessTargetWhere(member("Files", "admit\\w*"));
+
+  @ArchTest
+  static final ArchRule onlyTheLedgerKeepsLosses =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..loss")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*\\.(KeptErrors|Unsaved|LossFence|DirtyMarks)")
+          .orShould()
+          .accessTargetWhere(member("MountLosses", "add|watch"));
+
+  @ArchTest
+  static final ArchRule onlyTheLedgerConsumesErrors =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..loss")
+          .should()
+          .accessTargetWhere(member("WriteErrors", "tell|nameUnreported"))
+          .orShould()
+          .accessTargetWhere(member("Watch", "report"));
+
+  @ArchTest
+  static final ArchRule openInodeLeavesTheRescueToFileRescue =
+      noClasses()
+          .that()
+          .haveSimpleName("OpenInode")
+          .should()
+          .accessClassesThat()
+          .resideInAPackage("..rescue");
+
+  private static DescribedPredicate<JavaAccess<?>> member(String type, String namePattern) {
+    return DescribedPredicate.describe(
+        type + "." + namePattern,
+        access ->
+            access.getTargetOwner().getSimpleName().equals(type)
+                && access.getName().matches(namePattern));
+  }
+}
