@@ -1,5 +1,6 @@
 package io.distfs.shared.transport;
 
+import static io.distfs.shared.transport.KeyDecisions.permission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.id.ServerId;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class DocumentedKindsTest {
@@ -34,14 +34,5 @@ final class DocumentedKindsTest {
             permission(new KeyHolder.Mount(false), kind),
             permission(new KeyHolder.Mount(true), kind),
             permission(null, kind));
-  }
-
-  private static String permission(@Nullable KeyHolder holder, MessageKind kind) {
-    FrameHeader request = new FrameHeader(FrameType.REQUEST, kind.number(), 1, 0, 0, 0);
-    if (KeyRules.refusal(holder, request) != null) {
-      return "no";
-    }
-    boolean isReadOnly = holder instanceof KeyHolder.Mount mount && mount.readOnly();
-    return isReadOnly && !ReadOnlyRequests.permits(kind) ? "EROFS" : "yes";
   }
 }

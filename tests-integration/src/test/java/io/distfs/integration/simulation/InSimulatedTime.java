@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Runs each test method of a class in a {@link Simulator}. The constructor or the method may take a
- * {@link InProcessCluster}. The constructor and lifecycle methods run outside the simulation, so
- * only the test method may format and start the cluster.
+ * {@link InProcessCluster} and its {@link SimulatedNetwork}. The constructor and lifecycle methods
+ * run outside the simulation, so only the test method may format and start the cluster.
  *
  * <p>The tag selects a JVM with the options of {@code simulation/jvm.options}.
  */

@@ -18,7 +18,7 @@ final class SimulatedEnvironment implements InProcessCluster.Environment {
   private static final long LATENCY_NANOS = 200_000;
   private static final long FSYNC_NANOS = 500_000;
 
-  private final SimulatedNetwork network;
+  final SimulatedNetwork network;
   private final Host clients = new Host("clients");
   private final List<SimulatedPlatform> platforms = new ArrayList<>();
 

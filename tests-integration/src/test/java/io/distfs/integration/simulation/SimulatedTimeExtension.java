@@ -26,8 +26,8 @@ final class SimulatedTimeExtension implements InvocationInterceptor, ParameterRe
     final Simulator simulator =
         new Simulator(SEED, new Simulator.Jitter(10, 0), TIME_MAX, new Trace(null));
     final Path directory = Simulation.temporaryDirectory();
-    final InProcessCluster cluster =
-        new InProcessCluster(directory, new SimulatedEnvironment(simulator));
+    final SimulatedEnvironment environment = new SimulatedEnvironment(simulator);
+    final InProcessCluster cluster = new InProcessCluster(directory, environment);
     private @Nullable Throwable failure;
 
     void play(Invocation<Void> test) throws Throwable {
@@ -68,12 +68,16 @@ final class SimulatedTimeExtension implements InvocationInterceptor, ParameterRe
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == InProcessCluster.class;
+    Class<?> type = parameter.getParameter().getType();
+    return type == InProcessCluster.class || type == SimulatedNetwork.class;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return runOf(context).cluster;
+    Run run = runOf(context);
+    return parameter.getParameter().getType() == InProcessCluster.class
+        ? run.cluster
+        : run.environment.network;
   }
 
   @Override
