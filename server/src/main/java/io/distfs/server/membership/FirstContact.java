@@ -27,13 +27,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -51,22 +49,6 @@ public final class FirstContact implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FirstContact.class);
   private static final long PAUSE_MILLIS = 20;
   private static final Duration ADMISSION_MAX = Duration.ofSeconds(10);
-
-  private static final Set<MessageKind> FOR_THE_LEADER =
-      EnumSet.of(
-          MessageKind.MUTATE,
-          MessageKind.QUERY,
-          MessageKind.KEEP_ALIVE,
-          MessageKind.VERIFY,
-          MessageKind.AWAIT_LOCK,
-          MessageKind.WITHDRAW_LOCK,
-          MessageKind.LEASED_KEEP_ALIVE,
-          MessageKind.LEASED_QUERY,
-          MessageKind.LEASED_MUTATE,
-          MessageKind.AWAIT_RECALL,
-          MessageKind.RECALLED,
-          MessageKind.FLUSH_MOUNTS,
-          MessageKind.AWAIT_LEASE);
 
   /** How often the log says what is waited for. */
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -109,7 +91,7 @@ public final class FirstContact implements AutoCloseable {
           kind,
           (request, responder) -> {
             request.payload().close();
-            if (FOR_THE_LEADER.contains(kind)) {
+            if (kind.route() == MessageKind.Route.LEADER) {
               responder.redirect(null);
             } else {
               responder.fail(Errno.EHOSTDOWN, "this server is still starting");

@@ -50,12 +50,12 @@ public final class ReadOnlyThrottle {
 
   /** The handler behind the limits of its kind. Long polls have limits of their own. */
   public RequestHandler limit(MessageKind kind, RequestHandler handler) {
-    return switch (kind) {
-      case MUTATE, LEASED_MUTATE -> limit(handler, mutations, commands);
-      case FLUSH_MOUNTS -> limit(handler, queries, flushes);
-      case QUERY, LEASED_QUERY, INSPECT, MOUNT_REPORT -> limit(handler, queries, null);
-      case KEEP_ALIVE, LEASED_KEEP_ALIVE -> limit(handler, keepAlives, null);
-      default -> handler;
+    return switch (kind.throttle()) {
+      case MUTATIONS -> limit(handler, mutations, commands);
+      case FLUSHES -> limit(handler, queries, flushes);
+      case QUERIES -> limit(handler, queries, null);
+      case KEEP_ALIVES -> limit(handler, keepAlives, null);
+      case NONE -> handler;
     };
   }
 

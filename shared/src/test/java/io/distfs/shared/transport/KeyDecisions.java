@@ -14,6 +14,6 @@ public final class KeyDecisions {
       return "no";
     }
     boolean isReadOnly = holder instanceof KeyHolder.Mount mount && mount.readOnly();
-    return isReadOnly && !ReadOnlyRequests.permits(kind) ? "EROFS" : "yes";
+    return isReadOnly && !kind.permitsReadOnlyKeys() ? "EROFS" : "yes";
   }
 }
