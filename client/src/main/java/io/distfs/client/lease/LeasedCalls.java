@@ -24,6 +24,7 @@ import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.QueryFootprint;
 import io.distfs.shared.message.Result;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +96,7 @@ public final class LeasedCalls implements MetaCalls {
                       ? CompletableFuture.completedFuture(answer)
                       : whole(to, alone, answer, asked, deadline));
     }
-    return writes.isAhead(Told.asked(query))
+    return writes.isAhead(QueryFootprint.of(query).inodes())
         ? askAfterCommit(to, query, deadline)
         : ask(to, query, deadline).thenCompose(answer -> whole(to, query, answer, asked, deadline));
   }
@@ -141,7 +142,7 @@ public final class LeasedCalls implements MetaCalls {
   /** Asks again if the response may lack a change that was dirty when the query left. */
   private CompletableFuture<Answer> whole(
       HostPort to, Query query, Answer answer, long askedNanos, Duration deadline) {
-    Set<InodeId> told = Told.by(query, answer);
+    Set<InodeId> told = QueryFootprint.of(query).cached(answer);
     if (writes.isAhead(told)) {
       return askAfterCommit(to, query, deadline);
     }
@@ -175,13 +176,13 @@ public final class LeasedCalls implements MetaCalls {
       return plain.query(to, query, deadline);
     }
     long asked = clock.nanos();
-    Generation sureOf = Told.about(query).isEmpty() ? Generation.NONE : held.sureOf();
+    Generation sureOf = QueryFootprint.of(query).takesLeases() ? held.sureOf() : Generation.NONE;
     return orPlain(
         leased.query(to, new LeasedQuery(session, sureOf, query), deadline),
         reply -> {
           // What only this client may change stays true, also while it is wanted back.
           List<InodeId> told =
-              Told.by(query, reply.answer()).stream()
+              QueryFootprint.of(query).cached(reply.answer()).stream()
                   .filter(inode -> !writes.isHeldSince(inode, asked))
                   .toList();
           held.answered(reply.generation(), reply.leases(), told, asked);

@@ -21,6 +21,7 @@ import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.QueryFootprint;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -141,7 +142,7 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
     if (computed != null) {
       Answer answer = computed.apply(message.query());
       List<Lease> leases =
-          Told.by(message.query(), answer).stream()
+          QueryFootprint.of(message.query()).cached(answer).stream()
               .map(inode -> new Lease(inode, Lease.Kind.READ))
               .toList();
       return CompletableFuture.completedFuture(new LeasedQuery.Reply(generation(), leases, answer));
@@ -153,7 +154,8 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   }
 
   private synchronized LeasedQuery.Reply answered(SessionId by, Query query, Answer answer) {
-    return new LeasedQuery.Reply(generation(), give(by, Told.by(query, answer)), answer);
+    return new LeasedQuery.Reply(
+        generation(), give(by, QueryFootprint.of(query).cached(answer)), answer);
   }
 
   private List<Lease> give(SessionId by, Collection<InodeId> told) {

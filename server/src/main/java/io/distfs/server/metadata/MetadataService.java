@@ -30,6 +30,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.QueryFootprint;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
@@ -372,7 +373,7 @@ public final class MetadataService {
     ReadGate.Read read =
         (snapshot, to) -> {
           Answer answer = answer(asked.query(), snapshot);
-          List<InodeId> inodes = List.copyOf(ToldInodes.of(asked.query(), answer));
+          List<InodeId> inodes = List.copyOf(QueryFootprint.of(asked.query()).leasable(answer));
           Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
           Query needed = withoutPrefetch(asked.query());
           if (needed != null && leases.hasLateWriter(told)) {
