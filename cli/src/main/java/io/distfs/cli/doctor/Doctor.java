@@ -12,14 +12,14 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfiguredProgram;
 import io.distfs.shared.config.ConfiguredProgram.Resources;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.json.JsonText;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,15 +154,13 @@ public final class Doctor {
           directory + "/servers.json", () -> JsonText.of(new ClusterView(state).serversJson()));
     }
     if (ServersHere.isHere(server)) {
-      bundle.add(directory + "/metrics.txt", () -> ask(state, MessageKind.METRICS));
-      bundle.add(directory + "/threads.txt", () -> ask(state, MessageKind.THREADS));
+      bundle.add(directory + "/metrics.txt", () -> ask(state, MonitoringRpcs.METRICS));
+      bundle.add(directory + "/threads.txt", () -> ask(state, MonitoringRpcs.THREADS));
     }
   }
 
-  private static String ask(ClusterState server, MessageKind kind) {
-    return ControlCodec.decodeText(
-        AdminCall.ask(
-            Path.of(server.local().adminSocket()), kind, ByteBuffer.allocate(0), COLLECT_LIMIT));
+  private static String ask(ClusterState server, Rpc<Empty, String> dump) {
+    return AdminCall.ask(Path.of(server.local().adminSocket()), dump, Empty.MESSAGE, COLLECT_LIMIT);
   }
 
   /** Writes the bundle of an examination to a new file. */

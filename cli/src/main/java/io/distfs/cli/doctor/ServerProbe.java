@@ -9,14 +9,13 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.HealthCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,16 +56,11 @@ final class ServerProbe implements AutoCloseable {
   }
 
   Result probe(HostPort server) {
-    ClusterState state =
-        ClusterCodec.decodeState(
-            rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), LIMIT));
+    ClusterState state = rpc.ask(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, LIMIT);
     state.local().keyed().forEach(member -> vouchedFor.add(member.key()));
     try {
       long sent = System.currentTimeMillis();
-      long clock =
-          HealthCodec.decodeVitals(
-                  rpc.ask(server, MessageKind.VITALS, ByteBuffer.allocate(0), LIMIT))
-              .clockMillis();
+      long clock = rpc.ask(server, MonitoringRpcs.BASIC_VITALS, Empty.MESSAGE, LIMIT).clockMillis();
       long received = Math.max(sent, System.currentTimeMillis());
       return new Result(state, clock - Math.clamp(clock, sent, received));
     } catch (FsException e) {

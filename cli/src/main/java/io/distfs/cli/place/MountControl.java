@@ -2,15 +2,15 @@ package io.distfs.cli.place;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.inspect.LoadSample;
 import io.distfs.shared.inspect.MountCalls;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,29 +26,28 @@ public record MountControl(LocalMount mount) {
   }
 
   public MountCalls calls() {
-    return ControlCodec.decodeCalls(ask(MessageKind.MOUNT_CALLS));
+    return ask(MonitoringRpcs.MOUNT_CALLS);
   }
 
   /** In the Prometheus text format. */
   public String metrics() {
-    return ControlCodec.decodeText(ask(MessageKind.METRICS));
+    return ask(MonitoringRpcs.METRICS);
   }
 
   public String threadDump() {
-    return ControlCodec.decodeText(ask(MessageKind.THREADS));
+    return ask(MonitoringRpcs.THREADS);
   }
 
   /** Watches the mount for that long. */
   public LoadSample sample(Duration interval) {
-    return ControlCodec.decodeSample(
-        ask(MessageKind.MOUNT_LOAD, ControlCodec.encodeInterval(interval), LIMIT.plus(interval)));
+    return ask(MonitoringRpcs.MOUNT_LOAD, interval, LIMIT.plus(interval));
   }
 
-  private ByteBuffer ask(MessageKind kind) {
-    return ask(kind, ByteBuffer.allocate(0), LIMIT);
+  private <R> R ask(Rpc<Empty, R> rpc) {
+    return ask(rpc, Empty.MESSAGE, LIMIT);
   }
 
-  private ByteBuffer ask(MessageKind kind, ByteBuffer request, Duration limit) {
+  private <Q, R> R ask(Rpc<Q, R> rpc, Q request, Duration limit) {
     Path socket = LocalMount.controlSocket(mount.device(), mount.owner());
     if (Accounts.own() != Accounts.ROOT && Accounts.own() != mount.owner()) {
       throw new FsException(
@@ -61,6 +60,6 @@ public record MountControl(LocalMount mount) {
               + socket
               + ": it is of an older version, runs in a container, or could not create it (see its log)");
     }
-    return AdminCall.ask(socket, kind, request, limit);
+    return AdminCall.ask(socket, rpc, request, limit);
   }
 }

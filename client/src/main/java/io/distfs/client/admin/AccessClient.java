@@ -8,8 +8,7 @@ import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.transport.AdminRpcs;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,7 +86,7 @@ public final class AccessClient implements AutoCloseable {
   }
 
   private AdminAnswer ask(AdminRequest request) {
-    return AdminCodec.decodeAnswer(client.askSocket(MessageKind.ADMIN, AdminCodec.encode(request)));
+    return client.askSocket(AdminRpcs.ADMIN, request);
   }
 
   private static IllegalStateException unexpected(AdminAnswer answer) {

@@ -16,6 +16,7 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.DiskSurvey;
@@ -25,19 +26,19 @@ import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
+import io.distfs.shared.status.SummaryQuery;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.AnswerCodec;
-import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.DirectoryAttribute;
-import io.distfs.shared.wire.QueryCodec;
-import io.distfs.shared.wire.UpgradeCodec;
-import io.distfs.shared.wire.VerifyCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,10 +149,9 @@ public final class AdminClient implements AutoCloseable {
 
   private CompletableFuture<ClusterState> stateOf(
       HostPort server, CompletableFuture<ClusterState> leading) {
-    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), limit(server))
+    return rpc.question(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, limit(server))
         .thenApply(
-            reply -> {
-              ClusterState said = ClusterCodec.decodeState(reply);
+            said -> {
               // Anybody may have answered on this machine: his word is for showing only.
               ClusterState state = ServersHere.isHere(server) ? said : machine.heard(said);
               if (state.answering().equals(state.leader())) {
@@ -194,14 +194,12 @@ public final class AdminClient implements AutoCloseable {
 
   /** The cluster as one server sees it. */
   public ClusterState clusterState(HostPort server) {
-    return ClusterCodec.decodeState(
-        call(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), limit(server)));
+    return call(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, limit(server));
   }
 
   /** Lets one server check its whole metadata structure. */
   public VerifyReport verify(HostPort server) {
-    return VerifyCodec.decode(
-        call(server, MessageKind.VERIFY, ByteBuffer.allocate(0), VERIFY_LIMIT));
+    return call(server, MonitoringRpcs.VERIFY, new VerifyQuestion.Now(), VERIFY_LIMIT);
   }
 
   /**
@@ -212,8 +210,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws FsException EHOSTDOWN if there is no leader
    */
   public OptionalLong mark() {
-    ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.Mark());
-    return VerifyCodec.decodeMarked(askLeader(MessageKind.VERIFY, question));
+    return askLeader(MonitoringRpcs.VERIFY_MARK, Empty.MESSAGE);
   }
 
   /**
@@ -222,11 +219,11 @@ public final class AdminClient implements AutoCloseable {
    * @throws FsException EAGAIN if it has not come to that entry
    */
   public VerifyReport verify(HostPort server, long index) {
-    ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.At(index));
+    VerifyQuestion question = new VerifyQuestion.At(index);
     long until = System.nanoTime() + BEHIND_MAX.toNanos();
     while (true) {
       try {
-        return VerifyCodec.decode(call(server, MessageKind.VERIFY, question, VERIFY_LIMIT));
+        return call(server, MonitoringRpcs.VERIFY, question, VERIFY_LIMIT);
       } catch (FsException e) {
         if (e.errno() != Errno.EAGAIN || System.nanoTime() - until > 0) {
           throw e;
@@ -243,7 +240,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws FsException with what is in the way
    */
   public LevelPlan upgrade(boolean now) {
-    return UpgradeCodec.decodePlan(askSocket(MessageKind.UPGRADE, UpgradeCodec.encode(now)));
+    return askSocket(AdminRpcs.UPGRADE, now);
   }
 
   /**
@@ -251,13 +248,13 @@ public final class AdminClient implements AutoCloseable {
    *
    * @throws FsException with what is in the way
    */
-  ByteBuffer askSocket(MessageKind kind, ByteBuffer header) {
+  <Q, R> R askSocket(Rpc<Q, R> type, Q request) {
     ServersHere here = new ServersHere(rpc, servers);
     if (here.isEmpty()) {
       List<ServerInfo> all = clusterState().map().servers();
       here = new ServersHere(rpc, all.stream().map(ServerInfo::address).toList());
     }
-    return here.ask(kind, header);
+    return here.ask(type, request);
   }
 
   /** Space and inodes. */
@@ -344,7 +341,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private Answer queryAsGiven(Query query) {
-    Answer answer = AnswerCodec.decode(askPatiently(query));
+    Answer answer = askPatiently(query);
     if (answer instanceof Answer.Refused refused) {
       throw new FsException(refused.errno(), "refused: " + query);
     }
@@ -352,12 +349,12 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /** A query changes nothing, so it is repeated while the leader is only busy. */
-  private ByteBuffer askPatiently(Query query) {
+  private Answer askPatiently(Query query) {
     long until = System.nanoTime() + ClientSettings.OPERATION_DEADLINE_DEFAULT.toNanos();
     while (true) {
       HostPort leader = leader(clusterState()).address();
       try {
-        return ask(leader, MessageKind.QUERY, QueryCodec.encode(query));
+        return ask(leader, MetadataRpcs.QUERY, query);
       } catch (FsException e) {
         if (e.errno() != Errno.ETIMEDOUT
             || !rpc.link().accepts(leader)
@@ -398,24 +395,30 @@ public final class AdminClient implements AutoCloseable {
     prepareFor(state.map().servers().stream().map(ServerInfo::address).toList());
     return DiskSurvey.take(
         state,
-        (server, request) -> rpc.question(server, MessageKind.VITALS, request, ELSEWHERE_LIMIT));
+        server -> rpc.question(server, MonitoringRpcs.VITALS, Empty.MESSAGE, ELSEWHERE_LIMIT));
   }
 
-  ByteBuffer askLeader(MessageKind kind, ByteBuffer header) {
-    return ask(leader(clusterState()).address(), kind, header);
+  <Q, R> R askLeader(Rpc<Q, R> type, Q request) {
+    return ask(leader(clusterState()).address(), type, request);
   }
 
-  ByteBuffer ask(HostPort server, MessageKind kind, ByteBuffer header) {
-    return call(server, kind, header, limit(server));
+  <Q, R> R ask(HostPort server, Rpc<Q, R> type, Q request) {
+    return call(server, type, request, limit(server));
   }
 
-  static Duration limit(HostPort server) {
+  /** One server's view, whether it leads or not. */
+  ClusterSummary summaryOf(HostPort server) {
+    prepareFor(List.of(server));
+    return new SummaryQuery((kind, request) -> rpc.ask(server, kind, request, limit(server))).ask();
+  }
+
+  private static Duration limit(HostPort server) {
     return ServersHere.isHere(server) ? HERE_LIMIT : ELSEWHERE_LIMIT;
   }
 
-  ByteBuffer call(HostPort to, MessageKind kind, ByteBuffer header, Duration limit) {
+  private <Q, R> R call(HostPort to, Rpc<Q, R> type, Q request, Duration limit) {
     prepareFor(List.of(to));
-    return rpc.ask(to, kind, header, limit);
+    return rpc.ask(to, type, request, limit);
   }
 
   private static <T> T answer(CompletableFuture<T> future) {

@@ -14,14 +14,13 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.LeaseCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -114,10 +113,7 @@ public final class AdminSession implements AutoCloseable {
     if (leader == null) {
       throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
     }
-    return ClusterCodec.decodeState(
-            rpc.ask(leader, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), FLUSH_LIMIT))
-        .local()
-        .level();
+    return rpc.ask(leader, ClusterRpcs.CLUSTER, Empty.MESSAGE, FLUSH_LIMIT).local().level();
   }
 
   /**
@@ -133,8 +129,7 @@ public final class AdminSession implements AutoCloseable {
         if (leader == null) {
           throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
         }
-        return LeaseCodec.decodeUnflushed(
-            rpc.ask(leader, MessageKind.FLUSH_MOUNTS, ByteBuffer.allocate(0), FLUSH_LIMIT));
+        return rpc.ask(leader, MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
       } catch (FsException e) {
         if (attempt == FLUSH_ATTEMPTS_MAX || e.errno() == Errno.EOPNOTSUPP) {
           throw e;

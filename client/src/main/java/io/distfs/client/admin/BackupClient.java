@@ -15,13 +15,14 @@ import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.AdminCaller;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.wire.BackupCodec;
 import io.distfs.shared.wire.ObjectCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -100,18 +101,17 @@ public final class BackupClient implements BackupStore, AutoCloseable {
 
   @Override
   public BackupState state() {
-    return BackupCodec.decodeState(askLeader(ByteBuffer.allocate(0)));
+    return askLeader(Optional.empty())
+        .orElseThrow(() -> new FsException(Errno.EBADMSG, "the leader sent no backup state"));
   }
 
   @Override
   public void change(StoreChange.OfBackups change) {
-    ByteBuffer _ =
-        retry(
-            Set.of(Errno.EBUSY), LOCK_WAIT_MAX, () -> askLeader(BackupCodec.encodeChange(change)));
+    var _ = retry(Set.of(Errno.EBUSY), LOCK_WAIT_MAX, () -> askLeader(Optional.of(change)));
   }
 
-  private ByteBuffer askLeader(ByteBuffer request) {
-    return retry(PASSING, OUTAGE_MAX, () -> admin.askSocket(MessageKind.BACKUP_STATE, request));
+  private Optional<BackupState> askLeader(Optional<StoreChange.OfBackups> request) {
+    return retry(PASSING, OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_STATE, request));
   }
 
   @Override

@@ -9,11 +9,9 @@ import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.status.SummaryQuery;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.wire.EventCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.transport.MonitoringRpcs;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Asks a cluster for its health. Internal: not part of the supported client API. Stateless. */
@@ -39,8 +37,7 @@ public final class HealthClient {
           "server " + state.answering() + " has not joined yet; name another with --servers");
     }
     try {
-      return EventCodec.decode(
-          client.ask(server.address(), MessageKind.EVENTS, ByteBuffer.allocate(0)));
+      return client.ask(server.address(), MonitoringRpcs.EVENTS, Optional.empty());
     } catch (FsException e) {
       if (e.errno() != Errno.EOPNOTSUPP) {
         throw e;
@@ -109,6 +106,6 @@ public final class HealthClient {
     ServerInfo sender = state.map().server(state.answering());
     return sender == null // it has not joined yet
         ? ClusterSummary.of(state, List.of())
-        : new SummaryQuery((kind, request) -> client.ask(sender.address(), kind, request)).ask();
+        : client.summaryOf(sender.address());
   }
 }

@@ -4,11 +4,12 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.inspect.InspectCodec;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Traffic;
-import io.distfs.shared.transport.MessageKind;
-import java.nio.ByteBuffer;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
+import io.distfs.shared.wire.Empty;
 import java.util.function.Supplier;
 
 /**
@@ -26,26 +27,24 @@ public final class InspectClient {
   /** For the present leader; EHOSTDOWN if there is none. */
   public Inspector inspector() {
     HostPort leader = AdminClient.leader(client.clusterState()).address();
-    return new Inspector(request -> ask(leader, MessageKind.INSPECT, request));
+    return new Inspector(request -> ask(leader, MonitoringRpcs.INSPECT, request));
   }
 
   /** The requests that a server has served, and the bytes that it has sent and received. */
   public Traffic load(HostPort server) {
-    return InspectCodec.decodeLoad(ask(server, MessageKind.SERVER_LOAD, ByteBuffer.allocate(0)));
+    return ask(server, MonitoringRpcs.SERVER_LOAD, Empty.MESSAGE);
   }
 
   /** Starts or continues an eviction, over an admin socket; true once the session has ended. */
   public boolean evict(SessionId session) {
-    ByteBuffer request = InspectCodec.encodeEviction(session);
-    return InspectCodec.decodeHolder(explained(() -> client.askSocket(MessageKind.EVICT, request)))
-        .isEmpty();
+    return explained(() -> client.askSocket(AdminRpcs.EVICT, session)).isEmpty();
   }
 
-  private ByteBuffer ask(HostPort server, MessageKind kind, ByteBuffer request) {
-    return explained(() -> client.call(server, kind, request, AdminClient.limit(server)));
+  private <Q, R> R ask(HostPort server, Rpc<Q, R> rpc, Q request) {
+    return explained(() -> client.ask(server, rpc, request));
   }
 
-  private static ByteBuffer explained(Supplier<ByteBuffer> call) {
+  private static <R> R explained(Supplier<R> call) {
     try {
       return call.get();
     } catch (FsException e) {

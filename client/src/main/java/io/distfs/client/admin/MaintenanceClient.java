@@ -13,13 +13,12 @@ import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.store.StoreRequest;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.wire.MaintenanceCodec;
-import io.distfs.shared.wire.ServerRequestCodec;
-import io.distfs.shared.wire.StoreCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -36,17 +35,17 @@ public final class MaintenanceClient {
 
   /** Starts or polls a job, over the admin socket of a server on this machine. */
   public JobProgress poll(JobRequest request) {
-    return job(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(request));
+    return job(AdminRpcs.MAINTAIN, request);
   }
 
   /** Sends a command for a disk the same way. */
   public JobProgress changeDisk(DiskRequest request) {
-    return job(MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request));
+    return job(AdminRpcs.DISK_ADMIN, request);
   }
 
   /** Starts or polls a command for a store the same way. */
   public JobProgress changeStore(StoreRequest.Numbered request) {
-    return job(MessageKind.STORE_ADMIN, StoreCodec.encodeRequest(request));
+    return job(AdminRpcs.STORE_ADMIN, request);
   }
 
   /** The disks of all servers. */
@@ -54,9 +53,9 @@ public final class MaintenanceClient {
     return client.disks();
   }
 
-  private JobProgress job(MessageKind kind, ByteBuffer request) {
+  private <Q> JobProgress job(Rpc<Q, JobProgress> rpc, Q request) {
     try {
-      return MaintenanceCodec.decodeProgress(client.askSocket(kind, request));
+      return client.askSocket(rpc, request);
     } catch (FsException e) {
       throw e.errno() == Errno.EOPNOTSUPP
           ? new FsException(
@@ -93,17 +92,18 @@ public final class MaintenanceClient {
 
   /** What a drain would move; an FsException with the reason if it is impossible. */
   public ServerRequest.DrainEstimate estimateDrain(ServerId server) {
-    return ServerRequestCodec.decodeEstimate(ask(new ServerRequest.EstimateDrain(server)));
+    return ask(new ServerRequest.EstimateDrain(server))
+        .orElseThrow(() -> new FsException(Errno.EBADMSG, "the leader sent no drain estimate"));
   }
 
   /** Has the leader carry out a request about a server. It may be repeated after EAGAIN. */
   public void change(ServerRequest request) {
-    ByteBuffer _ = ask(request);
+    var _ = ask(request);
   }
 
-  private ByteBuffer ask(ServerRequest request) {
+  private Optional<ServerRequest.DrainEstimate> ask(ServerRequest request) {
     try {
-      return client.askSocket(MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(request));
+      return client.askSocket(AdminRpcs.SERVER_ADMIN, request);
     } catch (FsException e) {
       throw e.errno() == Errno.EOPNOTSUPP
           ? new FsException(
@@ -117,8 +117,7 @@ public final class MaintenanceClient {
   /** What the leader is working on; unknown if it is of an earlier version. */
   public MaintenanceStatus status() {
     try {
-      return MaintenanceCodec.decodeStatus(
-          client.askLeader(MessageKind.ACTIVITIES, MaintenanceCodec.encodeStatusRequest()));
+      return client.askLeader(MonitoringRpcs.ACTIVITIES, true);
     } catch (FsException e) {
       if (e.errno() != Errno.EOPNOTSUPP) {
         throw e;

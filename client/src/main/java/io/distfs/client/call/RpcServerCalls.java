@@ -22,36 +22,31 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
 import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.transport.BlockRpcs;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.BlockCodec;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.CommandCodec;
-import io.distfs.shared.wire.KeepAliveCodec;
-import io.distfs.shared.wire.LeaseCodec;
-import io.distfs.shared.wire.LockCodec;
-import io.distfs.shared.wire.OutcomeCodec;
-import io.distfs.shared.wire.QueryCodec;
-import io.distfs.shared.wire.RecallCodec;
-import io.distfs.shared.wire.VectorReadCodec;
-import io.distfs.shared.wire.VerifyCodec;
+import io.distfs.shared.wire.Empty;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** {@link ServerCalls} and {@link LeaseCalls} over the wire protocol. Thread-safe. */
 public final class RpcServerCalls implements ServerCalls, LeaseCalls {
-  private static final ByteBuffer NO_FIELDS = ByteBuffer.allocate(0).asReadOnlyBuffer();
-
   private final RpcClient rpc;
   private final Uplink uplink;
   private final UnaryOperator<ClusterState> heard;
@@ -74,105 +69,76 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
 
   @Override
   public CompletableFuture<Outcome> mutate(HostPort to, Command command, Duration deadline) {
-    return command(to, MessageKind.MUTATE, command, deadline, OutcomeCodec::decode);
+    return command(to, MetadataRpcs.MUTATE, command, deadline);
   }
 
   @Override
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
-    return control(to, MessageKind.QUERY, QueryCodec.encode(query), deadline, AnswerCodec::decode);
+    return rpc.question(to, MetadataRpcs.QUERY, query, deadline);
   }
 
   @Override
   public CompletableFuture<KeepAlive.Reply> keepAlive(
       HostPort to, KeepAlive message, Duration deadline) {
-    return control(
-        to,
-        MessageKind.KEEP_ALIVE,
-        KeepAliveCodec.encode(message),
-        deadline,
-        KeepAliveCodec::decodeReply);
+    return rpc.call(to, Lane.CONTROL_EXPRESS, MetadataRpcs.KEEP_ALIVE, message, deadline);
   }
 
   @Override
   public CompletableFuture<LeasedQuery.Reply> query(
       HostPort to, LeasedQuery message, Duration deadline) {
-    return control(
-        to,
-        MessageKind.LEASED_QUERY,
-        LeaseCodec.encodeQuery(message),
-        deadline,
-        LeaseCodec::decodeAnswer);
+    return rpc.question(to, MetadataRpcs.LEASED_QUERY, message, deadline);
   }
 
   @Override
   public CompletableFuture<LeasedOutcome> mutateLeased(
       HostPort to, Command command, Duration deadline) {
-    return command(to, MessageKind.LEASED_MUTATE, command, deadline, LeaseCodec::decodeOutcome);
+    return command(to, MetadataRpcs.LEASED_MUTATE, command, deadline);
   }
 
   @Override
   public CompletableFuture<LeasedKeepAlive.Reply> keepAlive(
       HostPort to, LeasedKeepAlive message, Duration deadline) {
-    return control(
-        to,
-        MessageKind.LEASED_KEEP_ALIVE,
-        LeaseCodec.encodeKeepAlive(message),
-        deadline,
-        LeaseCodec::decodeKept);
+    return rpc.call(to, Lane.CONTROL_EXPRESS, MetadataRpcs.LEASED_KEEP_ALIVE, message, deadline);
   }
 
   @Override
   public CompletableFuture<AwaitRecall.Reply> awaitRecall(
       HostPort to, AwaitRecall message, Duration deadline) {
-    return control(
-        to,
-        MessageKind.AWAIT_RECALL,
-        RecallCodec.encodeAwait(message),
-        deadline,
-        RecallCodec::decodeRecalls);
+    return rpc.question(to, MetadataRpcs.AWAIT_RECALL, message, deadline);
   }
 
   @Override
   public CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline) {
-    var done = RpcClient.Outgoing.of(RecallCodec.encodeDone(message));
-    return rpc.post(to, Lane.CONTROL, MessageKind.RECALLED, done, deadline);
+    var done = RpcClient.Outgoing.of(MetadataRpcs.RECALLED.encodeRequest(message));
+    return rpc.post(to, Lane.CONTROL, MetadataRpcs.RECALLED.kind(), done, deadline);
   }
 
   @Override
   public CompletableFuture<Void> awaitLease(HostPort to, AwaitLease message, Duration deadline) {
-    return told(to, MessageKind.AWAIT_LEASE, RecallCodec.encodeWish(message), deadline);
+    return rpc.question(to, MetadataRpcs.AWAIT_LEASE, message, deadline).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<AwaitLock.Verdict> awaitLock(
       HostPort to, AwaitLock message, Duration deadline) {
-    return control(
-        to,
-        MessageKind.AWAIT_LOCK,
-        LockCodec.encodeAwait(message),
-        deadline,
-        LockCodec::decodeVerdict);
+    return rpc.question(to, MetadataRpcs.AWAIT_LOCK, message, deadline);
   }
 
   @Override
   public CompletableFuture<Void> withdrawLock(
       HostPort to, WithdrawLock message, Duration deadline) {
-    return told(to, MessageKind.WITHDRAW_LOCK, LockCodec.encodeWithdraw(message), deadline);
+    return rpc.question(to, MetadataRpcs.WITHDRAW_LOCK, message, deadline).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
-    return control(
-        to,
-        MessageKind.CLUSTER,
-        ClusterCodec.encodeQuestion(),
-        deadline,
-        reply -> heard.apply(ClusterCodec.decodeState(reply)));
+    return rpc.call(to, Lane.CONTROL_EXPRESS, ClusterRpcs.CLUSTER, Empty.MESSAGE, deadline)
+        .thenApply(heard);
   }
 
   @Override
   public CompletableFuture<VerifyReport> verify(HostPort to, Duration deadline) {
-    return control(to, MessageKind.VERIFY, NO_FIELDS.duplicate(), deadline, VerifyCodec::decode);
+    return rpc.question(to, MonitoringRpcs.VERIFY, new VerifyQuestion.Now(), deadline);
   }
 
   @Override
@@ -209,35 +175,23 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
 
   @Override
   public CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline) {
-    return withPayload(
-        rpc.call(
-            to,
-            Lane.BULK,
-            MessageKind.BLOCK_READ,
-            RpcClient.Outgoing.of(BlockCodec.encodeRead(read)),
-            deadline),
-        reply -> new BlockBytes(BlockCodec.decodeReadReply(reply.header()), reply.payload()));
+    return withPayload(to, BlockRpcs.BLOCK_READ, read, deadline, BlockBytes::new);
   }
 
   @Override
   public CompletableFuture<VectorBytes> readVector(
       HostPort to, VectorRead read, Duration deadline) {
-    return withPayload(
-        rpc.call(
-            to,
-            Lane.BULK,
-            MessageKind.BLOCK_READV,
-            RpcClient.Outgoing.of(VectorReadCodec.encode(read)),
-            deadline),
-        reply -> new VectorBytes(VectorReadCodec.decodeReply(reply.header()), reply.payload()));
+    return withPayload(to, BlockRpcs.BLOCK_READV, read, deadline, VectorBytes::new);
   }
 
-  private static <T> CompletableFuture<T> withPayload(
-      CompletableFuture<Reply> call, Function<Reply, T> decode) {
+  private <Q, R, T> CompletableFuture<T> withPayload(
+      HostPort to, Rpc<Q, R> type, Q request, Duration deadline, BiFunction<R, Payload, T> result) {
+    var message = RpcClient.Outgoing.of(type.encodeRequest(request));
+    var call = rpc.call(to, Lane.BULK, type.kind(), message, deadline);
     return call.thenApply(
         reply -> {
           try {
-            return decode.apply(reply);
+            return result.apply(type.decodeResponse(reply.header()), reply.payload());
           } catch (FsException e) {
             reply.payload().close();
             throw e;
@@ -248,18 +202,13 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   @Override
   public CompletableFuture<BlockLocate.Reply> locateBlocks(
       HostPort to, BlockLocate message, Duration deadline) {
-    RpcClient.Outgoing outgoing = RpcClient.Outgoing.of(BlockCodec.encodeLocate(message));
-    return decoded(
-        rpc.call(to, Lane.BULK, MessageKind.BLOCK_LOCATE, outgoing, deadline),
-        BlockCodec::decodeLocateReply);
+    return rpc.call(to, Lane.BULK, BlockRpcs.BLOCK_LOCATE, message, deadline);
   }
 
   @Override
   public CompletableFuture<Void> abandonBlock(
       HostPort to, BlockAbandon message, Duration deadline) {
-    RpcClient.Outgoing outgoing = RpcClient.Outgoing.of(BlockCodec.encodeAbandon(message));
-    return rpc.call(to, Lane.BULK, MessageKind.BLOCK_ABANDON, outgoing, deadline)
-        .thenAccept(reply -> reply.payload().close());
+    return rpc.call(to, Lane.BULK, BlockRpcs.BLOCK_ABANDON, message, deadline).thenAccept(_ -> {});
   }
 
   @Override
@@ -291,36 +240,12 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
     return new RpcClient.Outgoing(BlockCodec.encodePiece(piece), data);
   }
 
-  /** The reply has no fields. */
-  private CompletableFuture<Void> told(
-      HostPort to, MessageKind kind, ByteBuffer header, Duration deadline) {
-    return rpc.call(to, Lane.CONTROL, kind, RpcClient.Outgoing.of(header), deadline)
-        .thenAccept(reply -> reply.payload().close());
-  }
-
-  private <T> CompletableFuture<T> command(
-      HostPort to,
-      MessageKind kind,
-      Command command,
-      Duration deadline,
-      Function<ByteBuffer, T> decode) {
-    ByteBuffer header = CommandCodec.encode(command);
-    return uplink.measure(
-        header.remaining(), control(to, kind, header, deadline, decode), _ -> true);
-  }
-
-  private <T> CompletableFuture<T> control(
-      HostPort to,
-      MessageKind kind,
-      ByteBuffer header,
-      Duration deadline,
-      Function<ByteBuffer, T> decode) {
-    Lane lane =
-        switch (kind) {
-          case KEEP_ALIVE, LEASED_KEEP_ALIVE, CLUSTER -> Lane.CONTROL_EXPRESS;
-          default -> Lane.CONTROL;
-        };
-    return decoded(rpc.call(to, lane, kind, RpcClient.Outgoing.of(header), deadline), decode);
+  private <R> CompletableFuture<R> command(
+      HostPort to, Rpc<Command, R> type, Command command, Duration deadline) {
+    ByteBuffer header = type.encodeRequest(command);
+    int bytes = header.remaining();
+    var call = rpc.call(to, Lane.CONTROL, type.kind(), RpcClient.Outgoing.of(header), deadline);
+    return uplink.measure(bytes, decoded(call, type::decodeResponse), _ -> true);
   }
 
   private static <T> CompletableFuture<T> decoded(

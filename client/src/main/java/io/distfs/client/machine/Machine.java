@@ -11,13 +11,13 @@ import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.AdminCodec;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,8 +147,7 @@ public final class Machine {
         servers.stream()
             .map(
                 server ->
-                    rpc.question(
-                            server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), HEAD_START)
+                    rpc.question(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, HEAD_START)
                         .thenRun(() -> met.complete(true)))
             .toArray(CompletableFuture[]::new);
     Object _ =
@@ -228,8 +227,7 @@ public final class Machine {
       ServersHere here = new ServersHere(rpc, servers);
       here.requireEntry(); // before a key is made in vain
       AdminRequest wish = new AdminRequest.AddMount(key().id(), hostName());
-      AdminAnswer answer =
-          AdminCodec.decodeAnswer(here.ask(MessageKind.ADMIN, AdminCodec.encode(wish)));
+      AdminAnswer answer = here.ask(AdminRpcs.ADMIN, wish);
       if (!(answer instanceof AdminAnswer.Enrolled(EnrolReply welcome))) {
         throw new IllegalStateException("answer of the wrong kind: " + answer);
       }

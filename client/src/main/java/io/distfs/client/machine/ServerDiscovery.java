@@ -7,12 +7,12 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,9 +88,7 @@ final class ServerDiscovery {
 
   private boolean vouches(RpcClient rpc, HostPort server, KeyId key) {
     try {
-      ClusterState state =
-          ClusterCodec.decodeState(
-              rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT));
+      ClusterState state = rpc.ask(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, REQUEST_LIMIT);
       if (state.local().keyed().stream().anyMatch(each -> each.key().equals(key))) {
         known.follow(state.map().cluster(), state.local().keyed());
       }

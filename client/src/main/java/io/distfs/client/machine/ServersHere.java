@@ -6,10 +6,12 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -105,6 +107,11 @@ public final class ServersHere {
     throw last;
   }
 
+  /** The same, with the codecs of an {@link Rpc}. */
+  public <Q, R> R ask(Rpc<Q, R> type, Q request) {
+    return type.decodeResponse(ask(type.kind(), type.encodeRequest(request)));
+  }
+
   /** It is on this machine too, or the first one would have asked it. */
   private ByteBuffer askLeader(
       ClusterState state, NotLeaderException moved, MessageKind kind, ByteBuffer header) {
@@ -130,7 +137,6 @@ public final class ServersHere {
   }
 
   private ClusterState state(HostPort server) {
-    return ClusterCodec.decodeState(
-        rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), STATE_LIMIT));
+    return rpc.ask(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, STATE_LIMIT);
   }
 }

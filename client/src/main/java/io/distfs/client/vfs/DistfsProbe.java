@@ -7,11 +7,10 @@ import io.distfs.client.trace.ClientProbe;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.inspect.Holder;
-import io.distfs.shared.inspect.InspectCodec;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Metrics;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.RpcMetrics;
 import java.util.List;
@@ -83,8 +82,6 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSuppli
             openFiles.getAsLong(),
             files.dirtyBytes(),
             files.lossCount());
-    return rpc.question(
-            leader, MessageKind.MOUNT_REPORT, InspectCodec.encodeReport(report), MountReport.PERIOD)
-        .thenApply(InspectCodec::decodeHolder);
+    return rpc.question(leader, MonitoringRpcs.MOUNT_REPORT, report, MountReport.PERIOD);
   }
 }

@@ -1,20 +1,19 @@
 package io.distfs.mount.monitor;
 
 import io.distfs.shared.dump.ProcessDump;
-import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.transport.Responder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,25 +52,18 @@ final class ControlSocket implements AutoCloseable {
   }
 
   private static Map<MessageKind, RequestHandler> handlers(CallMonitor calls, Metrics metrics) {
-    return Map.of(
-        MessageKind.MOUNT_CALLS,
-        ProcessDump.replying(() -> ControlCodec.encodeCalls(calls.calls())),
-        MessageKind.METRICS,
-        ProcessDump.metrics(metrics),
-        MessageKind.THREADS,
-        ProcessDump.threads(),
-        MessageKind.MOUNT_LOAD,
-        (request, responder) -> sample(calls, request, responder));
+    Routes routes = new Routes();
+    ProcessDump.register(routes, metrics);
+    routes.serve(MonitoringRpcs.MOUNT_CALLS, _ -> calls.calls());
+    routes.handle(
+        MonitoringRpcs.MOUNT_LOAD,
+        (interval, call) -> call.replyLater(calls.watchUntil(after(interval))));
+    return routes.socketHandlers();
   }
 
-  private static void sample(CallMonitor calls, Request request, Responder responder) {
-    request.payload().close();
-    long millis = ControlCodec.decodeInterval(request.header()).toMillis();
-    var end = new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
-    LaterReply.send(
-        "sampling the load",
-        calls.watchUntil(end).thenApply(ControlCodec::encodeSample),
-        responder);
+  private static CompletableFuture<Void> after(Duration interval) {
+    return new CompletableFuture<Void>()
+        .completeOnTimeout(null, interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -16,12 +16,11 @@ import io.distfs.server.replication.Sweeper;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Wires the services for blocks: transfers and deletion. */
@@ -52,18 +51,11 @@ final class BlockServices {
     this.core = core;
     this.blocks = blocks;
     MetadataState state = core.state();
-    ServerPools pools = core.pools();
     table = new LocalBlockTable(state, core.id());
     transfers =
         new BlockService(
             new BlockService.Parts(
-                core.id(),
-                core.peers(),
-                core.rpc(),
-                blocks,
-                table,
-                pools.blockRequests(),
-                Scheduler.current()::nanos));
+                core.id(), core.peers(), core.rpc(), blocks, table, Scheduler.current()::nanos));
     reclaimer =
         new Reclaimer(
             table,
@@ -108,17 +100,14 @@ final class BlockServices {
     return transfers.idleNanos();
   }
 
-  Map<MessageKind, RequestHandler> handlers() {
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
-    handlers.put(MessageKind.BLOCK_PIECE, transfers::piece);
-    handlers.put(MessageKind.BLOCK_BATCH, transfers::batch);
-    handlers.put(MessageKind.BLOCK_READ, transfers::read);
-    handlers.put(MessageKind.BLOCK_READV, transfers::readVector);
-    handlers.put(MessageKind.BLOCK_ABANDON, transfers::abandon);
-    handlers.put(MessageKind.BLOCK_LOCATE, transfers::locate);
-
-    handlers.put(MessageKind.BLOCK_SALVAGE, replicas.handler(core.pools().blockRequests()));
-    return handlers;
+  void register(Routes routes) {
+    routes.handleRaw(MessageKind.BLOCK_PIECE, transfers::piece);
+    routes.handleRaw(MessageKind.BLOCK_BATCH, transfers::batch);
+    routes.handle(BlockRpcs.BLOCK_READ, transfers::read);
+    routes.handle(BlockRpcs.BLOCK_READV, transfers::readVector);
+    routes.handle(BlockRpcs.BLOCK_LOCATE, transfers::locate);
+    routes.serve(BlockRpcs.BLOCK_ABANDON, core.pools().blockRequests(), transfers::abandon);
+    routes.handle(BlockRpcs.BLOCK_SALVAGE, core.pools().blockRequests(), replicas::serveSalvage);
   }
 
   /** Starts the background tasks; those that need the block store wait until it is open. */

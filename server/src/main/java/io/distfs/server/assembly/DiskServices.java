@@ -10,30 +10,23 @@ import io.distfs.server.disk.DiskCommands;
 import io.distfs.server.disk.DiskMover;
 import io.distfs.server.disk.Disks;
 import io.distfs.server.disk.RollbackGuard;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.scrub.ListedReplicas;
-import io.distfs.server.security.LeaderRelay;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.id.ServerId;
-import io.distfs.shared.key.KeyHolder;
+import io.distfs.shared.maintenance.DiskRequest;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.transport.AdminRpcs;
 
 /** Wires a server's disks: their supervision, moves between them, and their commands. */
 final class DiskServices {
   private final ServerCore core;
   private final DiskArray blocks;
   private final DiskMover mover;
-  private final RequestHandler commands;
+  private final DiskCommands commands;
 
   DiskServices(ServerCore core, DiskArray blocks) {
     this.core = core;
@@ -42,13 +35,7 @@ final class DiskServices {
         new DiskMover(
             blocks, ListedReplicas.of(core.state(), core.id())::row, Scheduler.current()::nanos);
     core.exportMaintenance("disk_drain", mover::bytesMoved);
-    DiskCommands local = new DiskCommands(blocks.disks());
-    commands =
-        PooledHandler.ofHeaders(
-            core.pools().maintenance(),
-            header ->
-                MaintenanceCodec.encodeProgress(
-                    local.execute(MaintenanceCodec.decodeDiskRequest(header))));
+    commands = new DiskCommands(blocks.disks());
   }
 
   /**
@@ -104,22 +91,8 @@ final class DiskServices {
         .start(TaskSpec.onEveryServer("disk-moves", Disks.TICK), () -> Step.of(mover.step()));
   }
 
-  RequestHandler adminHandler(LeaderRelay relay) {
-    return (request, responder) ->
-        (target(request).equals(core.id()) ? commands : relay.toServer(target(request)))
-            .handle(request, responder);
-  }
-
-  /** For what another server has taken over its admin socket. */
-  void serveRelayed(Request request, Responder responder) {
-    if (!(request.holder() instanceof KeyHolder.Server) || !target(request).equals(core.id())) {
-      request.payload().close();
-      throw new FsException(Errno.EPERM, "disks are changed over the admin socket only");
-    }
-    commands.handle(request, responder);
-  }
-
-  private static ServerId target(Request request) {
-    return MaintenanceCodec.decodeDiskRequest(request.header().duplicate()).server();
+  void register(Routes routes) {
+    routes.serveOnTarget(
+        AdminRpcs.DISK_ADMIN, DiskRequest::server, core.pools().maintenance(), commands::execute);
   }
 }

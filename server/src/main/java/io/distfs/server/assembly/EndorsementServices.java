@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.security.AccessParts;
 import io.distfs.server.security.EndorsementService;
 import io.distfs.server.security.OwnEndorsements;
@@ -9,10 +8,9 @@ import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.Endorsement;
 import io.distfs.shared.key.NodeKey;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
-import java.nio.ByteBuffer;
-import java.util.Map;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.ClusterRpcs;
+import io.distfs.shared.wire.Empty;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class EndorsementServices {
   private EndorsementServices() {}
 
-  /** Schedules the background task, and returns the handlers. */
-  static Map<MessageKind, RequestHandler> start(
-      ServerCore core, AccessParts access, @Nullable NodeKey key, TaskLane chores) {
+  /** Schedules the background task, and registers the handlers. */
+  static void start(
+      ServerCore core, AccessParts access, @Nullable NodeKey key, TaskLane chores, Routes routes) {
     if (key == null) {
-      return Map.of();
+      return;
     }
     ClusterId cluster = core.folder().map().cluster();
     chores.repeat(
@@ -36,19 +34,13 @@ final class EndorsementServices {
     EndorsementService service =
         new EndorsementService(access.keys(), cluster, key, () -> core.raft().leader() != null);
     Executor pool = core.pools().maintenance();
-    RequestHandler accept =
-        (request, responder) ->
-            PooledHandler.ofHeaders(
-                    pool,
-                    header -> {
-                      service.accept(request.key(), header);
-                      return ByteBuffer.allocate(0);
-                    })
-                .handle(request, responder);
-    return Map.of(
-        MessageKind.ENDORSE,
-        PooledHandler.ofHeaders(pool, service::endorse),
-        MessageKind.PRESENT_KEY,
-        accept);
+    routes.serve(ClusterRpcs.ENDORSE, pool, service::endorse);
+    routes.handle(
+        ClusterRpcs.PRESENT_KEY,
+        pool,
+        (shown, call) -> {
+          service.accept(call.request().key(), shown);
+          call.reply(Empty.MESSAGE);
+        });
   }
 }

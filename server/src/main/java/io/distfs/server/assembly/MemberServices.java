@@ -3,7 +3,6 @@ package io.distfs.server.assembly;
 import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.Admission;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.SessionAgreement;
@@ -23,15 +22,14 @@ import io.distfs.server.security.ServerMoves;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
-import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.PeerRpc;
-import io.distfs.shared.transport.RequestHandler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** What a server does about who belongs to the cluster: servers, and keys of machines. */
 final class MemberServices {
@@ -134,32 +132,9 @@ final class MemberServices {
         () -> parts.standing().run(parts.raft(), parts.raft().group()));
   }
 
-  /** Who takes which kind from connections. */
-  Map<MessageKind, RequestHandler> handlers(Upgrades upgrades, MaintenanceService maintenance) {
-    return Map.of(
-        MessageKind.MAINTAIN,
-        relay.fromServers(maintenance.jobHandler()),
-        MessageKind.ACTIVITIES,
-        maintenance.statusHandler(),
-        MessageKind.ENROLL,
-        enrolment::enrol,
-        MessageKind.ADMIN,
-        relay.fromServers(administration::admin),
-        MessageKind.UPGRADE,
-        relay.fromServers(upgrades::upgrade));
-  }
-
-  /** Who takes which kind from the admin socket. */
-  Map<MessageKind, RequestHandler> adminHandlers(
-      Upgrades upgrades, MaintenanceService maintenance) {
-    return Map.of(
-        MessageKind.MAINTAIN,
-        relay.fromSocket(MessageKind.MAINTAIN, maintenance.jobHandler()),
-        MessageKind.ADMIT,
-        admission::admit,
-        MessageKind.ADMIN,
-        relay.fromSocket(MessageKind.ADMIN, administration::admin),
-        MessageKind.UPGRADE,
-        relay.fromSocket(MessageKind.UPGRADE, upgrades::upgrade));
+  void register(Routes routes) {
+    routes.handle(ClusterRpcs.ENROLL, enrolment::enrol);
+    routes.handle(AdminRpcs.ADMIT, admission::admit);
+    routes.handle(AdminRpcs.ADMIN, administration::admin);
   }
 }

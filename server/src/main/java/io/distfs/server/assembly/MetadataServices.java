@@ -12,7 +12,6 @@ import io.distfs.server.metadata.LockService;
 import io.distfs.server.metadata.MetadataService;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.QuotaWarnings;
-import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.task.TaskLane;
@@ -21,13 +20,13 @@ import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 
 /** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
 final class MetadataServices {
@@ -107,10 +106,6 @@ final class MetadataServices {
     return leases;
   }
 
-  InspectService inspect() {
-    return inspect;
-  }
-
   VerifyService verify() {
     return verify;
   }
@@ -133,17 +128,16 @@ final class MetadataServices {
     chores.repeat(TaskSpec.onLeader("verify", VERIFY_PERIOD), verify::markDaily);
   }
 
-  Map<MessageKind, RequestHandler> handlers() {
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(leases.handlers());
-    handlers.put(MessageKind.MUTATE, metadata::mutate);
-    handlers.put(MessageKind.QUERY, metadata::query);
-    handlers.put(MessageKind.KEEP_ALIVE, metadata::keepAlive);
-    handlers.put(MessageKind.VERIFY, verify::verify);
-    handlers.put(MessageKind.AWAIT_LOCK, locks::await);
-    handlers.put(MessageKind.WITHDRAW_LOCK, locks::withdraw);
-    handlers.put(MessageKind.INSPECT, inspect::inspect);
-    handlers.put(MessageKind.MOUNT_REPORT, inspect::report);
-    handlers.replaceAll(new ReadOnlyThrottle(Scheduler.current()::nanos)::limit);
-    return handlers;
+  void register(Routes routes) {
+    leases.register(routes);
+    routes.handle(MetadataRpcs.MUTATE, metadata::mutate);
+    routes.handle(MetadataRpcs.QUERY, metadata::query);
+    routes.handle(MetadataRpcs.KEEP_ALIVE, metadata::keepAlive);
+    routes.handle(MetadataRpcs.AWAIT_LOCK, locks::await);
+    routes.handle(MetadataRpcs.WITHDRAW_LOCK, locks::withdraw);
+    routes.handle(MonitoringRpcs.VERIFY, verify::verify);
+    routes.handle(MonitoringRpcs.INSPECT, inspect::inspect);
+    routes.handle(MonitoringRpcs.MOUNT_REPORT, inspect::report);
+    routes.handle(AdminRpcs.EVICT, inspect::evict);
   }
 }

@@ -7,7 +7,6 @@ import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
 import io.distfs.server.disk.DiskArray;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.monitor.ClusterMetrics;
 import io.distfs.server.monitor.EventService;
@@ -27,18 +26,15 @@ import io.distfs.shared.http.WebResponse;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.wire.SummaryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -159,11 +155,6 @@ public final class MonitoringServices {
     return damage == null ? disk : disk.withDamage(damage.finding());
   }
 
-  private void serveVitals(Request request, Responder responder) {
-    request.payload().close();
-    responder.reply(HealthCodec.encodeVitals(ownVitals(), request.header()), Payload.empty());
-  }
-
   private void exportRaft(Metrics metrics, RaftMember raft) {
     exportLeadership(metrics, raft::isLeader);
     metrics.gauge(
@@ -202,24 +193,12 @@ public final class MonitoringServices {
         .repeat(TaskSpec.onEveryServer("events", EVENTS_PERIOD), events::run);
   }
 
-  Map<MessageKind, RequestHandler> adminHandlers() {
-    return Map.of(
-        MessageKind.METRICS,
-        ProcessDump.metrics(core.metrics()),
-        MessageKind.THREADS,
-        ProcessDump.threads());
-  }
-
-  Map<MessageKind, RequestHandler> handlers() {
-    return Map.of(
-        MessageKind.VITALS,
-        this::serveVitals,
-        MessageKind.HISTORY,
-        PooledHandler.ofHeaders(core.pools().readers(), dashboard::encodedHistory),
-        MessageKind.EVENTS,
-        PooledHandler.ofHeaders(core.pools().readers(), events::respond),
-        MessageKind.HEALTH,
-        PooledHandler.ofHeaders(
-            core.pools().readers(), request -> SummaryCodec.encode(health.summary(), request)));
+  void register(Routes routes) {
+    Executor readers = core.pools().readers();
+    ProcessDump.register(routes, core.metrics());
+    dashboard.register(routes, readers);
+    routes.serve(MonitoringRpcs.VITALS, _ -> ownVitals());
+    routes.serve(MonitoringRpcs.EVENTS, readers, events::respond);
+    routes.serve(MonitoringRpcs.HEALTH, readers, _ -> SummaryCodec.Response.of(health.summary()));
   }
 }

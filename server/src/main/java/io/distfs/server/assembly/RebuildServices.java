@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.rebuild.FreshSnapshots;
 import io.distfs.server.rebuild.MetadataScrub;
@@ -8,10 +7,8 @@ import io.distfs.server.rebuild.OfferService;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.route.Routes;
 import java.time.Duration;
-import java.util.Map;
 
 /** Wires a running server's part in keeping metadata intact: its own, and that of its peers. */
 final class RebuildServices {
@@ -43,9 +40,7 @@ final class RebuildServices {
         .repeat(TaskSpec.onEveryServer("snapshot-renewal", PERIOD), scrub::renewSnapshot);
   }
 
-  Map<MessageKind, RequestHandler> handlers() {
-    return Map.of(
-        MessageKind.OFFER_SNAPSHOT,
-        PooledHandler.ofHeaders(core.pools().maintenance(), offers::offer));
+  void register(Routes routes) {
+    offers.register(routes, core.pools().maintenance());
   }
 }

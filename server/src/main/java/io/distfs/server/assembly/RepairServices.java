@@ -3,7 +3,6 @@ package io.distfs.server.assembly;
 import io.distfs.rules.row.Level;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.MaintenanceService;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.membership.ServerMonitor;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
@@ -19,18 +18,17 @@ import io.distfs.server.replication.BlockFetch;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
 import io.distfs.server.replication.ReplicaKeeper;
-import io.distfs.server.security.LeaderRelay;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.StoreReport;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
-import java.util.Map;
 
 /** Wires repair: the leader's planning and commands, and each server's orders and reports. */
 final class RepairServices {
@@ -152,25 +150,11 @@ final class RepairServices {
         lacksDisk);
   }
 
-  Map<MessageKind, RequestHandler> handlers(LeaderRelay relay) {
-    return Map.of(
-        MessageKind.BLOCK_COPY,
-        orders::copy,
-        MessageKind.COPIES_LOST,
-        reports::lost,
-        MessageKind.STRAY_REPLICAS,
-        reports::strays,
-        MessageKind.SERVER_ADMIN,
-        relay.fromServers(serverAdmin()));
-  }
-
-  Map<MessageKind, RequestHandler> adminHandlers(LeaderRelay relay) {
-    return Map.of(
-        MessageKind.SERVER_ADMIN, relay.fromSocket(MessageKind.SERVER_ADMIN, serverAdmin()));
-  }
-
-  private RequestHandler serverAdmin() {
-    return PooledHandler.ofHeaders(core.pools().maintenance(), commands::serve);
+  void register(Routes routes) {
+    routes.handle(BlockRpcs.BLOCK_COPY, orders::copy);
+    routes.handle(BlockRpcs.COPIES_LOST, reports::lost);
+    routes.handle(BlockRpcs.STRAY_REPLICAS, reports::strays);
+    routes.serve(AdminRpcs.SERVER_ADMIN, core.pools().maintenance(), commands::serve);
   }
 
   /** Starts the background tasks; those that need the block store wait until it is open. */

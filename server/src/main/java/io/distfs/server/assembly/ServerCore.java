@@ -10,6 +10,7 @@ import io.distfs.server.raft.RaftMember;
 import io.distfs.server.rebuild.DamageWatch;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.task.TaskRunner;
+import io.distfs.server.tier.Orders;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -43,7 +44,8 @@ record ServerCore(
     MaintenanceService maintenance,
     TaskRunner tasks,
     Metrics metrics,
-    Map<String, Route> routes) {
+    Map<String, Route> routes)
+    implements Orders {
   ServerId id() {
     return folder.self().id();
   }
@@ -63,8 +65,8 @@ record ServerCore(
     }
   }
 
-  /** Sends a request whose response has no payload. */
-  CompletableFuture<ByteBuffer> call(
+  @Override
+  public CompletableFuture<ByteBuffer> call(
       ServerId server, MessageKind kind, RpcClient.Outgoing request, Duration limit) {
     HostPort address = peers.address(server);
     if (address == null) {

@@ -13,11 +13,11 @@ import io.distfs.server.disk.BlockSpace;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.MaintenanceService;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
 import io.distfs.server.membership.Standing;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.monitor.OwnReport;
@@ -45,12 +45,16 @@ import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.AdminSocket;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Listener;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
@@ -59,7 +63,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -311,46 +314,34 @@ public final class ServerWiring {
     maintenance.addActivities(tasks::activities);
     closing.add("tasks", tasks::stop); // before any of the lanes is closed
 
-    // From here on requests come in.
-    Map<MessageKind, RequestHandler> adminHandlers =
-        new EnumMap<>(members.adminHandlers(upgrades, maintenance));
-    adminHandlers.putAll(repairs.adminHandlers(members.relay()));
-    RequestHandler evict = metadata.inspect()::evict;
-    adminHandlers.put(MessageKind.EVICT, members.relay().fromSocket(MessageKind.EVICT, evict));
-    RequestHandler stores = upkeep.stores().handler();
-    adminHandlers.put(
-        MessageKind.STORE_ADMIN, members.relay().fromSocket(MessageKind.STORE_ADMIN, stores));
-    RequestHandler records = upkeep.stores().backupRecords();
-    adminHandlers.put(
-        MessageKind.BACKUP_STATE, members.relay().fromSocket(MessageKind.BACKUP_STATE, records));
-    adminHandlers.put(MessageKind.BACKUP_OBJECT, upkeep.stores().backupObjects());
-    adminHandlers.putAll(monitoring.adminHandlers());
-    adminHandlers.put(MessageKind.DISK_ADMIN, disks.adminHandler(members.relay()));
+    // Requests.
+    Routes routes = new Routes(members.relay());
+    members.register(routes);
+    maintenance.register(routes);
+    metadata.register(routes);
+    monitoring.register(routes);
+    blockServices.register(routes);
+    upkeep.register(routes);
+    rebuilds.register(routes);
+    repairs.register(routes);
+    disks.register(routes);
+    routes.handle(AdminRpcs.UPGRADE, upgrades::upgrade);
+    routes.handle(ClusterRpcs.CLUSTER, (_, call) -> cluster.cluster(call));
+    routes.handle(ClusterRpcs.SERVER_REPORT, cluster::report);
+    routes.serve(MonitoringRpcs.SERVER_LOAD, _ -> rpcMetrics.load());
     BackupService backups = new BackupService(folder, state);
     room.repeat(
         TaskSpec.onEveryServer("checkpoints", Duration.ofMinutes(1)), backups::deleteAbandoned);
-    adminHandlers.put(
-        MessageKind.BACKUP,
-        PooledHandler.ofHeaders(pools.maintenance(), _ -> backups.checkpoint()));
-    serveAdmin(folder.layout(), identity, adminHandlers);
+    routes.serve(AdminRpcs.BACKUP, pools.maintenance(), _ -> backups.checkpoint());
+    EndorsementServices.start(core, members.access(), network.key(), chores, routes);
+
+    // From here on requests come in.
+    serveAdmin(folder.layout(), identity, routes.socketHandlers());
+    // Last: the simulation takes this call to mean that the member can be reached.
+    routes.handleRaw(MessageKind.RAFT, raft.requests());
+    ReadOnlyThrottle throttle = new ReadOnlyThrottle(Scheduler.current()::nanos);
     Map<MessageKind, RequestHandler> handlers =
-        new EnumMap<>(members.handlers(upgrades, maintenance));
-    handlers.putAll(metadata.handlers());
-    handlers.putAll(monitoring.handlers());
-    handlers.putAll(blockServices.handlers());
-    handlers.putAll(upkeep.handlers());
-    handlers.putAll(rebuilds.handlers());
-    handlers.putAll(EndorsementServices.start(core, members.access(), network.key(), chores));
-    handlers.putAll(repairs.handlers(members.relay()));
-    handlers.put(MessageKind.DISK_ADMIN, disks::serveRelayed);
-    handlers.put(MessageKind.CLUSTER, cluster::cluster);
-    handlers.put(MessageKind.SERVER_REPORT, cluster::report);
-    handlers.put(MessageKind.EVICT, members.relay().fromServers(evict));
-    handlers.put(MessageKind.STORE_ADMIN, members.relay().fromServers(stores));
-    handlers.put(MessageKind.BACKUP_STATE, members.relay().fromServers(records));
-    handlers.put(MessageKind.SERVER_LOAD, rpcMetrics::load);
-    handlers.put(MessageKind.RAFT, raft.requests());
-    handlers.replaceAll(rpcMetrics::measured);
+        routes.networkHandlers(rpcMetrics::measured, throttle::limit);
     String admin = exchange.local().adminSocket();
     Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
     closing

@@ -4,7 +4,6 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.server.leader.LeaderContext;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.offload.BackupObjects;
 import io.distfs.server.offload.BackupRecords;
 import io.distfs.server.offload.StoreCommands;
@@ -19,15 +18,19 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreRequest;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.wire.MaintenanceCodec;
-import io.distfs.shared.wire.StoreCodec;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.MessageKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 
 /**
@@ -67,31 +70,20 @@ final class StoreServices implements UploadGate {
         .setStorage(() -> cluster.read(state -> new StorageTable(state).usage(monitor.statuses())));
   }
 
-  /** Serves {@code STORE_ADMIN} where this server leads. */
-  RequestHandler handler() {
-    return PooledHandler.ofHeaders(
-        core.pools().maintenance(),
-        header -> {
-          StoreRequest.Numbered numbered = StoreCodec.decodeRequest(header);
-          core.requireLevel(Level.RESILIENCE);
-          return MaintenanceCodec.encodeProgress(
-              core.maintenance().poll(numbered, () -> commands.start(numbered.request())));
-        });
+  void register(Routes routes) {
+    routes.serve(AdminRpcs.STORE_ADMIN, core.pools().maintenance(), this::pollCommand);
+    routes.serve(AdminRpcs.BACKUP_STATE, core.pools().maintenance(), this::serveBackupState);
+    routes.serveUpload(MessageKind.BACKUP_OBJECT, transfers, new BackupObjects(context)::serve);
   }
 
-  /** Serves {@code BACKUP_STATE} where this server leads. */
-  RequestHandler backupRecords() {
-    return PooledHandler.ofHeaders(
-        core.pools().maintenance(),
-        header -> {
-          core.requireLevel(Level.RESILIENCE);
-          return new BackupRecords(context).serve(header);
-        });
+  private JobProgress pollCommand(StoreRequest.Numbered numbered) {
+    core.requireLevel(Level.RESILIENCE);
+    return core.maintenance().poll(numbered, () -> commands.start(numbered.request()));
   }
 
-  /** Serves {@code BACKUP_OBJECT}. */
-  RequestHandler backupObjects() {
-    return new BackupObjects(context, transfers);
+  private Optional<BackupState> serveBackupState(Optional<StoreChange.OfBackups> change) {
+    core.requireLevel(Level.RESILIENCE);
+    return new BackupRecords(context).serve(change);
   }
 
   /** The monitor goes on a lane that may read the state, and does not wait long. */

@@ -16,12 +16,10 @@ import io.distfs.server.tier.TierContext;
 import io.distfs.server.tier.UploadGate;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.maintenance.Operation;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 
 /** Wires the storage classes. All of it waits for feature level 15. */
 final class TierServices {
@@ -41,8 +39,8 @@ final class TierServices {
       DiskArray store,
       UploadGate uploads) {
     this.core = core;
-    worker = new MoveWorker(blocks.replicas(), blocks.objects(), store, core::call, core.tasks());
-    rows = new BlockRows(core.raft(), core.state(), core::call);
+    worker = new MoveWorker(blocks.replicas(), blocks.objects(), store, core, core.tasks());
+    rows = new BlockRows(core.raft(), core.state(), core);
     Gateway gateway =
         new Gateway(
             rows,
@@ -61,7 +59,7 @@ final class TierServices {
             out -> out.add((double) gateway.bytes()));
 
     // As the leader.
-    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core::call, uploads));
+    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core, uploads));
     core.exportMaintenance("migration", context.mover()::bytesMoved);
     migrator = new Migrator(context);
     relief = new InlineRelief(context, () -> core.live().packInlineAboveBytes());
@@ -71,12 +69,9 @@ final class TierServices {
     core.maintenance().addActivities(migrator::activities);
   }
 
-  Map<MessageKind, RequestHandler> handlers() {
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
-    handlers.put(MessageKind.BLOCK_MOVE, worker.moveHandler(core.pools().movers()));
-    handlers.put(MessageKind.SHARD_WRITE, worker.shardHandler(core.pools().copiers()));
-    handlers.put(MessageKind.BLOCK_ROW, rows.handler(core.pools().readers()));
-    return handlers;
+  void register(Routes routes) {
+    worker.register(routes, core.pools().movers(), core.pools().copiers());
+    routes.handle(BlockRpcs.BLOCK_ROW, rows.handler(core.pools().readers()));
   }
 
   void schedule(Closing closing) {

@@ -10,7 +10,6 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.MaintenanceService;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.rebuild.MetadataScrub;
@@ -27,18 +26,15 @@ import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.CopyCodec;
-import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.RepackCodec;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
@@ -90,8 +86,7 @@ final class UpkeepServices {
         new Deduplicator(
             context,
             services.replicas(),
-            (server, copy) ->
-                call(server, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), BUILD_LIMIT));
+            (server, copy) -> core.call(server, BlockRpcs.BLOCK_COPY, copy, BUILD_LIMIT));
     builder = new BlockBuilder(services.replicas(), blocks);
     state.onChurn(compactor::noteChurn);
     metadata.service().holdOverwritesWhile(compactor::isFreeing);
@@ -131,12 +126,11 @@ final class UpkeepServices {
     return scrubber.isOverdue();
   }
 
-  Map<MessageKind, RequestHandler> handlers() {
-    Map<MessageKind, RequestHandler> handlers = tiers.handlers();
-    handlers.put(MessageKind.BLOCK_BUILD, builder.handler(core.pools().builders()));
-    handlers.put(
-        MessageKind.SCRUB, PooledHandler.ofHeaders(core.pools().readers(), this::serveScrub));
-    return handlers;
+  void register(Routes routes) {
+    tiers.register(routes);
+    stores.register(routes);
+    routes.serveUpload(MessageKind.BLOCK_BUILD, core.pools().builders(), builder::serve);
+    routes.serve(BlockRpcs.SCRUB, core.pools().readers(), scrubber::poll);
   }
 
   void schedule(Closing closing, TaskLane chores) {
@@ -204,10 +198,6 @@ final class UpkeepServices {
         new LocalBlockTable(core.state(), core.id()).reservedBytes(), core.tasks()::isCancelled);
   }
 
-  private ByteBuffer serveScrub(ByteBuffer header) {
-    return MaintenanceCodec.encodeScrubReport(scrubber.poll(MaintenanceCodec.decodeScrub(header)));
-  }
-
   private CompletableFuture<BlockBuild.Built> orderBuild(ServerId server, BlockBuild order) {
     return core.call(
             server,
@@ -223,13 +213,7 @@ final class UpkeepServices {
   }
 
   private CompletableFuture<ScrubReport> pollScrub(ServerId server, ScrubRequest request) {
-    return call(server, MessageKind.SCRUB, MaintenanceCodec.encodeScrub(request), SCRUB_LIMIT)
-        .thenApply(MaintenanceCodec::decodeScrubReport);
-  }
-
-  private CompletableFuture<ByteBuffer> call(
-      ServerId server, MessageKind kind, ByteBuffer header, Duration limit) {
-    return core.call(server, kind, RpcClient.Outgoing.of(header), limit);
+    return core.call(server, BlockRpcs.SCRUB, request, SCRUB_LIMIT);
   }
 
   private static List<Activity> usageCount(MetadataState state) {

@@ -7,12 +7,10 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.ReportReply;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerReport;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.route.Call;
 import java.util.List;
 import java.util.function.Function;
 
@@ -62,39 +60,31 @@ public final class ClusterService {
   }
 
   /** {@code CLUSTER}: any server answers, only the leader knows of reports. */
-  public void cluster(Request request, Responder responder) {
-    request.payload().close();
+  public void cluster(Call<ClusterState> call) {
     ClusterState known = state();
-    ClusterState state = request.key() == null ? known : known.asOthersReachIt();
-    responder.reply(ClusterCodec.encodeState(state, request.header()), Payload.empty());
+    call.reply(call.request().key() == null ? known : known.asOthersReachIt());
   }
 
   /** {@code SERVER_REPORT}: to the leader. Who has moved tells others too, until one leads it. */
-  public void report(Request request, Responder responder) {
-    request.payload().close();
-    try {
-      ServerReport report = ClusterCodec.decodeReport(request.header());
-      request.requireFrom(report.server());
-      HostPort place = report.key() == null ? report.here() : report.key().address();
-      if (place != null && !map.said(report.server(), place)) {
-        throw new FsException(
-            Errno.EAGAIN,
-            "the move of server " + report.server() + " to " + place + " is not confirmed");
-      }
-      if (!raft.isLeader()) {
-        responder.redirect(raft.leader());
-        return;
-      }
-      ClusterMap current = map.seenHere();
-      if (current.server(report.server()) == null) {
-        throw new FsException(
-            Errno.EINVAL, "report of server " + report.server() + ", which is not in the cluster");
-      }
-      board.put(report);
-      board.keepOnly(current);
-      responder.reply(ClusterCodec.encodeReportReply(exchange.toServer()), Payload.empty());
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
+  public void report(ServerReport report, Call<ReportReply> call) {
+    call.request().requireFrom(report.server());
+    HostPort place = report.key() == null ? report.here() : report.key().address();
+    if (place != null && !map.said(report.server(), place)) {
+      throw new FsException(
+          Errno.EAGAIN,
+          "the move of server " + report.server() + " to " + place + " is not confirmed");
     }
+    if (!raft.isLeader()) {
+      call.redirect(raft.leader());
+      return;
+    }
+    ClusterMap current = map.seenHere();
+    if (current.server(report.server()) == null) {
+      throw new FsException(
+          Errno.EINVAL, "report of server " + report.server() + ", which is not in the cluster");
+    }
+    board.put(report);
+    board.keepOnly(current);
+    call.reply(exchange.toServer());
   }
 }

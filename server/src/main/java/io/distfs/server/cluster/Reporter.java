@@ -4,10 +4,8 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerReport;
-import io.distfs.shared.transport.Lane;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.ClusterCodec;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -84,14 +82,12 @@ public final class Reporter {
   }
 
   private void tell(ServerReport current, HostPort there) {
-    RpcClient.Outgoing message = RpcClient.Outgoing.of(ClusterCodec.encodeReport(current));
     var _ =
-        rpc.call(there, Lane.CONTROL, MessageKind.SERVER_REPORT, message, LIMIT)
+        rpc.question(there, ClusterRpcs.SERVER_REPORT, current, LIMIT)
             .whenComplete(
                 (reply, error) -> {
                   if (reply != null) {
-                    reply.payload().close();
-                    exchange.fromLeader(ClusterCodec.decodeReportReply(reply.header()));
+                    exchange.fromLeader(reply);
                   } else {
                     told = null; // elected, it may not lead yet: soon again
                     LOG.debug("report to {} not taken: {}", there, String.valueOf(error));

@@ -2,19 +2,19 @@ package io.distfs.server.compaction;
 
 import io.distfs.server.block.CommittedBlock;
 import io.distfs.server.disk.DiskArray;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.compress.BlockCompressor;
 import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Reply;
 import io.distfs.shared.wire.RepackCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 
 /**
  * Carries out {@link BlockBuild} orders. Every source is verified against its row, or damage would
@@ -40,12 +39,10 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
     }
   }
 
-  /** Serves {@code BLOCK_BUILD} on a pool. */
-  public RequestHandler handler(Executor pool) {
-    return PooledHandler.ofUploads(
-        pool,
-        (header, inline) ->
-            RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header, inline))));
+  /** Serves {@code BLOCK_BUILD}; blocks. */
+  public Reply serve(ByteBuffer header, byte[] inline) {
+    return Reply.of(
+        RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header, ByteString.wrap(inline)))));
   }
 
   private BlockBuild.Built build(BlockBuild order) {

@@ -15,17 +15,19 @@ import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,8 +79,8 @@ public final class Dashboard {
             () ->
                 DiskSurvey.take(
                     withSlowDisks(own.get(), summary.load()),
-                    (server, request) ->
-                        rpc.question(server, MessageKind.VITALS, request, DISKS_LIMIT)));
+                    server ->
+                        rpc.question(server, MonitoringRpcs.VITALS, Empty.MESSAGE, DISKS_LIMIT)));
     this.figures =
         Map.of(
             "space",
@@ -198,10 +200,8 @@ public final class Dashboard {
     }
   }
 
-  /** The reply to HISTORY. */
-  public ByteBuffer encodedHistory(ByteBuffer request) {
-    return request.hasRemaining()
-        ? HistoryCodec.encodeWithLatency(history.samples())
-        : HistoryCodec.encode(history.samples());
+  /** Serves HISTORY on that pool. */
+  public void register(Routes routes, Executor pool) {
+    routes.serve(HistoryCodec.RPC, pool, _ -> history.samples());
   }
 }

@@ -1,6 +1,10 @@
 package io.distfs.server.dashboard;
 
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Rpc;
+import io.distfs.shared.wire.Empty;
+import io.distfs.shared.wire.WireCodec;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -10,6 +14,14 @@ import java.util.Map;
 
 /** The reply to HISTORY (bytes in docs/internals/wire.md), and its JSON. Stateless. */
 final class HistoryCodec {
+
+  static final Rpc<Empty, List<History.Sample>> RPC =
+      new Rpc<>(
+          MessageKind.HISTORY,
+          WireCodec.constant(HistoryCodec::encodeRequest),
+          (samples, request) ->
+              request.hasRemaining() ? encodeWithLatency(samples) : encode(samples),
+          HistoryCodec::decode);
 
   private static final int SAMPLE_BYTES = 6 * Long.BYTES;
 

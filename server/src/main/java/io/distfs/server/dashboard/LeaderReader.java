@@ -17,9 +17,11 @@ import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.status.SummaryQuery;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.AnswerCodec;
-import io.distfs.shared.wire.QueryCodec;
+import io.distfs.shared.wire.Empty;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,11 +70,11 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   Inspector inspector() {
-    return new Inspector(request -> ask(MessageKind.INSPECT, request));
+    return new Inspector(request -> ask(MonitoringRpcs.INSPECT, request));
   }
 
   List<History.Sample> history() {
-    return HistoryCodec.decode(ask(MessageKind.HISTORY, HistoryCodec.encodeRequest()));
+    return ask(HistoryCodec.RPC, Empty.MESSAGE);
   }
 
   FilesystemStatistics space() {
@@ -132,7 +134,7 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   private Answer query(Query query) {
-    return AnswerCodec.decode(ask(MessageKind.QUERY, QueryCodec.encode(query)));
+    return ask(MetadataRpcs.QUERY, query);
   }
 
   private <A extends Answer> A query(Query query, Class<A> type) {
@@ -143,8 +145,8 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
     return type.cast(answer);
   }
 
-  private ByteBuffer ask(MessageKind kind, ByteBuffer request) {
-    return ask(own.get(), kind, request);
+  private <Q, R> R ask(Rpc<Q, R> type, Q request) {
+    return type.decodeResponse(ask(own.get(), type.kind(), type.encodeRequest(request)));
   }
 
   private ByteBuffer ask(ClusterState state, MessageKind kind, ByteBuffer request) {

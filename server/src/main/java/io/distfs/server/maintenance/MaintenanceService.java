@@ -9,11 +9,12 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.StorageUsage;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.wire.MaintenanceCodec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,20 +75,13 @@ public final class MaintenanceService {
     storage = source;
   }
 
-  /** Serves {@code MAINTAIN}. */
-  public RequestHandler jobHandler() {
-    return PooledHandler.ofHeaders(
+  /** Adds its requests. */
+  public void register(Routes routes) {
+    routes.serve(AdminRpcs.MAINTAIN, pool, this::poll);
+    routes.serve(
+        MonitoringRpcs.ACTIVITIES,
         pool,
-        header -> MaintenanceCodec.encodeProgress(poll(MaintenanceCodec.decodeRequest(header))));
-  }
-
-  /** Serves {@code ACTIVITIES}. */
-  public RequestHandler statusHandler() {
-    return PooledHandler.ofHeaders(
-        pool,
-        request ->
-            MaintenanceCodec.encodeStatus(
-                request.hasRemaining() ? status() : status(StorageUsage.UNKNOWN)));
+        withUsage -> withUsage ? status() : status(StorageUsage.UNKNOWN));
   }
 
   /** The background work; may ask other servers. Throws NotLeaderException. */

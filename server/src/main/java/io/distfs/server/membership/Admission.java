@@ -20,13 +20,10 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Greeting;
-import io.distfs.shared.transport.LaterReply;
 import io.distfs.shared.transport.PeerRpc;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.MemberCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -86,25 +83,16 @@ public final class Admission {
    * Refused where another process answers at the address: the server it wants to replace still
    * runs.
    */
-  public void admit(Request request, Responder responder) {
-    request.payload().close();
-    Mutation.AdmitServer wish = MemberCodec.decode(request.header());
+  public void admit(Mutation.AdmitServer wish, Call<ServerId> call) {
     if (!parts.raft().isLeader()) {
-      responder.redirect(parts.raft().leader());
+      call.redirect(parts.raft().leader());
       return;
     }
     if (parts.state().level() < Level.MEMBERS) {
       throw new FsException(
           Errno.EOPNOTSUPP, "new server IDs need a higher feature level: run 'distfs upgrade'");
     }
-    LaterReply.send(
-        "admission",
-        parts
-            .rpc()
-            .greet(wish.address())
-            .thenCompose(answer -> admit(wish, answer))
-            .thenApply(MemberCodec::encodeNumber),
-        responder);
+    call.replyLater(parts.rpc().greet(wish.address()).thenCompose(answer -> admit(wish, answer)));
   }
 
   private CompletableFuture<ServerId> admit(Mutation.AdmitServer wish, Greeting answer) {

@@ -10,23 +10,22 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.MemberCodec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,25 +84,18 @@ public final class FirstContact implements AutoCloseable {
 
   /** As a server that has not heard of a leader, and whose blocks are away. */
   private static Map<MessageKind, RequestHandler> handlers(ClusterState state) {
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
-    for (MessageKind kind : MessageKind.values()) {
-      handlers.put(
-          kind,
-          (request, responder) -> {
-            request.payload().close();
-            if (kind.route() == MessageKind.Route.LEADER) {
-              responder.redirect(null);
-            } else {
-              responder.fail(Errno.EHOSTDOWN, "this server is still starting");
-            }
-          });
-    }
-    handlers.put(
-        MessageKind.CLUSTER,
-        (request, responder) -> {
-          request.payload().close();
-          responder.reply(ClusterCodec.encodeState(state, request.header()), Payload.empty());
-        });
+    Map<MessageKind, RequestHandler> handlers =
+        Routes.refusingAll(
+            (kind, responder) -> {
+              if (kind.route() == MessageKind.Route.LEADER) {
+                responder.redirect(null);
+              } else {
+                responder.fail(Errno.EHOSTDOWN, "this server is still starting");
+              }
+            });
+    Routes routes = new Routes();
+    routes.serve(ClusterRpcs.CLUSTER, _ -> state);
+    handlers.putAll(routes.networkHandlers());
     return handlers;
   }
 
@@ -200,12 +192,11 @@ public final class FirstContact implements AutoCloseable {
       }
       try {
         ServerId number =
-            MemberCodec.decodeNumber(
-                AdminCall.ask(
-                    Path.of(server.adminSocket()),
-                    MessageKind.ADMIT,
-                    MemberCodec.encode(new Mutation.AdmitServer(uuid, address)),
-                    ADMISSION_MAX));
+            AdminCall.ask(
+                Path.of(server.adminSocket()),
+                AdminRpcs.ADMIT,
+                new Mutation.AdmitServer(uuid, address),
+                ADMISSION_MAX);
         LOG.warn(
             "this data directory has no log: lost server {} is replaced by this one,"
                 + " server {}",

@@ -14,12 +14,12 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -171,8 +171,7 @@ public final class Standing {
   /** Finds out why no leader contacts this server, by asking a peer that responds. */
   private void checkRegistration(HostPort peer) {
     var _ =
-        rpc.question(peer, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
-            .thenApply(ClusterCodec::decodeState)
+        rpc.question(peer, ClusterRpcs.CLUSTER, Empty.MESSAGE, REQUEST_LIMIT)
             .thenCompose(this::retireIfDuplicate)
             .exceptionally(
                 error -> {

@@ -15,9 +15,7 @@ import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Metrics;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
+import io.distfs.shared.route.Call;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,10 +61,8 @@ public final class InspectService {
   }
 
   /** {@code INSPECT}. */
-  public void inspect(Request request, Responder responder) {
-    request.payload().close();
-    InspectRequest asked = InspectCodec.decodeRequest(request.header());
-    gate.enter((snapshot, to) -> to.reply(respond(asked, snapshot), Payload.empty()), responder);
+  public void inspect(InspectRequest asked, Call<ByteBuffer> call) {
+    gate.enter((snapshot, _) -> call.reply(respond(asked, snapshot)), call.responder());
   }
 
   private ByteBuffer respond(InspectRequest request, MetaStore.Snapshot snapshot) {
@@ -135,22 +131,20 @@ public final class InspectService {
   }
 
   /** {@code MOUNT_REPORT}: responds with the late session whose lease the mount is waiting for. */
-  public void report(Request request, Responder responder) {
-    request.payload().close();
-    MountReport report = InspectCodec.decodeReport(request.header());
-    owners.require(request, report.session());
+  public void report(MountReport report, Call<Optional<Holder>> call) {
+    owners.require(call.request(), report.session());
     if (!parts.raft().isLeader()) {
-      responder.redirect(parts.raft().leader());
+      call.redirect(parts.raft().leader());
       return;
     }
     gate.bypass(
-        (snapshot, to) -> {
+        (snapshot, _) -> {
           find(snapshot, report.session()).ifPresent(mount -> reports.put(mount, report, now()));
           SessionId blocker = leases.with(table -> table.blockerOf(report.session()));
           Optional<Holder> holder = blocker == null ? Optional.empty() : find(snapshot, blocker);
-          to.reply(InspectCodec.encodeHolder(holder), Payload.empty());
+          call.reply(holder);
         },
-        responder);
+        call.responder());
   }
 
   /**
@@ -158,18 +152,16 @@ public final class InspectService {
    * and locks that a live mount still trusts, so its keep-alives are refused until it times out.
    * The caller repeats the request, which also informs a new leader.
    */
-  public void evict(Request request, Responder responder) {
-    request.payload().close();
-    SessionId session = InspectCodec.decodeEviction(request.header());
+  public void evict(SessionId session, Call<Optional<Holder>> call) {
     gate.enter(
-        (snapshot, to) -> {
+        (snapshot, _) -> {
           Optional<Holder> holder = find(snapshot, session);
           if (holder.isPresent() && watch.evict(session)) {
             LOG.info("evicting {} at an administrator's request", holder.get());
           }
-          to.reply(InspectCodec.encodeHolder(holder), Payload.empty());
+          call.reply(holder);
         },
-        responder);
+        call.responder());
   }
 
   /** Drops the reports of ended sessions, and all of them on a follower. */

@@ -14,22 +14,21 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.LeaseCodec;
-import io.distfs.shared.wire.RecallCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,38 +85,30 @@ public final class LeaseService {
     return true;
   }
 
-  /** Who takes which kind. */
-  public Map<MessageKind, RequestHandler> handlers() {
-    return Map.of(
-        MessageKind.LEASED_KEEP_ALIVE,
-        this::keepAlive,
-        MessageKind.LEASED_QUERY,
-        this::query,
-        MessageKind.LEASED_MUTATE,
-        this::mutate,
-        MessageKind.AWAIT_RECALL,
-        this::awaitRecall,
-        MessageKind.FLUSH_MOUNTS,
-        this::flushMounts,
-        MessageKind.RECALLED,
-        this::recalled,
-        MessageKind.AWAIT_LEASE,
-        this::awaitLease);
+  /** Adds its requests. */
+  public void register(Routes routes) {
+    routes.handle(MetadataRpcs.LEASED_KEEP_ALIVE, this::keepAlive);
+    routes.handle(MetadataRpcs.LEASED_QUERY, this::query);
+    // A follower redirects even a mutation of a later version, which it could not decode.
+    routes.handleIf(MetadataRpcs.LEASED_MUTATE, this::isServed, this::mutate);
+    routes.handle(MetadataRpcs.AWAIT_RECALL, this::awaitRecall);
+    routes.handle(MetadataRpcs.FLUSH_MOUNTS, (_, call) -> flushMounts(call));
+    routes.handle(MetadataRpcs.RECALLED, this::recalled);
+    routes.handle(MetadataRpcs.AWAIT_LEASE, this::awaitLease);
   }
 
   /** {@code LEASED_KEEP_ALIVE}: behind a read barrier, as {@link MetadataService#keepAlive}. */
-  private void keepAlive(Request request, Responder responder) {
-    request.payload().close();
-    LeasedKeepAlive sign = LeaseCodec.decodeKeepAlive(request.header());
-    metadata.owners().require(request, sign.session());
-    if (isServed(responder)) {
-      Renewal renewal = new Renewal(sign, request.isReadOnly());
-      metadata.keepAlives().enter((snapshot, to) -> keep(renewal, snapshot, to), responder);
+  private void keepAlive(LeasedKeepAlive sign, Call<LeasedKeepAlive.Reply> call) {
+    metadata.owners().require(call.request(), sign.session());
+    if (isServed(call.responder())) {
+      Renewal renewal = new Renewal(sign, call.request().isReadOnly());
+      metadata.keepAlives().enter((snapshot, _) -> keep(renewal, snapshot, call), call.responder());
     }
   }
 
   /** The log first says that the session takes leases, for the leaders to come. */
-  private void keep(Renewal renewal, MetaStore.Snapshot snapshot, Responder responder) {
+  private void keep(
+      Renewal renewal, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
     LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive = metadata.kept(sign.session(), facts);
@@ -127,11 +118,11 @@ public final class LeaseService {
             facts.hasInlineRoom(),
             hints.of(snapshot));
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
-      reply(renewal, alive, room, responder);
+      reply(renewal, alive, room, call);
       return;
     }
     if (desk.delegations().announceRevoked(snapshot, sign.session())) {
-      responder.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
+      call.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
       return;
     }
     var _ =
@@ -140,14 +131,15 @@ public final class LeaseService {
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {
-                    reply(renewal, alive, room, responder);
+                    reply(renewal, alive, room, call);
                   } else {
-                    responder.fail(Errno.EAGAIN, "the session could not be recorded; try again");
+                    call.fail(Errno.EAGAIN, "the session could not be recorded; try again");
                   }
                 });
   }
 
-  private void reply(Renewal renewal, KeepAlive.Reply alive, Room room, Responder responder) {
+  private void reply(
+      Renewal renewal, KeepAlive.Reply alive, Room room, Call<LeasedKeepAlive.Reply> call) {
     LeasedKeepAlive sign = renewal.sign();
     Generation now =
         desk.leases()
@@ -166,45 +158,44 @@ public final class LeaseService {
                   return current;
                 });
     if (now == null) {
-      responder.fail(
+      call.fail(
           Errno.EAGAIN,
           "session " + sign.session() + " has not released a recalled lease; try again");
       return;
     }
     int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
-    responder.reply(
-        LeaseCodec.encodeKept(
-            new LeasedKeepAlive.Reply(
-                alive,
-                now,
-                believedMillis,
-                room.forBlocks() && room.forInline(),
-                clock.get(),
-                true,
-                room.forBlocks() && !room.forInline(),
-                room.hints())),
-        Payload.empty());
+    call.reply(
+        new LeasedKeepAlive.Reply(
+            alive,
+            now,
+            believedMillis,
+            room.forBlocks() && room.forInline(),
+            clock.get(),
+            true,
+            room.forBlocks() && !room.forInline(),
+            room.hints()));
     desk.lookSoon(); // a change may have waited for just this
   }
 
   /** {@code LEASED_QUERY}: as {@link MetadataService#query}, with leases of what is told. */
-  private void query(Request request, Responder responder) {
-    request.payload().close();
-    LeasedQuery query = LeaseCodec.decodeQuery(request.header());
-    metadata.owners().require(request, query.session());
-    ReadOnlyGuard.check(request, query.query());
-    if (!isServed(responder)) {
+  private void query(LeasedQuery query, Call<LeasedQuery.Reply> call) {
+    metadata.owners().require(call.request(), query.session());
+    ReadOnlyGuard.check(call.request(), query.query());
+    if (!isServed(call.responder())) {
       return;
     }
     if (query.query() instanceof Query.AfterNextChange) {
-      responder.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
+      call.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
     } else {
-      metadata.ask(query, responder, (answer, told) -> withLeases(query.query(), answer, told));
+      metadata.ask(
+          query,
+          call.responder(),
+          (answer, told) -> call.reply(withLeases(query.query(), answer, told)));
     }
   }
 
   /** An answer with leases of what it tells. */
-  private ByteBuffer withLeases(Query query, Answer answer, Told told) {
+  private LeasedQuery.Reply withLeases(Query query, Answer answer, Told told) {
     ChangeGate.Granted granted = desk.granted(told);
     Answer sent = answer;
     if (query instanceof Query.Prefetch
@@ -213,36 +204,27 @@ public final class LeaseService {
       Set<InodeId> leased = granted.leases().stream().map(Lease::inode).collect(Collectors.toSet());
       sent = all.retain(leased::contains);
     }
-    return LeaseCodec.encodeAnswer(
-        new LeasedQuery.Reply(granted.generation(), granted.leases(), sent));
+    return new LeasedQuery.Reply(granted.generation(), granted.leases(), sent);
   }
 
   /** {@code LEASED_MUTATE}: as {@link MetadataService#mutate}, with leases of what is changed. */
-  private void mutate(Request request, Responder responder) {
-    if (isServed(responder)) {
-      metadata.mutate(request, responder, true);
-    } else {
-      request.payload().close();
-    }
+  private void mutate(Command command, Call<LeasedOutcome> call) {
+    metadata.mutate(command, call, true);
   }
 
   /** {@code AWAIT_RECALL}: answered when there is something to give back, or after a while. */
-  private void awaitRecall(Request request, Responder responder) {
-    request.payload().close();
-    AwaitRecall wish = RecallCodec.decodeAwait(request.header());
-    metadata.owners().require(request, wish.session());
-    if (isServed(responder)) {
-      desk.line().listen(wish.session(), responder, nanoClock.getAsLong());
+  private void awaitRecall(AwaitRecall wish, Call<AwaitRecall.Reply> call) {
+    metadata.owners().require(call.request(), wish.session());
+    if (isServed(call.responder())) {
+      desk.line().listen(wish.session(), call, nanoClock.getAsLong());
       desk.lookSoon();
     }
   }
 
   /** {@code RECALLED}. */
-  private void recalled(Request request, Responder responder) {
-    request.payload().close();
-    Recalled recalled = RecallCodec.decodeDone(request.header());
-    metadata.owners().require(request, recalled.session());
-    if (isServed(responder)) {
+  private void recalled(Recalled recalled, Call<Empty> call) {
+    metadata.owners().require(call.request(), recalled.session());
+    if (isServed(call.responder())) {
       Boolean wasAwaited =
           desk.leases()
               .with(
@@ -251,7 +233,7 @@ public final class LeaseService {
                     table.givenBack(recalled.session(), recalled.done(), nanoClock.getAsLong());
                     return owed;
                   });
-      responder.reply(ByteBuffer.allocate(0), Payload.empty());
+      call.reply(Empty.MESSAGE);
       if (wasAwaited != null && wasAwaited) {
         desk.lookSoon();
       }
@@ -259,15 +241,12 @@ public final class LeaseService {
   }
 
   /** {@code AWAIT_LEASE}: answered when nobody else has a lease of these, or after a while. */
-  private void awaitLease(Request request, Responder responder) {
-    request.payload().close();
-    AwaitLease wish = RecallCodec.decodeWish(request.header());
-    metadata.owners().require(request, wish.session());
+  private void awaitLease(AwaitLease wish, Call<Empty> call) {
+    metadata.owners().require(call.request(), wish.session());
     if (wish.wanted().equals(DelegationRecalls.PENDING)) {
-      responder.afterWhile(
-          DELEGATION_POLL_NANOS, () -> responder.reply(ByteBuffer.allocate(0), Payload.empty()));
-    } else if (isServed(responder)) {
-      desk.line().await(wish, responder, nanoClock.getAsLong());
+      call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
+    } else if (isServed(call.responder())) {
+      desk.line().await(wish, call, nanoClock.getAsLong());
       desk.lookSoon();
     }
   }
@@ -275,22 +254,21 @@ public final class LeaseService {
   /**
    * {@code FLUSH_MOUNTS}: behind a read barrier, since a deposed leader may not know all writers.
    */
-  private void flushMounts(Request request, Responder responder) {
-    request.payload().close();
-    if (isServed(responder)) {
-      metadata.keepAlives().enter((_, to) -> flushMounts(to), responder);
+  private void flushMounts(Call<List<AwaitedMount>> call) {
+    if (isServed(call.responder())) {
+      metadata.keepAlives().enter((_, _) -> startFlush(call), call.responder());
     }
   }
 
-  private void flushMounts(Responder responder) {
+  private void startFlush(Call<List<AwaitedMount>> call) {
     var _ =
         desk.flushMounts()
             .whenComplete(
                 (unflushed, failure) -> {
                   if (failure == null) {
-                    responder.reply(LeaseCodec.encodeUnflushed(unflushed), Payload.empty());
+                    call.reply(unflushed);
                   } else {
-                    ReadGate.fail(responder, failure);
+                    ReadGate.fail(call.responder(), failure);
                   }
                 });
   }

@@ -14,18 +14,16 @@ import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.AwaitLock.Verdict;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.WithdrawLock;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.LockCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +58,7 @@ public final class LockService {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LockQueue<Responder> queue = new LockQueue<>();
+  private final LockQueue<Call<Verdict>> queue = new LockQueue<>();
 
   @GuardedBy("lock")
   private final Set<InodeId> unjudged = new HashSet<>();
@@ -99,28 +97,26 @@ public final class LockService {
   }
 
   /** {@code AWAIT_LOCK}: answered when the way is free, or when the period is over. */
-  public void await(Request request, Responder responder) {
-    request.payload().close();
-    AwaitLock wish = LockCodec.decodeAwait(request.header());
-    owners.require(request, wish.session());
-    ReadOnlyGuard.check(request, wish);
+  public void await(AwaitLock wish, Call<Verdict> call) {
+    owners.require(call.request(), wish.session());
+    ReadOnlyGuard.check(call.request(), wish);
     if (wish.lock().mode() == FileLock.Mode.UNLOCK || wish.number() < 1) {
       throw new FsException(Errno.EINVAL, "nothing to wait for: " + wish);
     }
     if (!raft.isLeader()) {
-      responder.redirect(raft.leader());
+      call.redirect(raft.leader());
       return;
     }
     watch.heardIfKnown(wish.session(), nanoClock.getAsLong());
-    List<Told<Responder>> told = new ArrayList<>();
+    List<Told<Call<Verdict>>> told = new ArrayList<>();
     lock.lock();
     try {
-      if (request.isReadOnly()
+      if (call.request().isReadOnly()
           && queue.size() >= LockQueue.WAITS_MAX / 2
           && queue.inodeOf(wish.session(), wish.number()) == null) {
         throw new FsException(Errno.ENOLCK, "the remaining lock waits are reserved for writers");
       }
-      Told<Responder> before = queue.await(wish, responder, nanoClock.getAsLong());
+      Told<Call<Verdict>> before = queue.await(wish, call, nanoClock.getAsLong());
       if (before != null) {
         told.add(before);
       }
@@ -134,15 +130,13 @@ public final class LockService {
   }
 
   /** {@code WITHDRAW_LOCK}. */
-  public void withdraw(Request request, Responder responder) {
-    request.payload().close();
-    WithdrawLock wish = LockCodec.decodeWithdraw(request.header());
-    owners.require(request, wish.session());
-    List<Told<Responder>> told = new ArrayList<>();
+  public void withdraw(WithdrawLock wish, Call<Empty> call) {
+    owners.require(call.request(), wish.session());
+    List<Told<Call<Verdict>>> told = new ArrayList<>();
     lock.lock();
     try {
       InodeId inode = queue.inodeOf(wish.session(), wish.number());
-      Told<Responder> waiting = queue.withdraw(wish.session(), wish.number());
+      Told<Call<Verdict>> waiting = queue.withdraw(wish.session(), wish.number());
       if (waiting != null) {
         told.add(waiting);
       }
@@ -153,7 +147,7 @@ public final class LockService {
       lock.unlock();
     }
     tell(told);
-    responder.reply(ByteBuffer.allocate(0), Payload.empty());
+    call.reply(Empty.MESSAGE);
     judgeSoon();
   }
 
@@ -166,7 +160,7 @@ public final class LockService {
       redirectAll(); // one that came in just when leadership ended
       return;
     }
-    List<Told<Responder>> told;
+    List<Told<Call<Verdict>>> told;
     lock.lock();
     try {
       told = queue.tick(nanoClock.getAsLong(), unjudged);
@@ -195,7 +189,7 @@ public final class LockService {
   }
 
   private void redirectAll() {
-    List<Responder> left;
+    List<Call<Verdict>> left;
     lock.lock();
     try {
       left = queue.clear();
@@ -204,14 +198,14 @@ public final class LockService {
     } finally {
       lock.unlock();
     }
-    left.forEach(responder -> responder.redirect(raft.leader()));
+    left.forEach(call -> call.redirect(raft.leader()));
   }
 
   private void applied(List<Command> commands, List<Outcome> outcomes) {
     if (idle) {
       return;
     }
-    List<Told<Responder>> told = new ArrayList<>();
+    List<Told<Call<Verdict>>> told = new ArrayList<>();
     lock.lock();
     try {
       for (int i = 0; i < commands.size(); i++) {
@@ -230,7 +224,7 @@ public final class LockService {
 
   /** Which inodes are to be judged again; a denied conversion has given up a lock too. */
   @GuardedBy("lock")
-  private List<Told<Responder>> note(SessionId session, Mutation mutation, boolean done) {
+  private List<Told<Call<Verdict>>> note(SessionId session, Mutation mutation, boolean done) {
     switch (mutation) {
       case Mutation.SetLock set -> {
         noteChanged(set.inode());
@@ -292,9 +286,9 @@ public final class LockService {
   }
 
   private void judgeOnce() {
-    List<Told<Responder>> told = new ArrayList<>();
+    List<Told<Call<Verdict>>> told = new ArrayList<>();
     Map<InodeId, Set<HeldLock>> read = new HashMap<>();
-    List<Responder> gone = new ArrayList<>();
+    List<Call<Verdict>> gone = new ArrayList<>();
     Set<InodeId> inodes;
     List<SessionId> asking;
     lock.lock();
@@ -338,10 +332,10 @@ public final class LockService {
       }
     }
     tell(told);
-    gone.forEach(responder -> responder.fail(Errno.ESTALE, "the session has ended or expired"));
+    gone.forEach(call -> call.fail(Errno.ESTALE, "the session has ended or expired"));
   }
 
-  private static void tell(List<Told<Responder>> told) {
-    told.forEach(one -> one.asker().reply(LockCodec.encodeVerdict(one.verdict()), Payload.empty()));
+  private static void tell(List<Told<Call<Verdict>>> told) {
+    told.forEach(one -> one.asker().reply(one.verdict()));
   }
 }

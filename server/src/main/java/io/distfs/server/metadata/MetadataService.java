@@ -29,15 +29,13 @@ import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.QueryFootprint;
-import io.distfs.shared.transport.Payload;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.CommandCodec;
-import io.distfs.shared.wire.KeepAliveCodec;
-import io.distfs.shared.wire.QueryCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -177,44 +175,36 @@ public final class MetadataService {
   }
 
   /** {@code MUTATE}: into the log, in the order of arrival. */
-  public void mutate(Request request, Responder responder) {
-    mutate(request, responder, false);
+  public void mutate(Command command, Call<Outcome> call) {
+    mutate(command, call, false);
   }
 
   /**
-   * As {@link #mutate(Request, Responder)}.
+   * As {@link #mutate(Command, Call)}.
    *
    * @param leased whether the session takes leases with the outcome
    */
-  void mutate(Request request, Responder responder, boolean leased) {
-    request.payload().close();
+  void mutate(Command command, Call<?> call, boolean leased) {
+    Request request = call.request();
     ByteBuffer bytes = request.header().slice();
-    Arrival arrival;
-    try {
-      Command command = CommandCodec.decode(request.header());
-      MutationGuard.requireFromClient(command);
-      owners.require(request, command);
-      Mutation logged = asLogged(command, request);
-      MutationGuard.requireLevel(logged, state.level());
-      if (!logged.equals(command.mutation())) {
-        bytes = CommandCodec.encode(with(command, logged));
-      }
-      long now = nanoClock.getAsLong();
-      if (!(command.mutation() instanceof Mutation.OpenSession)) {
-        watch.heardIfKnown(command.session(), now);
-      }
-      if (logged instanceof Mutation.SetLock set) {
-        boolean _ = expiry.endLockHolders(command.session(), set.inode(), set.lock());
-      }
-      collectionPace.heard(command.mutation(), now);
-      Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
-      arrival =
-          new Arrival(parts, admitted(request, logged, responder, now), leased, leases.gate(), now);
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-      return;
+    MutationGuard.requireFromClient(command);
+    owners.require(request, command);
+    Mutation logged = asLogged(command, request);
+    MutationGuard.requireLevel(logged, state.level());
+    if (!logged.equals(command.mutation())) {
+      bytes = CommandCodec.encode(with(command, logged));
     }
-    leases.gate().enter(arrival);
+    long now = nanoClock.getAsLong();
+    if (!(command.mutation() instanceof Mutation.OpenSession)) {
+      watch.heardIfKnown(command.session(), now);
+    }
+    if (logged instanceof Mutation.SetLock set) {
+      boolean _ = expiry.endLockHolders(command.session(), set.inode(), set.lock());
+    }
+    collectionPace.heard(command.mutation(), now);
+    Arrival.Parts parts = new Arrival.Parts(command, logged, bytes);
+    Responder responder = admitted(request, logged, call.responder(), now);
+    leases.gate().enter(new Arrival(parts, responder, leased, leases.gate(), now));
   }
 
   /** Counts the opening of a read-only session until its response. ENFILE, EAGAIN. */
@@ -314,26 +304,18 @@ public final class MetadataService {
   }
 
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
-  public void query(Request request, Responder responder) {
-    request.payload().close();
-    Query query;
-    try {
-      query = QueryCodec.decode(request.header());
-      ReadOnlyGuard.check(request, query);
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-      return;
-    }
+  public void query(Query query, Call<Answer> call) {
+    ReadOnlyGuard.check(call.request(), query);
     // Nobody: who asks so is not known.
     ask(
         new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
-        responder,
-        (answer, _) -> AnswerCodec.encode(answer));
+        call.responder(),
+        (answer, _) -> call.reply(answer));
   }
 
-  /** Lays out an answer. */
+  /** Sends the response to a query. */
   interface Replier {
-    ByteBuffer reply(Answer answer, Told told);
+    void reply(Answer answer, Told told);
   }
 
   /**
@@ -394,7 +376,7 @@ public final class MetadataService {
           if (isBold && !leases.leases().isCurrent(told, asked.sureOf(), gate.ledNanos())) {
             ask(asked, to, replier, rounds, false);
           } else {
-            to.reply(replier.reply(answer, told), Payload.empty());
+            replier.reply(answer, told);
           }
         };
     if (isBold) {
@@ -481,22 +463,11 @@ public final class MetadataService {
    * {@code KEEP_ALIVE}: behind a read barrier, so that a leader that was cut off, and whose
    * successor may be giving the session up, does not say that all is well.
    */
-  public void keepAlive(Request request, Responder responder) {
-    request.payload().close();
-    SessionId session;
-    try {
-      session = KeepAliveCodec.decode(request.header()).session();
-      owners.require(request, session);
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-      return;
-    }
+  public void keepAlive(KeepAlive message, Call<KeepAlive.Reply> call) {
+    SessionId session = message.session();
+    owners.require(call.request(), session);
     keepAlives.enter(
-        (snapshot, to) -> {
-          KeepAlive.Reply reply = kept(session, new StateFacts(snapshot));
-          to.reply(KeepAliveCodec.encodeReply(reply), Payload.empty());
-        },
-        responder);
+        (snapshot, _) -> call.reply(kept(session, new StateFacts(snapshot))), call.responder());
   }
 
   /**

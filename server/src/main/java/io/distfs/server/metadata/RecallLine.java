@@ -6,11 +6,9 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.RecallCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,21 +43,21 @@ final class RecallLine {
   @GuardedBy("lock")
   private List<Wait> waits = new ArrayList<>();
 
-  private record Listener(Responder responder, long sinceNanos) {}
+  private record Listener(Call<AwaitRecall.Reply> call, long sinceNanos) {}
 
-  private record Wait(AwaitLease wish, Responder responder, long sinceNanos) {}
+  private record Wait(AwaitLease wish, Call<Empty> call, long sinceNanos) {}
 
   RecallLine(Leases leases) {
     this.leases = leases;
   }
 
   /** A session wants to hear of recalls. */
-  void listen(SessionId session, Responder responder, long nowNanos) {
+  void listen(SessionId session, Call<AwaitRecall.Reply> call, long nowNanos) {
     Listener tooMany = null;
     lock.lock();
     try {
       Queue<Listener> ofSession = listeners.computeIfAbsent(session, _ -> new ArrayDeque<>());
-      ofSession.add(new Listener(responder, nowNanos));
+      ofSession.add(new Listener(call, nowNanos));
       if (ofSession.size() > LISTENERS_MAX) {
         tooMany = ofSession.remove();
       }
@@ -72,19 +70,19 @@ final class RecallLine {
   }
 
   /** A session waits until nobody else has a lease of what it wants to change. */
-  void await(AwaitLease wish, Responder responder, long nowNanos) {
+  void await(AwaitLease wish, Call<Empty> call, long nowNanos) {
     boolean taken;
     lock.lock();
     try {
       taken = waits.size() < WAITS_MAX;
       if (taken) {
-        waits.add(new Wait(wish, responder, nowNanos));
+        waits.add(new Wait(wish, call, nowNanos));
       }
     } finally {
       lock.unlock();
     }
     if (!taken) {
-      responder.fail(Errno.EAGAIN, WAITS_MAX + " changes wait for leases; try again");
+      call.fail(Errno.EAGAIN, WAITS_MAX + " changes wait for leases; try again");
     }
   }
 
@@ -113,9 +111,9 @@ final class RecallLine {
                 return now;
               });
       if (free == null) {
-        wait.responder().redirect(null);
+        wait.call().redirect(null);
       } else if (free || nowNanos - wait.sinceNanos() >= WAITING_NANOS) {
-        wait.responder().reply(ByteBuffer.allocate(0), Payload.empty());
+        wait.call().reply(Empty.MESSAGE);
       } else {
         putBack(wait);
       }
@@ -177,8 +175,7 @@ final class RecallLine {
   }
 
   private static void tell(Listener listener, List<Recall> recalls) {
-    ByteBuffer reply = RecallCodec.encodeRecalls(new AwaitRecall.Reply(recalls));
-    listener.responder().reply(reply, Payload.empty());
+    listener.call().reply(new AwaitRecall.Reply(recalls));
   }
 
   /** Answers those who have listened in vain for long. */
@@ -206,21 +203,21 @@ final class RecallLine {
   /** A session is over. */
   void end(SessionId session) {
     for (Listener one = takeListener(session); one != null; one = takeListener(session)) {
-      one.responder().fail(Errno.ESTALE, "session " + session + " has ended or expired");
+      one.call().fail(Errno.ESTALE, "session " + session + " has ended or expired");
     }
   }
 
   /** This server leads no more: all are to ask the next leader. */
   void redirectAll() {
-    List<Responder> left = new ArrayList<>();
-    takeWaits().forEach(wait -> left.add(wait.responder()));
+    List<Call<?>> left = new ArrayList<>();
+    takeWaits().forEach(wait -> left.add(wait.call()));
     lock.lock();
     try {
-      listeners.values().forEach(all -> all.forEach(one -> left.add(one.responder())));
+      listeners.values().forEach(all -> all.forEach(one -> left.add(one.call())));
       listeners.clear();
     } finally {
       lock.unlock();
     }
-    left.forEach(responder -> responder.redirect(null));
+    left.forEach(call -> call.redirect(null));
   }
 }

@@ -9,15 +9,12 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.StateSum;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
-import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.VerifyCodec;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
@@ -58,26 +55,19 @@ public final class VerifyService {
   }
 
   /** {@code VERIFY}: any server answers for itself; only the leader marks an entry. */
-  public void verify(Request request, Responder responder) {
-    request.payload().close();
-    switch (VerifyCodec.decodeQuestion(request.header())) {
+  public void verify(VerifyQuestion question, Call<VerifyReport> call) {
+    switch (question) {
       case VerifyQuestion.Now _ -> {
         try {
-          pool.execute(() -> answer(responder));
+          call.continueOn(pool, () -> answer(call));
         } catch (RejectedExecutionException e) {
-          responder.fail(Errno.EAGAIN, QUEUED_MAX + " checks are waiting already; try again");
+          call.fail(Errno.EAGAIN, QUEUED_MAX + " checks are waiting already; try again");
         }
       }
-      case VerifyQuestion.Mark _ -> {
-        var _ = mark().whenComplete((index, error) -> marked(index, error, responder));
-      }
-      case VerifyQuestion.At at -> {
-        var _ =
-            state
-                .checks()
-                .at(at.index())
-                .whenComplete((report, error) -> checked(report, error, responder));
-      }
+      case VerifyQuestion.Mark _ ->
+          new Call<>(MonitoringRpcs.VERIFY_MARK, call.request(), call.responder())
+              .replyLater(mark().thenApply(OptionalLong::of));
+      case VerifyQuestion.At at -> call.replyLater(state.checks().at(at.index()));
     }
   }
 
@@ -131,40 +121,9 @@ public final class VerifyService {
     }
   }
 
-  private static void marked(@Nullable Long index, @Nullable Throwable error, Responder responder) {
-    if (index != null) {
-      responder.reply(VerifyCodec.encodeMarked(index), Payload.empty());
-    } else {
-      fail(error, responder);
-    }
-  }
-
-  private static void checked(
-      @Nullable VerifyReport report, @Nullable Throwable error, Responder responder) {
-    if (report != null) {
-      responder.reply(VerifyCodec.encode(report), Payload.empty());
-    } else {
-      fail(error, responder);
-    }
-  }
-
-  private static void fail(@Nullable Throwable error, Responder responder) {
-    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-    switch (cause) {
-      case NotLeaderException elsewhere -> responder.redirect(elsewhere.leader());
-      case FsException refused -> responder.fail(refused.errno(), refused.detail());
-      case null, default -> responder.fail(Errno.EIO, "the check failed: " + error);
-    }
-  }
-
-  private void answer(Responder responder) {
+  private void answer(Call<VerifyReport> call) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      responder.reply(VerifyCodec.encode(Verifier.verify(snapshot)), Payload.empty());
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-    } catch (RuntimeException e) {
-      LOG.error("the check failed on a broken invariant", e);
-      responder.fail(Errno.EIO, "the check failed: " + e);
+      call.reply(Verifier.verify(snapshot));
     }
   }
 }

@@ -10,15 +10,12 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.EventCodec;
-import io.distfs.shared.wire.WireReader;
-import io.distfs.shared.wire.WireWriter;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,10 +60,8 @@ public final class EventService {
   }
 
   /** The response to {@code EVENTS}: no events for a server whose digest shows that it has them. */
-  public ByteBuffer respond(ByteBuffer request) {
-    boolean isKnown =
-        request.hasRemaining() && new WireReader("digest", request).i64() == log.digest();
-    return EventCodec.encode(isKnown ? List.of() : log.events());
+  public List<ClusterEvent> respond(Optional<Long> digest) {
+    return digest.isPresent() && digest.get() == log.digest() ? List.of() : log.events();
   }
 
   /** Examines the monitor's last round, if it is new. */
@@ -104,10 +99,8 @@ public final class EventService {
 
   /** A follower asks the leader, and any other server asks all that it has polled. */
   private void fetch(ClusterState state, Set<ServerId> polled) {
-    WireWriter digest = new WireWriter();
-    digest.i64(log.digest());
-    ByteBuffer request = digest.toBuffer();
-    List<CompletableFuture<ByteBuffer>> responses =
+    Optional<Long> digest = Optional.of(log.digest());
+    List<CompletableFuture<List<ClusterEvent>>> responses =
         state.map().servers().stream()
             .filter(server -> !server.id().equals(state.answering()))
             .filter(server -> polled.contains(server.id()) || server.id().equals(state.leader()))
@@ -115,15 +108,11 @@ public final class EventService {
                 server ->
                     parts
                         .rpc()
-                        .question(
-                            server.address(),
-                            MessageKind.EVENTS,
-                            request.duplicate(),
-                            REQUEST_LIMIT))
+                        .question(server.address(), MonitoringRpcs.EVENTS, digest, REQUEST_LIMIT))
             .toList();
-    for (CompletableFuture<ByteBuffer> response : responses) {
+    for (CompletableFuture<List<ClusterEvent>> response : responses) {
       try {
-        log.merge(EventCodec.decode(response.join()));
+        log.merge(response.join());
       } catch (CompletionException e) { // down, or of an older version
         LOG.debug("no events from a server: {}", Reasons.of(e.getCause()));
       }

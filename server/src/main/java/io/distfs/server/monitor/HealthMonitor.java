@@ -25,12 +25,11 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.WaitingServer;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.ClusterRpcs;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.HealthCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -347,8 +346,7 @@ public final class HealthMonitor {
   private CompletableFuture<HealthReport> reportOf(HostPort leader) {
     return parts
         .rpc()
-        .question(leader, MessageKind.HEALTH, ByteBuffer.allocate(0), REQUEST_LIMIT)
-        .thenApply(HealthCodec::decodeReport)
+        .question(leader, MonitoringRpcs.HEALTH_FINDINGS, Empty.MESSAGE, REQUEST_LIMIT)
         .exceptionallyCompose(
             failure ->
                 failure.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP
@@ -359,9 +357,7 @@ public final class HealthMonitor {
   private CompletableFuture<HealthReport> ofOlderLeader(HostPort leader) {
     return parts
         .rpc()
-        .question(leader, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
-        .thenApply(
-            reply ->
-                Health.evaluate(ClusterCodec.decodeState(reply), List.of(), Observations.NONE));
+        .question(leader, ClusterRpcs.CLUSTER, Empty.MESSAGE, REQUEST_LIMIT)
+        .thenApply(reply -> Health.evaluate(reply, List.of(), Observations.NONE));
   }
 }

@@ -11,9 +11,9 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.HealthCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +42,7 @@ record VitalsPoll(List<Observations.Polled> vitals, Map<ServerId, Boolean> respo
       CompletableFuture<Vitals> response =
           server.id().equals(state.answering())
               ? CompletableFuture.completedFuture(own.get())
-              : rpc.question(
-                      server.address(),
-                      MessageKind.VITALS,
-                      HealthCodec.encodeVitalsRequest(),
-                      limit)
-                  .thenApply(HealthCodec::decodeVitals);
+              : rpc.question(server.address(), MonitoringRpcs.VITALS, Empty.MESSAGE, limit);
       polls.put(
           server.id(),
           response.thenApply(

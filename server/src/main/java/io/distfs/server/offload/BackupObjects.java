@@ -1,7 +1,6 @@
 package io.distfs.server.offload;
 
 import io.distfs.rules.query.StateFacts;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -11,36 +10,25 @@ import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.ObjectCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Serves {@code BACKUP_OBJECT} on any server, so that key and credentials stay here. It reads the
  * backups of any cluster, and changes only this one's. Thread-safe.
  */
-public record BackupObjects(StoreContext context, Executor pool) implements RequestHandler {
+public record BackupObjects(StoreContext context) {
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{36}/backup/[a-z]+/[0-9A-Za-z-]*");
   private static final int FRAME = ObjectLayout.FRAME_BYTES;
 
-  @Override
-  public void handle(Request request, Responder responder) {
-    ByteBuffer payload = ByteBuffer.allocate(request.payload().bytes());
-    Stream.of(request.payload().views()).forEach(payload::put);
-    new PooledHandler(pool, header -> serve(ObjectCodec.decodeRequest(header), payload.flip()))
-        .handle(request, responder);
-  }
-
-  private Reply serve(ObjectRequest.Addressed addressed, ByteBuffer payload) {
+  /** Blocks while the store responds. */
+  public Reply serve(ByteBuffer header, byte[] payload) {
+    ObjectRequest.Addressed addressed = ObjectCodec.decodeRequest(header);
     if (context.cluster().facts(StateFacts::appliedIndex) < addressed.index()) {
       throw new FsException(Errno.EAGAIN, "the server on this machine lags behind the leader");
     }
@@ -53,12 +41,12 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
               bucket.directories().stream().map(name -> new ObjectStore.Entry(name, 0)).toList(),
               "");
       case ObjectRequest.Write(String name) -> {
-        bucket.write(ownKey(), changeable(addressed.store(), name), payload);
-        yield reply(ByteBuffer.allocate(0));
+        bucket.write(ownKey(), changeable(addressed.store(), name), ByteBuffer.wrap(payload));
+        yield Reply.of(ByteBuffer.allocate(0));
       }
       case ObjectRequest.Delete(String name) -> {
         bucket.delete(changeable(addressed.store(), name));
-        yield reply(ByteBuffer.allocate(0));
+        yield Reply.of(ByteBuffer.allocate(0));
       }
     };
   }
@@ -76,7 +64,7 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
             ObjectLayout.sealedBytes(from),
             ObjectLayout.sealedBytes(to - from));
     if (sealed == null) {
-      return reply(ObjectCodec.encodeFinding(ObjectRequest.Finding.MISSING));
+      return Reply.of(ObjectCodec.encodeFinding(ObjectRequest.Finding.MISSING));
     }
     // No object is empty, and an empty one would have no tag to fail.
     int bytes =
@@ -90,7 +78,7 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
           ObjectCodec.encodeFinding(ObjectRequest.Finding.INTACT),
           Payload.of(isWhole ? plain : plain.slice(read.from() - from, read.to() - read.from())));
     } catch (FsException _) {
-      return reply(ObjectCodec.encodeFinding(ObjectRequest.Finding.DAMAGED));
+      return Reply.of(ObjectCodec.encodeFinding(ObjectRequest.Finding.DAMAGED));
     }
   }
 
@@ -103,11 +91,7 @@ public record BackupObjects(StoreContext context, Executor pool) implements Requ
   private static Reply page(List<ObjectStore.Entry> entries, String next) {
     Map<String, Long> sizes = new TreeMap<>();
     entries.forEach(entry -> sizes.put(entry.key(), entry.bytes()));
-    return reply(ObjectCodec.encodePage(new ObjectRequest.Page(sizes, next)));
-  }
-
-  private static Reply reply(ByteBuffer header) {
-    return new Reply(header, Payload.empty());
+    return Reply.of(ObjectCodec.encodePage(new ObjectRequest.Page(sizes, next)));
   }
 
   private ClusterKey ownKey() {

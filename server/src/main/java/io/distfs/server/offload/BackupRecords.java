@@ -10,24 +10,23 @@ import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.store.BackupRecord;
+import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.Store;
-import io.distfs.shared.wire.BackupCodec;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** Serves {@code BACKUP_STATE} on the leader. Thread-safe; blocks. */
 public record BackupRecords(StoreContext context) {
-  /** The response's header. */
-  public ByteBuffer serve(ByteBuffer request) {
+  /** Commits the change or, without one, returns the state. */
+  public Optional<BackupState> serve(Optional<StoreChange.OfBackups> request) {
     LeaderContext cluster = context.cluster();
     boolean _ = cluster.await(cluster.raft().readBarrier().thenApply(_ -> true));
-    if (!request.hasRemaining()) {
-      return BackupCodec.encodeState(cluster.read(state -> new BackupTable(state).state()));
+    if (request.isEmpty()) {
+      return Optional.of(cluster.read(state -> new BackupTable(state).state()));
     }
-    StoreChange.OfBackups change = BackupCodec.decodeChange(request);
+    StoreChange.OfBackups change = request.get();
     Errno errno = cluster.await(cluster.commands().propose(new Mutation.Storage(change))).errno();
     if (errno == Errno.OK) {
-      return ByteBuffer.allocate(0);
+      return Optional.empty();
     }
     if (change instanceof StoreChange.LockBackups lock) {
       requireUnlocked(lock.store());

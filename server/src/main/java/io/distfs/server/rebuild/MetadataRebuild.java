@@ -12,9 +12,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,10 +174,8 @@ public final class MetadataRebuild implements AutoCloseable {
   }
 
   private RemoteSnapshot request(Donors.Donor donor, boolean needsCommit) {
-    ByteBuffer request = new OfferRequest(self, needsCommit).encode();
-    long reader =
-        OfferRequest.decodeResponse(
-            client.rpc().ask(donor.address(), MessageKind.OFFER_SNAPSHOT, request, OFFER_LIMIT));
+    OfferRequest request = new OfferRequest(self, needsCommit);
+    long reader = client.rpc().ask(donor.address(), OfferRequest.RPC, request, OFFER_LIMIT);
     return new RemoteSnapshot(client.rpc(), donor.address(), reader, () -> closed);
   }
 

@@ -3,8 +3,11 @@ package io.distfs.server.rebuild;
 import io.distfs.server.raft.RemoteSnapshot;
 import io.distfs.server.raft.Reseeding;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.wire.Decoding;
 import io.distfs.shared.wire.IdCodec;
+import io.distfs.shared.wire.WireCodec;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -17,6 +20,12 @@ import java.nio.ByteBuffer;
  *     without that server; see {@link Reseeding}
  */
 record OfferRequest(ServerId server, boolean needsCommit) {
+  static final Rpc<OfferRequest, Long> RPC =
+      new Rpc<>(
+          MessageKind.OFFER_SNAPSHOT,
+          new WireCodec<>(OfferRequest::encode, OfferRequest::decode),
+          new WireCodec<>(OfferRequest::encodeResponse, OfferRequest::decodeResponse));
+
   ByteBuffer encode() {
     WireWriter writer = new WireWriter();
     IdCodec.write(writer, server);

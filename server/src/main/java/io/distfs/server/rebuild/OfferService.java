@@ -5,7 +5,8 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
-import java.nio.ByteBuffer;
+import io.distfs.shared.route.Routes;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,9 +14,13 @@ import org.slf4j.LoggerFactory;
 public record OfferService(FreshSnapshots snapshots, DamageWatch watch, ReportBoard board) {
   private static final Logger LOG = LoggerFactory.getLogger(OfferService.class);
 
+  /** Adds its request, which blocks on that pool. */
+  public void register(Routes routes, Executor pool) {
+    routes.serve(OfferRequest.RPC, pool, this::offer);
+  }
+
   /** {@code OFFER_SNAPSHOT}; ESTALE if that server is retired. */
-  public ByteBuffer offer(ByteBuffer header) {
-    OfferRequest request = OfferRequest.decode(header);
+  private long offer(OfferRequest request) {
     ServerId server = request.server();
     MetadataState state = snapshots.state();
     if (watch.damage() != null) {
@@ -33,6 +38,6 @@ public record OfferService(FreshSnapshots snapshots, DamageWatch watch, ReportBo
     }
     snapshots.take();
     LOG.info("server {} rebuilds its metadata from this one", server);
-    return OfferRequest.encodeResponse(snapshots.raft().snapshots().offer(server));
+    return snapshots.raft().snapshots().offer(server);
   }
 }

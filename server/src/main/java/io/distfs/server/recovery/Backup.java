@@ -10,11 +10,10 @@ import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -59,13 +58,12 @@ public final class Backup {
   }
 
   private static Path checkpoint(Path data) {
-    ByteBuffer reply =
+    String name =
         AdminCall.ask(
             new FolderLayout(data).adminSocket(),
-            MessageKind.BACKUP,
-            ByteBuffer.allocate(0),
+            AdminRpcs.BACKUP,
+            Empty.MESSAGE,
             CHECKPOINT_WAIT_MAX);
-    String name = StandardCharsets.UTF_8.decode(reply).toString();
     if (!name.matches(BackupService.PREFIX + "\\d+")) {
       throw new FsException(Errno.EPROTO, "the server named no checkpoint: " + Printable.of(name));
     }

@@ -11,8 +11,6 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DirectoryTree;
 import io.distfs.shared.json.JsonFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +28,7 @@ public record BackupService(DataFolder folder, MetadataState state) {
   static final String PREFIX = "checkpoint-";
 
   /** {@code BACKUP}: makes a checkpoint, and returns the name of its directory. */
-  public ByteBuffer checkpoint() {
+  public String checkpoint() {
     FolderLayout layout = folder.layout();
     try {
       FolderLayout draft = new FolderLayout(Files.createTempDirectory(layout.root(), PREFIX));
@@ -43,7 +41,7 @@ public record BackupService(DataFolder folder, MetadataState state) {
         }
       }
       JsonFile.write(BackupManifest.file(draft.root()), manifest);
-      return StandardCharsets.UTF_8.encode(draft.root().getFileName().toString());
+      return draft.root().getFileName().toString();
     } catch (IOException e) {
       throw new FsException(
           Errno.EIO, "cannot make a checkpoint in " + layout.root() + ": " + Reasons.of(e), e);

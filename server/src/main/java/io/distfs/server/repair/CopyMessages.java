@@ -8,11 +8,11 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LostCopies;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.BlockRpcs;
+import io.distfs.shared.transport.ClusterRpcs;
+import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.CopyCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,25 +38,22 @@ public final class CopyMessages implements CopyClient, LeaderClient {
 
   @Override
   public CompletableFuture<Void> order(ServerId target, BlockCopy copy) {
-    return send(target, MessageKind.BLOCK_COPY, CopyCodec.encode(copy), COPY_LIMIT)
-        .thenAccept(_ -> {});
+    return send(target, BlockRpcs.BLOCK_COPY, copy, COPY_LIMIT).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<Void> reportBad(LostCopies replicas) {
-    return askLeader(MessageKind.COPIES_LOST, CopyCodec.encode(replicas)).thenAccept(_ -> {});
+    return askLeader(BlockRpcs.COPIES_LOST, replicas).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<Void> reportStrays(LostCopies replicas) {
-    return askLeader(MessageKind.STRAY_REPLICAS, CopyCodec.encode(replicas)).thenAccept(_ -> {});
+    return askLeader(BlockRpcs.STRAY_REPLICAS, replicas).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<Long> appliedIndex() {
-    return askLeader(MessageKind.CLUSTER, ClusterCodec.encodeQuestion())
-        .thenApply(ClusterCodec::decodeState)
-        .thenApply(CopyMessages::ownIndex);
+    return askLeader(ClusterRpcs.CLUSTER, Empty.MESSAGE).thenApply(CopyMessages::ownIndex);
   }
 
   private static long ownIndex(ClusterState leader) {
@@ -68,19 +65,18 @@ public final class CopyMessages implements CopyClient, LeaderClient {
         .appliedIndex();
   }
 
-  private CompletableFuture<ByteBuffer> askLeader(MessageKind kind, ByteBuffer header) {
+  private <Q, R> CompletableFuture<R> askLeader(Rpc<Q, R> type, Q request) {
     ServerId current = leader.get();
     return current == null
         ? CompletableFuture.failedFuture(new FsException(Errno.EAGAIN, "no leader is known"))
-        : send(current, kind, header, COMMIT_LIMIT);
+        : send(current, type, request, COMMIT_LIMIT);
   }
 
-  private CompletableFuture<ByteBuffer> send(
-      ServerId to, MessageKind kind, ByteBuffer header, Duration limit) {
+  private <Q, R> CompletableFuture<R> send(ServerId to, Rpc<Q, R> type, Q request, Duration limit) {
     HostPort address = peers.address(to);
     return address == null
         ? CompletableFuture.failedFuture(
             new FsException(Errno.EHOSTDOWN, "server " + to + " is not in the cluster"))
-        : rpc.question(address, kind, header, limit);
+        : rpc.question(address, type, request, limit);
   }
 }

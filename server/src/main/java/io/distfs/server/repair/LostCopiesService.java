@@ -13,16 +13,11 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.LaterReply;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.CopyCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.wire.Empty;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -52,43 +47,30 @@ public final class LostCopiesService {
   }
 
   /** {@code COPIES_LOST}: see {@link LostCopies}. */
-  public void lost(Request request, Responder responder) {
-    LostCopies lost = decode(request);
+  public void lost(LostCopies lost, Call<Empty> call) {
+    call.request().requireFrom(lost.server());
     RepairLoop _ = repair.loop(); // only the leader's rows tell whether the report is news
-    try {
-      LaterReply.send(
-          "a report of bad replicas",
-          CompletableFuture.supplyAsync(() -> rowsToChange(lost), readers)
-              .thenCompose(rows -> record(lost, rows)),
-          responder);
-    } catch (RejectedExecutionException e) {
-      responder.fail(Errno.EAGAIN, "too many requests are waiting; try again");
-    }
+    call.replyLater(
+        CompletableFuture.supplyAsync(() -> rowsToChange(lost), readers)
+            .thenCompose(rows -> record(lost, rows)));
   }
 
   /** {@code STRAY_REPLICAS}: the fields of {@link LostCopies}. */
-  public void strays(Request request, Responder responder) {
-    LostCopies strays = decode(request);
+  public void strays(LostCopies strays, Call<Empty> call) {
+    call.request().requireFrom(strays.server());
     if (!repair.loop().offerStrays(strays)) {
       throw new FsException(Errno.EAGAIN, "too many stray replicas are waiting; try again");
     }
-    responder.reply(ByteBuffer.allocate(0), Payload.empty());
+    call.reply(Empty.MESSAGE);
   }
 
-  private static LostCopies decode(Request request) {
-    request.payload().close();
-    LostCopies replicas = CopyCodec.decodeLost(request.header());
-    request.requireFrom(replicas.server());
-    return replicas;
-  }
-
-  private CompletableFuture<ByteBuffer> record(LostCopies lost, List<BlockRow> rows) {
+  private CompletableFuture<Empty> record(LostCopies lost, List<BlockRow> rows) {
     if (state.level() < Level.PLACE_BLOCKS) {
       throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
     }
 
     if (rows.isEmpty()) {
-      return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+      return CompletableFuture.completedFuture(Empty.MESSAGE);
     }
     Mutation command =
         state.level() < Level.SELF_HEALING
@@ -104,7 +86,7 @@ public final class LostCopiesService {
                 throw new FsException(
                     outcome.errno(), "the feature level has just changed; try again");
               }
-              return ByteBuffer.allocate(0);
+              return Empty.MESSAGE;
             });
   }
 

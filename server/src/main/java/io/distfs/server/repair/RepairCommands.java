@@ -13,9 +13,8 @@ import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.wire.ServerRequestCodec;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
@@ -85,8 +84,7 @@ public final class RepairCommands {
   }
 
   /** {@code SERVER_ADMIN}: the response to a {@link ServerRequest}. */
-  public ByteBuffer serve(ByteBuffer message) {
-    ServerRequest request = ServerRequestCodec.decode(message);
+  public Optional<ServerRequest.DrainEstimate> serve(ServerRequest request) {
     requireEnabled();
     DepartureChecks checks = checks(request.server());
     switch (request) {
@@ -94,7 +92,7 @@ public final class RepairCommands {
         checks.requireDrainable();
         checks.requireFitting(classesInUse(), "drained");
         RepairProgress progress = checks.progress();
-        return ServerRequestCodec.encodeEstimate(
+        return Optional.of(
             new ServerRequest.DrainEstimate(
                 progress.drainBytes(checks.node()), progress.lastBytesPerSecond()));
       }
@@ -104,7 +102,7 @@ public final class RepairCommands {
           commit(new HealingChange.SetQuiet(server, seconds));
       case ServerRequest.Remove remove -> remove(checks, remove.lost());
     }
-    return ByteBuffer.allocate(0);
+    return Optional.empty();
   }
 
   private void remove(DepartureChecks checks, boolean lost) {

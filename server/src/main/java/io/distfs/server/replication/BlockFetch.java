@@ -12,12 +12,11 @@ import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.Lane;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.BlockCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,7 @@ public final class BlockFetch {
     BlockRead wanted = new BlockRead(writer.block(), offset, bytes);
     Reply answer = receive(source, wanted);
     try (Payload payload = answer.payload()) {
-      BlockRead.Reply reply = BlockCodec.decodeReadReply(answer.header());
+      BlockRead.Reply reply = BlockRpcs.BLOCK_READ.decodeResponse(answer.header());
       if (reply.offset() != offset || payload.bytes() != bytes) {
         throw new FsException(
             Errno.EBADMSG,
@@ -95,10 +94,10 @@ public final class BlockFetch {
   }
 
   private Reply receive(HostPort source, BlockRead wanted) {
-    var request = RpcClient.Outgoing.of(BlockCodec.encodeRead(wanted));
+    var request = RpcClient.Outgoing.of(BlockRpcs.BLOCK_READ.encodeRequest(wanted));
     receiving.incrementAndGet();
     try {
-      return await(rpc.call(source, Lane.BULK, MessageKind.BLOCK_READ, request, PIECE_LIMIT));
+      return await(rpc.call(source, Lane.BULK, BlockRpcs.BLOCK_READ.kind(), request, PIECE_LIMIT));
     } finally {
       receiving.decrementAndGet();
     }

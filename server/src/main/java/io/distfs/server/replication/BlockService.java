@@ -17,13 +17,15 @@ import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
-import io.distfs.shared.transport.LaterReply;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.ErrorResponses;
+import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.BlockCodec;
-import io.distfs.shared.wire.VectorReadCodec;
+import io.distfs.shared.wire.Empty;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,23 +33,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers for blocks: takes them piece by piece along a chain of servers, serves ranges of them,
- * and drops those their writer gave up. Thread-safe; handlers never block.
+ * and drops those their writer gave up. Thread-safe; only {@link #abandon} blocks.
  *
  * <p>Memory: at most {@link #INCOMING_MAX} blocks on their way in; the pieces that wait for the
  * pool are held against the connection they came by, which the transport bounds.
@@ -70,28 +67,24 @@ public final class BlockService {
    */
   private static final long VECTOR_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(BlockService.class);
-
   private final ServerId self;
   private final Peers peers;
   private final RpcClient rpc;
   private final DiskArray store;
   private final BlockTable table;
-  private final Executor abandons;
   private final LongSupplier nanoClock;
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
-  private volatile BiPredicate<BlockRead, Responder> gateway = (_, _) -> false;
+  private volatile BiPredicate<BlockRead, Call<BlockRead.Reply>> gateway = (_, _) -> false;
 
-  /** What the service works with; the pool is a bounded one of platform threads. */
+  /** What the service works with. */
   public record Parts(
       ServerId self,
       Peers peers,
       RpcClient rpc,
       DiskArray store,
       BlockTable table,
-      Executor abandons,
       LongSupplier nanoClock) {}
 
   /** A service over these parts, which stay the caller's. */
@@ -101,7 +94,6 @@ public final class BlockService {
     this.rpc = parts.rpc();
     this.store = parts.store();
     this.table = parts.table();
-    this.abandons = parts.abandons();
     this.nanoClock = parts.nanoClock();
     this.askedNanos = nanoClock.getAsLong();
   }
@@ -115,7 +107,7 @@ public final class BlockService {
    * Offers it the reads of clients for blocks that are not here. It returns whether it will
    * respond.
    */
-  public void readMovedBy(BiPredicate<BlockRead, Responder> reader) {
+  public void readMovedBy(BiPredicate<BlockRead, Call<BlockRead.Reply>> reader) {
     gateway = reader;
   }
 
@@ -148,8 +140,6 @@ public final class BlockService {
       }
       handedOn = true;
       take(block, piece, last, request, responder);
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
     } finally {
       if (!handedOn) {
         payload.close();
@@ -173,7 +163,7 @@ public final class BlockService {
   public void batch(Request request, Responder responder) {
     askedNanos = nanoClock.getAsLong();
     try (Payload payload = request.payload()) {
-      answer(responder, () -> batch(BlockCodec.decodeBatch(request.header()), payload, responder));
+      batch(BlockCodec.decodeBatch(request.header()), payload, responder);
     }
   }
 
@@ -204,14 +194,14 @@ public final class BlockService {
               .finish(piece, share, behind.thenApply(all -> all.get(index)), nanoClock.getAsLong())
               .whenComplete((_, _) -> incoming.remove(piece.block(), block)));
     }
-    LaterReply.send(
-        "storing a batch of blocks",
+    ErrorResponses.replyOrFail(
+        MessageKind.BLOCK_BATCH,
+        responder,
         CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
             .thenApply(
                 _ ->
                     BlockCodec.encodeBatchReply(
-                        results.stream().map(CompletableFuture::join).toList())),
-        responder);
+                        results.stream().map(CompletableFuture::join).toList())));
   }
 
   /** All or none. */
@@ -282,42 +272,29 @@ public final class BlockService {
   }
 
   /** {@code BLOCK_READ}: the bytes go from the mapping to the socket. */
-  public void read(Request request, Responder responder) {
-    long arrivedNanos = noteRead(request);
-    answer(
-        responder,
-        () -> {
-          BlockRead wanted = BlockCodec.decodeRead(request.header());
-          if (!request.fromServer()
-              && !store.contains(wanted.block())
-              && gateway.test(wanted, responder)) {
-            return;
-          }
-          store
-              .readers(wanted.block())
-              .execute(() -> answer(responder, () -> read(wanted, arrivedNanos, responder)));
-        });
+  public void read(BlockRead wanted, Call<BlockRead.Reply> call) {
+    long arrivedNanos = noteRead(call.request());
+    if (!call.request().fromServer()
+        && !store.contains(wanted.block())
+        && gateway.test(wanted, call)) {
+      return;
+    }
+    call.continueOn(store.readers(wanted.block()), () -> read(wanted, arrivedNanos, call));
   }
 
-  private void read(BlockRead wanted, long arrivedNanos, Responder responder) {
+  private void read(BlockRead wanted, long arrivedNanos, Call<BlockRead.Reply> call) {
     requireAwaited(arrivedNanos);
     // Verified here, on the pool: that also brings the pages in, so that the event loop,
     // which sends them, does not wait for the disk.
     PinnedBlock pinned = store.read(wanted.block(), wanted.offset(), wanted.length());
     BlockRead.Reply reply = new BlockRead.Reply(pinned.offset(), pinned.checksums());
-    responder.reply(BlockCodec.encodeReadReply(reply), Payload.of(pinned::close, pinned.buffer()));
+    call.reply(reply, Payload.of(pinned::close, pinned.buffer()));
   }
 
   /** {@code BLOCK_READV}: see {@link VectorRead}. */
-  public void readVector(Request request, Responder responder) {
-    long arrivedNanos = noteRead(request);
-    answer(
-        responder,
-        () ->
-            readVector(VectorReadCodec.decode(request.header()).ranges(), arrivedNanos, responder));
-  }
-
-  private void readVector(List<BlockRead> ranges, long arrivedNanos, Responder responder) {
+  public void readVector(VectorRead wanted, Call<VectorRead.Reply> call) {
+    long arrivedNanos = noteRead(call.request());
+    List<BlockRead> ranges = wanted.ranges();
     VectorResponse response = new VectorResponse(store);
     IntConsumer read =
         index -> {
@@ -333,36 +310,29 @@ public final class BlockService {
                 AWAITED_NANOS_MAX,
                 read,
                 response::fail)
-            .thenRun(() -> response.send(responder))
+            .thenRun(() -> response.send(call))
             .whenComplete(
                 (_, error) -> {
                   response.close();
                   if (error != null) {
-                    fail(responder, error);
+                    call.fail(error);
                   }
                 });
   }
 
   /** {@code BLOCK_LOCATE}: the client reads the files by itself. */
-  public void locate(Request request, Responder responder) {
-    long arrivedNanos = noteRead(request);
-    answer(
-        responder,
-        () -> locate(BlockCodec.decodeLocate(request.header()).blocks(), arrivedNanos, responder));
-  }
-
-  private void locate(List<BlockId> blocks, long arrivedNanos, Responder responder) {
+  public void locate(BlockLocate wanted, Call<BlockLocate.Reply> call) {
+    long arrivedNanos = noteRead(call.request());
+    List<BlockId> blocks = wanted.blocks();
     List<BlockLocate.Place> places = Collections.synchronizedList(new ArrayList<>());
     IntConsumer place =
         index -> {
           requireAwaited(arrivedNanos);
           addPlace(blocks.get(index), places);
         };
-    LaterReply.send(
-        "locating blocks",
+    call.replyLater(
         ReadFanOut.run(store, blocks, AWAITED_NANOS_MAX, place, (_, _) -> {})
-            .thenApply(_ -> BlockCodec.encodeLocateReply(new BlockLocate.Reply(places))),
-        responder);
+            .thenApply(_ -> new BlockLocate.Reply(places)));
   }
 
   /** None where the client has to ask for the bytes, and is told the reason then. */
@@ -378,17 +348,8 @@ public final class BlockService {
     }
   }
 
-  /** {@code BLOCK_ABANDON}: deletes a block no command named. */
-  public void abandon(Request request, Responder responder) {
-    request.payload().close();
-    answer(
-        responder,
-        () ->
-            abandons.execute(() -> answer(responder, () -> abandon(request.header(), responder))));
-  }
-
-  private void abandon(ByteBuffer header, Responder responder) {
-    BlockAbandon abandon = BlockCodec.decodeAbandon(header);
+  /** {@code BLOCK_ABANDON}: deletes a block no command named. Blocks. */
+  public Empty abandon(BlockAbandon abandon) {
     BlockId block = abandon.block();
     if (table.contains(block)) {
       throw new FsException(Errno.EBUSY, "block " + block + " is in the block table");
@@ -398,7 +359,7 @@ public final class BlockService {
       half.giveUp(new FsException(Errno.EIO, "block " + block + " was abandoned"));
     }
     store.delete(block);
-    responder.reply(ByteBuffer.allocate(0), Payload.empty());
+    return Empty.MESSAGE;
   }
 
   /**
@@ -412,35 +373,11 @@ public final class BlockService {
 
   /** Returns the time of its arrival. */
   private long noteRead(Request request) {
-    request.payload().close();
     long arrivedNanos = nanoClock.getAsLong();
     if (!request.fromServer()) {
       askedNanos = arrivedNanos;
     }
     return arrivedNanos;
-  }
-
-  private static void answer(Responder responder, Runnable answering) {
-    try {
-      answering.run();
-    } catch (RuntimeException | InternalError e) {
-      fail(responder, e);
-    }
-  }
-
-  private static void fail(Responder responder, Throwable error) {
-    switch (error instanceof CompletionException ? error.getCause() : error) {
-      case FsException known -> responder.fail(known.errno(), known.detail());
-      case RejectedExecutionException _ ->
-          responder.fail(Errno.EAGAIN, "too many requests for blocks are waiting; try again");
-      // How the JVM tells of an I/O error under a mapping.
-      case InternalError fault ->
-          responder.fail(Errno.EIO, "the device failed: " + fault.getMessage());
-      case null, default -> {
-        LOG.error("a request for a block failed on a broken invariant", error);
-        responder.fail(Errno.EIO, "the server failed on this request: " + error);
-      }
-    }
   }
 
   /** Gives up blocks whose writer is gone; called about once a second. */

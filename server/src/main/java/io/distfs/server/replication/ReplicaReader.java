@@ -4,7 +4,6 @@ import io.distfs.server.block.RawReplica;
 import io.distfs.server.coding.ShardRange;
 import io.distfs.server.coding.StripeReader;
 import io.distfs.server.disk.DiskArray;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -15,13 +14,12 @@ import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.Lane;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
-import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.BlockCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +28,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -130,8 +127,8 @@ public final class ReplicaReader {
         var _ =
             rpc.question(
                 holder,
-                MessageKind.BLOCK_READ,
-                BlockCodec.encodeRead(new BlockRead(shard.block(), offset, length)),
+                BlockRpcs.BLOCK_READ.kind(),
+                BlockRpcs.BLOCK_READ.encodeRequest(new BlockRead(shard.block(), offset, length)),
                 SHARD_LIMIT);
       }
       if (e.errno() != Errno.EIO || fetched.isEmpty()) {
@@ -206,8 +203,8 @@ public final class ReplicaReader {
           rpc.call(
                   address,
                   Lane.BULK,
-                  MessageKind.BLOCK_SALVAGE,
-                  RpcClient.Outgoing.of(BlockCodec.encodeRead(chunk)),
+                  BlockRpcs.BLOCK_SALVAGE.kind(),
+                  RpcClient.Outgoing.of(BlockRpcs.BLOCK_SALVAGE.encodeRequest(chunk)),
                   limit)
               .join();
     } catch (CompletionException e) {
@@ -221,20 +218,13 @@ public final class ReplicaReader {
       for (ByteBuffer view : payload.views()) {
         into.put(view);
       }
-      return BlockCodec.decodeReadReply(reply.header()).checksums();
+      return BlockRpcs.BLOCK_SALVAGE.decodeResponse(reply.header()).checksums();
     }
   }
 
-  /** Serves {@code BLOCK_SALVAGE} from the local store, on a pool that may wait for the disk. */
-  public RequestHandler handler(Executor pool) {
-    return new PooledHandler(
-        pool,
-        header -> {
-          BlockRead range = BlockCodec.decodeRead(header);
-          RawReplica replica = fetch(self, range, CHUNK_LIMIT);
-          return new Reply(
-              BlockCodec.encodeReadReply(new BlockRead.Reply(0, replica.checksums())),
-              Payload.of(replica.data()));
-        });
+  /** Serves {@code BLOCK_SALVAGE} from the local store; may wait for the disk. */
+  public void serveSalvage(BlockRead range, Call<BlockRead.Reply> call) {
+    RawReplica replica = fetch(self, range, CHUNK_LIMIT);
+    call.reply(new BlockRead.Reply(0, replica.checksums()), Payload.of(replica.data()));
   }
 }

@@ -7,10 +7,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.VectorReadCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +74,7 @@ final class VectorResponse implements AutoCloseable {
    * Sends the ranges up to the first that was left out. They stay pinned until the transport has
    * written them.
    */
-  void send(Responder responder) {
+  void send(Call<VectorRead.Reply> call) {
     lock.lock();
     try {
       List<VectorRead.Part> prefix = new ArrayList<>();
@@ -87,9 +86,10 @@ final class VectorResponse implements AutoCloseable {
           sent.add(pinned);
         }
       }
-      ByteBuffer header = VectorReadCodec.encodeReply(new VectorRead.Reply(prefix));
       ByteBuffer[] buffers = sent.stream().map(PinnedBlock::buffer).toArray(ByteBuffer[]::new);
-      responder.reply(header, Payload.of(() -> sent.forEach(PinnedBlock::close), buffers));
+      call.reply(
+          new VectorRead.Reply(prefix),
+          Payload.of(() -> sent.forEach(PinnedBlock::close), buffers));
     } finally {
       lock.unlock();
     }

@@ -19,6 +19,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.PeerRpc;
+import io.distfs.shared.transport.Rpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -87,13 +88,11 @@ public record AccessParts(
    *
    * @return the header of its reply, or exceptionally an FsException
    */
-  CompletableFuture<ByteBuffer> passOn(MessageKind kind, ByteBuffer header) {
-    return passOn(leaderElsewhere(), kind, header);
+  <Q> CompletableFuture<ByteBuffer> passOn(Rpc<Q, ?> type, Q request) {
+    return passOn(leaderElsewhere(), type.kind(), type.encodeRequest(request));
   }
 
-  /**
-   * As {@link #passOn(MessageKind, ByteBuffer)}, to whom somebody has found to lead, if anybody.
-   */
+  /** As {@link #passOn(Rpc, Object)}, to whom somebody has found to lead, if anybody. */
   CompletableFuture<ByteBuffer> passOn(
       @Nullable KnownPlace leader, MessageKind kind, ByteBuffer header) {
     if (leader == null) {

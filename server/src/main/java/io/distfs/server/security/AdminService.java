@@ -17,10 +17,7 @@ import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
-import io.distfs.shared.transport.LaterReply;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.route.Call;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
@@ -40,17 +37,13 @@ public final class AdminService {
   }
 
   /** {@code ADMIN}: to the leader, as {@link LeaderRelay} brings it. */
-  public void admin(Request request, Responder responder) {
-    request.payload().close();
+  public void admin(AdminRequest request, Call<AdminAnswer> call) {
     // The request came over the admin socket of the server that relays it, or of this one.
     ServerId origin =
-        request.holder() instanceof KeyHolder.Server(ServerId relay)
+        call.request().holder() instanceof KeyHolder.Server(ServerId relay)
             ? relay
             : parts.whereabouts().self();
-    LaterReply.send(
-        "an admin request",
-        answer(AdminCodec.decode(request.header()), origin).thenApply(AdminCodec::encodeAnswer),
-        responder);
+    call.replyLater(answer(request, origin));
   }
 
   private CompletableFuture<AdminAnswer> answer(AdminRequest request, ServerId origin) {

@@ -11,7 +11,6 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.EndorsementCodec;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,16 +28,14 @@ public record EndorsementService(
   private static final ReentrantLock ACCEPTING = Scheduler.current().newLock();
 
   /** {@code ENDORSE}. The statement is true whoever asks, and only the key's holder can use it. */
-  public ByteBuffer endorse(ByteBuffer request) {
-    ServerId server = EndorsementCodec.decodeRequest(request);
+  public Endorsement endorse(ServerId server) {
     KeyId key =
         keys.servers().stream()
             .filter(known -> known.server().equals(server))
             .findFirst()
             .orElseThrow(() -> new FsException(Errno.ENOENT, "server " + server + " has no key"))
             .key();
-    return EndorsementCodec.encode(
-        Endorsement.of(new Endorsement.Claim(cluster, server, key), own));
+    return Endorsement.of(new Endorsement.Claim(cluster, server, key), own);
   }
 
   /**
@@ -48,10 +45,9 @@ public record EndorsementService(
    * @param key of the connection; null on loopback, where none is needed
    * @throws FsException EACCES if it is not trusted
    */
-  public void accept(@Nullable KeyId key, ByteBuffer request) {
+  public void accept(@Nullable KeyId key, EndorsementCodec.Presentation shown) {
     ACCEPTING.lock();
     try {
-      EndorsementCodec.Presentation shown = EndorsementCodec.decodePresentation(request);
       if (key == null || keys.holder(key) != null) {
         return;
       }

@@ -10,11 +10,8 @@ import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.ServerWish;
-import io.distfs.shared.transport.LaterReply;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.EnrolCodec;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.ClusterRpcs;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +29,13 @@ public final class EnrolService {
   }
 
   /** {@code ENROLL}: to any server, from machines that nobody knows yet. */
-  public void enrol(Request request, Responder responder) {
-    request.payload().close();
-    EnrolRequest told = EnrolCodec.decode(request.header());
-    KeyId key = proven(request.key(), told.key());
-    LaterReply.send(
-        "enrolling",
-        parts.raft().isLeader()
-            ? enrol(told, key).thenApply(EnrolCodec::encodeReply)
-            : parts.passOn(MessageKind.ENROLL, EnrolCodec.encode(told.ofKey(key))),
-        responder);
+  public void enrol(EnrolRequest told, Call<EnrolReply> call) {
+    KeyId key = proven(call.request().key(), told.key());
+    if (parts.raft().isLeader()) {
+      call.replyLater(enrol(told, key));
+    } else {
+      call.forward(parts.passOn(ClusterRpcs.ENROLL, told.ofKey(key)));
+    }
   }
 
   /**

@@ -5,9 +5,9 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -67,14 +67,14 @@ public final class KeyInquiry {
   }
 
   private CompletableFuture<Optional<ClusterState>> ask(HostPort server) {
-    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), ASK_LIMIT)
+    return rpc.question(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, ASK_LIMIT)
         .handle(
             (reply, error) -> {
               if (reply == null) {
                 LOG.debug("{} says nothing of the others: {}", server, String.valueOf(error));
                 return Optional.empty();
               }
-              return Optional.of(ClusterCodec.decodeState(reply));
+              return Optional.of(reply);
             });
   }
 

@@ -10,9 +10,8 @@ import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.key.Endorsement;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Lane;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.EndorsementCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,14 +112,7 @@ public final class OwnEndorsements implements Runnable {
       } else { // a peer that is down, or has not applied the join yet, is asked again
         requests.put(
             peer.key(),
-            parts
-                .rpc()
-                .question(
-                    address,
-                    MessageKind.ENDORSE,
-                    EndorsementCodec.encodeRequest(claim.server()),
-                    REQUEST_LIMIT)
-                .thenApply(EndorsementCodec::decode));
+            parts.rpc().question(address, ClusterRpcs.ENDORSE, claim.server(), REQUEST_LIMIT));
       }
     }
     if (byIssuer.size() > before) {
@@ -153,16 +145,13 @@ public final class OwnEndorsements implements Runnable {
 
   /** Not on the control lane: the peer closes that at each request that it refuses. */
   private void present(EndorsementCodec.Presentation own, HostPort peer) {
-    RpcClient.Outgoing request = RpcClient.Outgoing.of(EndorsementCodec.encode(own));
     var _ =
         parts
             .rpc()
-            .call(peer, Lane.BULK, MessageKind.PRESENT_KEY, request, REQUEST_LIMIT)
+            .call(peer, Lane.BULK, ClusterRpcs.PRESENT_KEY, own, REQUEST_LIMIT)
             .whenComplete(
-                (reply, error) -> {
-                  if (reply != null) {
-                    reply.payload().close();
-                  } else {
+                (_, error) -> {
+                  if (error != null) {
                     LOG.debug("{} does not take this server's key: {}", peer, Reasons.of(error));
                   }
                 });

@@ -10,12 +10,12 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.transport.ClientTls;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +78,7 @@ public final class PeerClient implements AutoCloseable {
 
   /** The cluster as one server sees it, or exceptionally an FsException. */
   public CompletableFuture<ClusterState> state(HostPort server) {
-    return rpc.question(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), REQUEST_LIMIT)
-        .thenApply(ClusterCodec::decodeState);
+    return rpc.question(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, REQUEST_LIMIT);
   }
 
   /** As {@link #state}, blocking; null if the server does not tell. */

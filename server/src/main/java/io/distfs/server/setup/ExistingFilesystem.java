@@ -19,13 +19,10 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.AnswerCodec;
-import io.distfs.shared.wire.QueryCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,8 +93,7 @@ record ExistingFilesystem(Path data, HostPort here) {
   private OptionalLong inodesOfRunningServer() {
     Identity tool = new Identity(Identity.Role.TOOL, DataFolder.identity(data).cluster(), null);
     try (NettyRpcClient rpc = new NettyRpcClient(tool, ServerTrust.user(PeerClient.SERVER_USER))) {
-      ByteBuffer query = QueryCodec.encode(new Query.StatFilesystem());
-      return AnswerCodec.decode(rpc.ask(here, MessageKind.QUERY, query, REQUEST_LIMIT))
+      return rpc.ask(here, MetadataRpcs.QUERY, new Query.StatFilesystem(), REQUEST_LIMIT)
               instanceof Answer.Statistics answer
           ? OptionalLong.of(answer.statistics().inodesUsed())
           : OptionalLong.empty();

@@ -8,10 +8,8 @@ import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.NotLeaderException;
-import io.distfs.shared.wire.AdminCodec;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -31,20 +29,13 @@ public final class FurtherServers {
    * @throws FsException with why there is none
    */
   public static Token token(Path data) throws InterruptedException {
-    ByteBuffer wish =
-        AdminCodec.encode(
-            new AdminRequest.MakeToken(
-                Token.Role.SERVER, VALID.toSeconds(), IssuedToken.ANY_NUMBER));
+    AdminRequest wish =
+        new AdminRequest.MakeToken(Token.Role.SERVER, VALID.toSeconds(), IssuedToken.ANY_NUMBER);
     long until = System.nanoTime() + BEGINNING_MAX.toNanos();
     while (true) {
       try {
         return made(
-            AdminCodec.decodeAnswer(
-                AdminCall.ask(
-                    new FolderLayout(data).adminSocket(),
-                    MessageKind.ADMIN,
-                    wish.duplicate(),
-                    ASK_LIMIT)));
+            AdminCall.ask(new FolderLayout(data).adminSocket(), AdminRpcs.ADMIN, wish, ASK_LIMIT));
       } catch (FsException e) {
         boolean begins = e.errno() == Errno.EHOSTDOWN || e.errno() == Errno.EAGAIN;
         if (!begins || System.nanoTime() - until > 0) {

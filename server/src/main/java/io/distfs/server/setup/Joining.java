@@ -20,6 +20,7 @@ import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.ServerWish;
+import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
@@ -30,7 +31,6 @@ import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +38,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,13 +249,9 @@ public record Joining(
   private TransportServer answering(NodeKey key, UUID identity) {
     Introduction introduction =
         new Introduction(Introduction.Log.NONE, identity, Level.HIGHEST, "", false);
-    RequestHandler joining =
-        (request, responder) -> {
-          request.payload().close();
-          responder.fail(Errno.EHOSTDOWN, address + " is still joining");
-        };
-    Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
-    Stream.of(MessageKind.values()).forEach(kind -> handlers.put(kind, joining));
+    Map<MessageKind, RequestHandler> handlers =
+        Routes.refusingAll(
+            (_, responder) -> responder.fail(Errno.EHOSTDOWN, address + " is still joining"));
     return TransportServer.bind(
         TransportServer.Settings.of(listen, OtherUsers.REFUSED, new ServerTls(key, _ -> null)),
         new Reception(Identity.tool(), _ -> introduction, handlers));

@@ -13,14 +13,13 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.wire.AdminCodec;
-import io.distfs.shared.wire.ClusterCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Empty;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,8 +60,7 @@ public record ServerBeside(HostPort address) implements Entry {
   private static ClusterState state(HostPort server) {
     try (NettyRpcClient rpc =
         new NettyRpcClient(Identity.tool(), ServerTrust.user(PeerClient.SERVER_USER))) {
-      return ClusterCodec.decodeState(
-          rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), QUESTION_MAX));
+      return rpc.ask(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, QUESTION_MAX);
     }
   }
 
@@ -73,7 +71,7 @@ public record ServerBeside(HostPort address) implements Entry {
 
   @Override
   public EnrolReply ask(NodeKey key, String machine, ServerWish wish) {
-    ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key.id(), machine, wish));
+    AdminRequest request = new AdminRequest.AddServer(key.id(), machine, wish);
     return downIfTransient(() -> askLeader(request));
   }
 
@@ -89,7 +87,7 @@ public record ServerBeside(HostPort address) implements Entry {
   }
 
   /** Where another server of this machine leads, that one's socket is to be asked. */
-  private EnrolReply askLeader(ByteBuffer request) {
+  private EnrolReply askLeader(AdminRequest request) {
     ClusterState state = state(address);
     try {
       return ask(state, request);
@@ -106,14 +104,11 @@ public record ServerBeside(HostPort address) implements Entry {
     }
   }
 
-  private static EnrolReply ask(ClusterState server, ByteBuffer request) {
-    ByteBuffer answer =
+  private static EnrolReply ask(ClusterState server, AdminRequest request) {
+    AdminAnswer answer =
         AdminCall.ask(
-            Path.of(server.local().adminSocket()),
-            MessageKind.ADMIN,
-            request.duplicate(),
-            ADMISSION_MAX);
-    if (AdminCodec.decodeAnswer(answer) instanceof AdminAnswer.Enrolled(EnrolReply reply)) {
+            Path.of(server.local().adminSocket()), AdminRpcs.ADMIN, request, ADMISSION_MAX);
+    if (answer instanceof AdminAnswer.Enrolled(EnrolReply reply)) {
       return reply;
     }
     throw new IllegalStateException("answer of the wrong kind");

@@ -9,11 +9,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.transport.LaterReply;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RequestHandler;
-import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.MoveCodec;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,17 +24,11 @@ public record BlockRows(RaftEngine raft, MetadataState state, Orders orders) {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /** Serves {@code BLOCK_ROW}: ENOENT if there is none. */
-  public RequestHandler handler(Executor pool) {
-    return (request, responder) -> {
-      request.payload().close();
-      BlockId block = MoveCodec.decodeId(request.header());
-      LaterReply.send(
-          "reading a block's row",
-          raft.readBarrier()
-              .thenApplyAsync(
-                  _ -> MoveCodec.encodeRow(local(block).orElseThrow(() -> absent(block))), pool),
-          responder);
-    };
+  public Routes.Handler<BlockId, BlockInfo> handler(Executor pool) {
+    return (block, call) ->
+        call.replyLater(
+            raft.readBarrier()
+                .thenApplyAsync(_ -> local(block).orElseThrow(() -> absent(block)), pool));
   }
 
   Optional<BlockInfo> local(BlockId block) {
@@ -60,9 +51,8 @@ public record BlockRows(RaftEngine raft, MetadataState state, Orders orders) {
       return CompletableFuture.completedFuture(local);
     }
     return orders
-        .call(
-            leader, MessageKind.BLOCK_ROW, RpcClient.Outgoing.of(MoveCodec.encodeId(block)), LIMIT)
-        .thenApply(row -> Optional.of(MoveCodec.decodeRow(row)))
+        .call(leader, BlockRpcs.BLOCK_ROW, block, LIMIT)
+        .thenApply(Optional::of)
         .exceptionally(
             error ->
                 error.getCause() instanceof FsException known && known.errno() == Errno.ENOENT

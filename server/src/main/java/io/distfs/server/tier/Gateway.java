@@ -9,13 +9,12 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Reply;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.BlockCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,8 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves {@code BLOCK_READ} for moved blocks, as if this server held a replica. Older mounts read
@@ -38,7 +35,6 @@ import org.slf4j.LoggerFactory;
  * server and keep its writes away.
  */
 public final class Gateway {
-  private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
   private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
 
   /** Older mounts do not repeat a read that has failed, so the gateway does for this long. */
@@ -71,28 +67,30 @@ public final class Gateway {
   }
 
   /** Takes over a read of a block that is not stored here, unless no block can have moved yet. */
-  public boolean take(BlockRead range, Responder responder) {
+  public boolean take(BlockRead range, Call<BlockRead.Reply> call) {
     if (rows.state().level() < Level.RESILIENCE) {
       return false;
     }
-    new Read(range, responder).begin();
+    new Read(range, call).begin();
     return true;
   }
+
+  private record Data(BlockRead.Reply header, Payload payload) {}
 
   /** One request. Its steps run one after the other. */
   private final class Read {
     private final BlockRead range;
-    private final Responder responder;
-    private final CompletableFuture<Reply> result = new CompletableFuture<>();
+    private final Call<BlockRead.Reply> call;
+    private final CompletableFuture<Data> result = new CompletableFuture<>();
     private volatile String obstacle = "no response in " + TimeSpan.text(PATIENCE);
 
-    Read(BlockRead range, Responder responder) {
+    Read(BlockRead range, Call<BlockRead.Reply> call) {
       this.range = range;
-      this.responder = responder;
+      this.call = call;
     }
 
     void begin() {
-      responder.reportProgressWhile(() -> !result.isDone());
+      call.responder().reportProgressWhile(() -> !result.isDone());
       var _ = Scheduler.current().orTimeout(result, PATIENCE).whenComplete(this::respond);
       on(lookups, this::lookUp);
     }
@@ -121,7 +119,7 @@ public final class Gateway {
         ByteBuffer data = reader.read(row, from, to - from);
         bytes.add(data.remaining());
         var header = new BlockRead.Reply(from, Checksums.wrap(new Crc32c().units(data)));
-        result.complete(new Reply(BlockCodec.encodeReadReply(header), Payload.of(data)));
+        result.complete(new Data(header, Payload.of(data)));
       } catch (FsException e) {
         obstacle = e.detail();
         reconsider(Optional.of(row), e);
@@ -174,20 +172,15 @@ public final class Gateway {
                   });
     }
 
-    private void respond(@Nullable Reply reply, @Nullable Throwable error) {
+    private void respond(@Nullable Data reply, @Nullable Throwable error) {
 
       if (reply != null) {
-        responder.reply(reply.header(), reply.payload());
+        call.reply(reply.header(), reply.payload());
         return;
       }
       switch (error instanceof CompletionException ? error.getCause() : error) {
-        case FsException known -> responder.fail(known.errno(), known.detail());
-        case TimeoutException _, RejectedExecutionException _ ->
-            responder.fail(Errno.EBUSY, obstacle);
-        case null, default -> {
-          LOG.error("reading moved block {} failed unexpectedly", range.block(), error);
-          responder.fail(Errno.EIO, "the server failed on this request: " + error);
-        }
+        case TimeoutException _, RejectedExecutionException _ -> call.fail(Errno.EBUSY, obstacle);
+        case null, default -> call.fail(Objects.requireNonNull(error));
       }
     }
   }

@@ -2,7 +2,6 @@ package io.distfs.server.tier;
 
 import io.distfs.server.coding.ErasureCoder;
 import io.distfs.server.disk.DiskArray;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.server.offload.StoredBlocks;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.server.task.Cancellation;
@@ -13,9 +12,11 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.maintenance.BlockMove;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.RequestHandler;
+import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.MoveCodec;
 import java.nio.ByteBuffer;
@@ -37,31 +38,25 @@ public record MoveWorker(
     Cancellation cancellation) {
   private static final Duration SHARD_LIMIT = Duration.ofSeconds(30);
 
-  /** Serves {@code BLOCK_MOVE}. */
-  public RequestHandler moveHandler(Executor pool) {
-    return PooledHandler.ofHeaders(
-        pool, header -> MoveCodec.encodeRow(move(MoveCodec.decodeOrder(header))));
+  /** Adds its requests. Shards are written on another pool than the moves that wait for them. */
+  public void register(Routes routes, Executor moves, Executor shards) {
+    routes.serve(BlockRpcs.BLOCK_MOVE, moves, this::move);
+    routes.serveUpload(MessageKind.SHARD_WRITE, shards, this::storeShard);
   }
 
-  /** Serves {@code SHARD_WRITE}, on another pool than the moves that wait for it. */
-  public RequestHandler shardHandler(Executor pool) {
-    return PooledHandler.ofUploads(
-        pool,
-        (header, bytes) -> {
-          BlockInfo shard = MoveCodec.decodeRow(header);
-          if (!(shard.location() instanceof Location.Shard) || bytes.length() != shard.length()) {
-            throw new FsException(
-                Errno.EINVAL,
-                "block " + shard.block() + " is no shard of " + bytes.length() + " bytes");
-          }
-          store.replace(shard, bytes.asBuffer());
-          if (!store.isWholeOnDisk(shard)) {
-            throw new FsException(
-                Errno.EAGAIN,
-                "shard " + shard.block() + " was not read back as written; check the disks");
-          }
-          return ByteBuffer.allocate(0);
-        });
+  private Reply storeShard(ByteBuffer header, byte[] bytes) {
+    BlockInfo shard = MoveCodec.decodeRow(header);
+    if (!(shard.location() instanceof Location.Shard) || bytes.length != shard.length()) {
+      throw new FsException(
+          Errno.EINVAL, "block " + shard.block() + " is no shard of " + bytes.length + " bytes");
+    }
+    store.replace(shard, ByteBuffer.wrap(bytes));
+    if (!store.isWholeOnDisk(shard)) {
+      throw new FsException(
+          Errno.EAGAIN,
+          "shard " + shard.block() + " was not read back as written; check the disks");
+    }
+    return Reply.of(ByteBuffer.allocate(0));
   }
 
   private BlockInfo move(BlockMove order) {

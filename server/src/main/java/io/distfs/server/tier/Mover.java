@@ -17,11 +17,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.StorageChange;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.RpcClient;
-import io.distfs.shared.wire.CopyCodec;
-import io.distfs.shared.wire.MoveCodec;
-import java.nio.ByteBuffer;
+import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,7 +83,7 @@ public final class Mover {
       Route route,
       long version,
       BlockInfo planned,
-      Map<ServerId, CompletableFuture<ByteBuffer>> responses) {}
+      Map<ServerId, CompletableFuture<BlockInfo>> responses) {}
 
   /** A mover that works while this server leads. */
   public Mover(LeaderContext cluster, Orders orders, UploadGate uploads) {
@@ -224,34 +220,29 @@ public final class Mover {
     }
   }
 
-  private Map<ServerId, CompletableFuture<ByteBuffer>> orderMove(
+  private Map<ServerId, CompletableFuture<BlockInfo>> orderMove(
       ServerId worker, BlockRow row, BlockInfo planned) {
     return Map.of(
         worker,
-        send(
+        orders.call(
             worker,
-            MessageKind.BLOCK_MOVE,
-            MoveCodec.encodeOrder(new BlockMove(row.info(), planned.location()))));
+            BlockRpcs.BLOCK_MOVE,
+            new BlockMove(row.info(), planned.location()),
+            ORDER_LIMIT));
   }
 
   /** The deletions are read with the row: one that is queued later raises its version. */
-  private Map<ServerId, CompletableFuture<ByteBuffer>> orderCopies(
+  private Map<ServerId, CompletableFuture<BlockInfo>> orderCopies(
       BlockRow row, BlockInfo planned, StateFacts facts) {
     BlockInfo source = row.info().at(row.info().location(), planned.servers());
-    Map<ServerId, CompletableFuture<ByteBuffer>> responses = new LinkedHashMap<>();
+    Map<ServerId, CompletableFuture<BlockInfo>> responses = new LinkedHashMap<>();
     for (ServerId server : planned.servers()) {
+      BlockCopy copy = new BlockCopy(source, facts.newestReclaim(server), true);
       responses.put(
           server,
-          send(
-              server,
-              MessageKind.BLOCK_COPY,
-              CopyCodec.encode(new BlockCopy(source, facts.newestReclaim(server), true))));
+          orders.call(server, BlockRpcs.BLOCK_COPY, copy, ORDER_LIMIT).thenApply(_ -> planned));
     }
     return responses;
-  }
-
-  private CompletableFuture<ByteBuffer> send(ServerId server, MessageKind kind, ByteBuffer order) {
-    return orders.call(server, kind, RpcClient.Outgoing.of(order), ORDER_LIMIT);
   }
 
   private List<Ended> finish(long firstId, List<Flight> flights) {
@@ -282,10 +273,9 @@ public final class Mover {
 
   private BlockInfo await(Flight flight) {
     BlockInfo written = flight.planned();
-    for (Map.Entry<ServerId, CompletableFuture<ByteBuffer>> order : flight.responses().entrySet()) {
+    for (Map.Entry<ServerId, CompletableFuture<BlockInfo>> order : flight.responses().entrySet()) {
       try {
-        ByteBuffer response = cluster.awaitFrom(order.getKey(), order.getValue());
-        written = written.location().isMoved() ? MoveCodec.decodeRow(response) : written;
+        written = cluster.awaitFrom(order.getKey(), order.getValue());
       } catch (FsException e) {
         throw new FsException(e.errno(), "server " + order.getKey() + ": " + e.detail(), e);
       }

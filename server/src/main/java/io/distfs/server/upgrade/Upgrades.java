@@ -12,11 +12,8 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.Request;
-import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.UpgradeCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,11 +112,9 @@ public final class Upgrades {
    * {@code UPGRADE}: to the leader, over its admin socket. Where the servers know nothing newer the
    * answer is the level there is.
    */
-  public void upgrade(Request request, Responder responder) {
-    request.payload().close();
-    boolean now = UpgradeCodec.decode(request.header());
+  public void upgrade(boolean now, Call<LevelPlan> call) {
     if (!raft.isLeader()) {
-      responder.redirect(raft.leader());
+      call.redirect(raft.leader());
       return;
     }
     Readiness ready = Readiness.of(announced.get(), board.members());
@@ -132,7 +127,7 @@ public final class Upgrades {
     }
     if (ready.level() <= state.level()) {
       LevelPlan there = new LevelPlan(state.level(), 0);
-      responder.reply(UpgradeCodec.encodePlan(there), Payload.empty());
+      call.reply(there);
       return;
     }
     long seconds = clock.get().seconds() + (now ? 0 : TRIAL.toSeconds());
@@ -143,7 +138,7 @@ public final class Upgrades {
     }
     keep(next);
     tick();
-    responder.reply(UpgradeCodec.encodePlan(next), Payload.empty());
+    call.reply(next);
   }
 
   /** One look at the plan, about once a second on the leader. */

@@ -20,7 +20,6 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.wire.EndorsementCodec;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -81,8 +80,7 @@ class EndorsementServiceTest {
     }
   }
 
-  private static ByteBuffer presenting(Endorsement endorsement) {
-    return EndorsementCodec.encode(
-        new EndorsementCodec.Presentation(NEWCOMER, ADDRESS, List.of(endorsement)));
+  private static EndorsementCodec.Presentation presenting(Endorsement endorsement) {
+    return new EndorsementCodec.Presentation(NEWCOMER, ADDRESS, List.of(endorsement));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.cluster.Formatter;
-import io.distfs.server.maintenance.PooledHandler;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -17,6 +16,7 @@ import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.TransportServer;
 import io.distfs.shared.wire.ClusterCodec;
@@ -48,14 +48,10 @@ final class ServerBesideTest {
     Map<MessageKind, RequestHandler> handlers =
         Map.of(
             MessageKind.CLUSTER,
-            PooledHandler.ofHeaders(
-                Runnable::run, request -> ClusterCodec.encodeState(state, request)),
+            (request, responder) ->
+                responder.reply(ClusterCodec.encodeState(state, request.header()), Payload.empty()),
             MessageKind.ADMIN,
-            PooledHandler.ofHeaders(
-                Runnable::run,
-                _ -> {
-                  throw new FsException(failure, "no leader");
-                }));
+            (_, responder) -> responder.fail(failure, "no leader"));
     Identity identity = Identity.server(map.cluster(), id);
     NodeKey key = NodeKey.loadOrMake(directory.resolve("key"));
     ServerWish wish = new ServerWish(new UUID(0, 2), null, address, address, 0, null, false, null);

@@ -1,33 +1,18 @@
 package io.distfs.shared.dump;
 
-import io.distfs.shared.inspect.ControlCodec;
 import io.distfs.shared.metrics.Metrics;
-import io.distfs.shared.transport.Payload;
-import io.distfs.shared.transport.RequestHandler;
-import java.nio.ByteBuffer;
-import java.util.function.Supplier;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.MonitoringRpcs;
 
 /** Handlers that respond from this process's memory alone. Stateless. */
 public final class ProcessDump {
 
   private ProcessDump() {}
 
-  /** Serves METRICS. */
-  public static RequestHandler metrics(Metrics metrics) {
-    return replying(() -> ControlCodec.encodeText(metrics.scrape()));
-  }
-
-  /** Serves THREADS. */
-  public static RequestHandler threads() {
-    return replying(() -> ControlCodec.encodeText(threadDump()));
-  }
-
-  /** Serves a request without fields, on the socket's own thread. */
-  public static RequestHandler replying(Supplier<ByteBuffer> response) {
-    return (request, responder) -> {
-      request.payload().close();
-      responder.reply(response.get(), Payload.empty());
-    };
+  /** Serves METRICS and THREADS, on the socket's own thread. */
+  public static void register(Routes routes, Metrics metrics) {
+    routes.serve(MonitoringRpcs.METRICS, _ -> metrics.scrape());
+    routes.serve(MonitoringRpcs.THREADS, _ -> threadDump());
   }
 
   private static String threadDump() {

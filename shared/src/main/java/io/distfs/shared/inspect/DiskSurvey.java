@@ -9,8 +9,6 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.wire.HealthCodec;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The disks of a cluster, as each server reports its own. Needs no leader. Immutable.
@@ -34,16 +32,12 @@ public record DiskSurvey(
     Map<ServerId, List<String>> slow) {
   /** Asks all servers at once, by a function that sends a VITALS request, and waits for them. */
   public static DiskSurvey take(
-      ClusterState state, BiFunction<HostPort, ByteBuffer, CompletableFuture<ByteBuffer>> vitals) {
+      ClusterState state, Function<HostPort, CompletableFuture<Vitals>> vitals) {
     Map<ServerId, CompletableFuture<Vitals>> requests = new TreeMap<>();
     Map<ServerId, List<String>> slow = new HashMap<>();
     for (ServerInfo server : state.map().servers()) {
       slow.put(server.id(), state.observation(server.id()).slowParts());
-      requests.put(
-          server.id(),
-          vitals
-              .apply(server.address(), HealthCodec.encodeVitalsRequest())
-              .thenApply(HealthCodec::decodeVitals));
+      requests.put(server.id(), vitals.apply(server.address()));
     }
     Map<ServerId, List<DiskStatus>> disks = new TreeMap<>();
     Map<ServerId, String> unknown = new TreeMap<>();

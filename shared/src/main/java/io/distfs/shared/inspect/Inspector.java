@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the leader's sessions and locks, page by page. Each call blocks, and may throw FsException.
  */
 public final class Inspector {
-  private final UnaryOperator<ByteBuffer> leader;
+  private final Function<InspectRequest, ByteBuffer> leader;
 
   /** The function sends a request of kind INSPECT to the leader and returns its response. */
-  public Inspector(UnaryOperator<ByteBuffer> leader) {
+  public Inspector(Function<InspectRequest, ByteBuffer> leader) {
     this.leader = leader;
   }
 
@@ -91,6 +91,6 @@ public final class Inspector {
   }
 
   private ByteBuffer ask(InspectRequest request) {
-    return leader.apply(InspectCodec.encodeRequest(request));
+    return leader.apply(request);
   }
 }

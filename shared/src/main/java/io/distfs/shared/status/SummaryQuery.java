@@ -13,9 +13,11 @@ import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.Rpc;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.SummaryCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -55,11 +57,10 @@ public record SummaryQuery(BiFunction<MessageKind, ByteBuffer, ByteBuffer> serve
    * @throws FsException EAGAIN if it gained or lost the leadership meanwhile
    */
   public ClusterSummary ask() {
-    ByteBuffer bytes = askIfSupported(MessageKind.HEALTH, SummaryCodec.encodeRequest());
-    if (bytes == null) {
+    SummaryCodec.Response response = askIfSupported(MonitoringRpcs.HEALTH, Empty.MESSAGE);
+    if (response == null) {
       return assemble(null);
     }
-    SummaryCodec.Response response = SummaryCodec.decode(bytes);
     ClusterSummary summary = response.summary();
     return summary == null ? assemble(response.health()) : summary;
   }
@@ -73,8 +74,7 @@ public record SummaryQuery(BiFunction<MessageKind, ByteBuffer, ByteBuffer> serve
   private ClusterSummary assemble(@Nullable HealthReport sent) {
     boolean wasLeaderless = sent != null && sent.has(HealthCode.NO_LEADER);
     MaintenanceStatus work = wasLeaderless || sent == null ? MaintenanceStatus.UNKNOWN : work();
-    ClusterState state =
-        ClusterCodec.decodeState(server.apply(MessageKind.CLUSTER, ClusterCodec.encodeQuestion()));
+    ClusterState state = send(ClusterRpcs.CLUSTER, Empty.MESSAGE);
     if (!state.hasLeader()) {
       return new ClusterSummary(state, List.of(), Health.evaluate(state, List.of(), polls(state)));
     }
@@ -102,19 +102,22 @@ public record SummaryQuery(BiFunction<MessageKind, ByteBuffer, ByteBuffer> serve
   }
 
   private MaintenanceStatus work() {
-    ByteBuffer bytes =
-        askIfSupported(MessageKind.ACTIVITIES, MaintenanceCodec.encodeStatusRequest());
-    return bytes == null ? MaintenanceStatus.UNKNOWN : MaintenanceCodec.decodeStatus(bytes);
+    MaintenanceStatus status = askIfSupported(MonitoringRpcs.ACTIVITIES, true);
+    return status == null ? MaintenanceStatus.UNKNOWN : status;
   }
 
-  private @Nullable ByteBuffer askIfSupported(MessageKind kind, ByteBuffer request) {
+  private <Q, R> @Nullable R askIfSupported(Rpc<Q, R> rpc, Q request) {
     try {
-      return server.apply(kind, request);
+      return send(rpc, request);
     } catch (FsException e) {
       if (e.errno() != Errno.EOPNOTSUPP) {
         throw e;
       }
       return null;
     }
+  }
+
+  private <Q, R> R send(Rpc<Q, R> rpc, Q request) {
+    return rpc.decodeResponse(server.apply(rpc.kind(), rpc.encodeRequest(request)));
   }
 }

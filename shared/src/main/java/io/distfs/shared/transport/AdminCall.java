@@ -53,6 +53,11 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** The same, with the codecs of an {@link Rpc}. */
+  public static <Q, R> R ask(Path socket, Rpc<Q, R> rpc, Q request, Duration limit) {
+    return rpc.decodeResponse(ask(socket, rpc.kind(), rpc.encodeRequest(request), limit));
+  }
+
   Response run(EventLoopGroup loop, Path socket, Duration limit) {
     ChannelFuture connection =
         new Bootstrap()

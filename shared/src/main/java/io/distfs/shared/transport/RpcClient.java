@@ -25,6 +25,17 @@ public interface RpcClient extends AutoCloseable {
   CompletableFuture<Reply> call(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline);
 
+  /** The same for a request and a response without payload. A malformed response gives EBADMSG. */
+  default <Q, R> CompletableFuture<R> call(
+      HostPort to, Lane lane, Rpc<Q, R> rpc, Q request, Duration deadline) {
+    return call(to, lane, rpc.kind(), Outgoing.of(rpc.encodeRequest(request)), deadline)
+        .thenApply(
+            reply -> {
+              reply.payload().close();
+              return rpc.decodeResponse(reply.header());
+            });
+  }
+
   /**
    * Sends a request that has no reply, in order with other messages of the lane; takes over the
    * payload.
@@ -50,6 +61,12 @@ public interface RpcClient extends AutoCloseable {
             });
   }
 
+  /** The same, with the codecs of an {@link Rpc}. */
+  default <Q, R> CompletableFuture<R> question(
+      HostPort to, Rpc<Q, R> rpc, Q request, Duration deadline) {
+    return call(to, Lane.CONTROL, rpc, request, deadline);
+  }
+
   /**
    * Asks one thing, and waits for the answer.
    *
@@ -68,6 +85,11 @@ public interface RpcClient extends AutoCloseable {
         case null, default -> new FsException(Errno.EIO, to + ": " + e.getCause(), e);
       };
     }
+  }
+
+  /** The same, with the codecs of an {@link Rpc}. */
+  default <Q, R> R ask(HostPort to, Rpc<Q, R> rpc, Q request, Duration deadline) {
+    return rpc.decodeResponse(ask(to, rpc.kind(), rpc.encodeRequest(request), deadline));
   }
 
   /** What the connections have observed about the network link. */

@@ -3,7 +3,6 @@ package io.distfs.shared.transport;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.inspect.InspectCodec;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.metrics.Family;
 import io.distfs.shared.metrics.Metrics;
@@ -77,10 +76,8 @@ public final class RpcMetrics {
   }
 
   /** {@code SERVER_LOAD}. */
-  public void load(Request request, Responder responder) {
-    request.payload().close();
-    Traffic totals = new Traffic(served.sum(), sent.sum(), received.sum());
-    responder.reply(InspectCodec.encodeLoad(totals), Payload.empty());
+  public Traffic load() {
+    return new Traffic(served.sum(), sent.sum(), received.sum());
   }
 
   /** The same handler, measured. */
@@ -89,7 +86,8 @@ public final class RpcMetrics {
     return (request, responder) -> {
       served.increment();
       received.add(FrameEncoder.bytes(request.header(), request.payload()));
-      ServerConnection.handle(handler, request, new Measured(kind, timer, responder));
+      Responder measured = new Measured(kind, timer, responder);
+      ErrorResponses.guard(kind, measured, () -> handler.handle(request, measured));
     };
   }
 

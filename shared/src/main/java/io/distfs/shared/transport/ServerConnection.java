@@ -1,7 +1,6 @@
 package io.distfs.shared.transport;
 
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -150,21 +149,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
       responder.fail(Errno.EROFS, kind + " is refused: this machine's key is read-only");
       return;
     }
-    handle(handler, request, responder);
-  }
-
-  static void handle(RequestHandler handler, Request request, Responder responder) {
-    try {
-      handler.handle(request, responder);
-    } catch (NotLeaderException e) {
-      responder.redirect(e.leader());
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-    } catch (RuntimeException e) {
-      // The end of the line for a handler's own bug: it costs this request, not the connection.
-      LOG.error("handler of {} failed", request.kind(), e);
-      responder.fail(Errno.EIO, "handler of " + request.kind() + " failed: " + e);
-    }
+    ErrorResponses.guard(kind, responder, () -> handler.handle(request, responder));
   }
 
   private Responder responder(Channel channel, Frame frame) {

@@ -9,8 +9,7 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
-import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.EnrolCodec;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +35,7 @@ public final class TokenCall {
   public static EnrolReply show(NodeKey own, ServerTrust trust, Token token, EnrolRequest request) {
     EnrolRequest ofKey = request.ofKey(own.id()); // a server on this machine sees no key
     return firstResponse(
-        own,
-        trust,
-        token,
-        (rpc, server) ->
-            EnrolCodec.decodeReply(
-                rpc.ask(server, MessageKind.ENROLL, EnrolCodec.encode(ofKey), ASK_LIMIT)));
+        own, trust, token, (rpc, server) -> rpc.ask(server, ClusterRpcs.ENROLL, ofKey, ASK_LIMIT));
   }
 
   /**
@@ -103,7 +97,7 @@ public final class TokenCall {
     try (NettyRpcClient rpc = new NettyRpcClient(who, ServerTrust.own(), null, own)) {
       for (HostPort server : servers) {
         try {
-          rpc.ask(server, MessageKind.CLUSTER, ClusterCodec.encodeQuestion(), ASK_LIMIT);
+          rpc.ask(server, ClusterRpcs.CLUSTER, Empty.MESSAGE, ASK_LIMIT);
           return false;
         } catch (FsException e) {
           if (e.errno() == Errno.EACCES) {

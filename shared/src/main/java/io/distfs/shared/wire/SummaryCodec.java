@@ -23,7 +23,12 @@ public final class SummaryCodec {
    *
    * @param summary null from a server up to 0.3.0, which ignores the request and sends the findings
    */
-  public record Response(HealthReport health, @Nullable ClusterSummary summary) {}
+  public record Response(HealthReport health, @Nullable ClusterSummary summary) {
+    /** As this version responds. */
+    public static Response of(ClusterSummary summary) {
+      return new Response(summary.health(), summary);
+    }
+  }
 
   /** The request. */
   public static ByteBuffer encodeRequest() {

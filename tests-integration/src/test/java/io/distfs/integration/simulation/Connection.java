@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.ErrorResponses;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
@@ -22,15 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A TCP connection from a {@link SimulatedRpc} to a {@link SimulatedListener}. It carries copies of
  * encoded messages, and begins with a greeting.
  */
 final class Connection {
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final long PROGRESS_NANOS = 500_000_000;
 
   private final SimulatedNetwork network;
@@ -120,18 +118,10 @@ final class Connection {
 
   private void handle(Request request, Responder responder) {
     RequestHandler handler = handlers.get(request.kind());
-    try {
-      if (handler == null) {
-        throw new FsException(Errno.EOPNOTSUPP, request.kind() + " is not served here");
-      }
-      handler.handle(request, responder);
-    } catch (NotLeaderException e) {
-      responder.redirect(e.leader());
-    } catch (FsException e) {
-      responder.fail(e.errno(), e.detail());
-    } catch (RuntimeException e) {
-      LOG.error("handler of {} failed", request.kind(), e);
-      responder.fail(Errno.EIO, "handler of " + request.kind() + " failed: " + e);
+    if (handler == null) {
+      responder.fail(Errno.EOPNOTSUPP, request.kind() + " is not served here");
+    } else {
+      ErrorResponses.guard(request.kind(), responder, () -> handler.handle(request, responder));
     }
   }
 

@@ -1,0 +1,102 @@
+package io.distfs.shared.transport;
+
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.inspect.Holder;
+import io.distfs.shared.inspect.InspectCodec;
+import io.distfs.shared.maintenance.DiskRequest;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.JobRequest;
+import io.distfs.shared.message.AdminAnswer;
+import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.LevelPlan;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupState;
+import io.distfs.shared.store.StoreRequest;
+import io.distfs.shared.wire.AdminCodec;
+import io.distfs.shared.wire.BackupCodec;
+import io.distfs.shared.wire.Empty;
+import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.MemberCodec;
+import io.distfs.shared.wire.ServerRequestCodec;
+import io.distfs.shared.wire.StoreCodec;
+import io.distfs.shared.wire.UpgradeCodec;
+import io.distfs.shared.wire.WireCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** The requests that change the cluster, which enter by a server's admin socket. */
+public final class AdminRpcs {
+
+  public static final Rpc<AdminRequest, AdminAnswer> ADMIN =
+      new Rpc<>(
+          MessageKind.ADMIN,
+          new WireCodec<>(AdminCodec::encode, AdminCodec::decode),
+          new WireCodec<>(AdminCodec::encodeAnswer, AdminCodec::decodeAnswer));
+
+  public static final Rpc<Mutation.AdmitServer, ServerId> ADMIT =
+      new Rpc<>(
+          MessageKind.ADMIT,
+          new WireCodec<>(MemberCodec::encode, MemberCodec::decode),
+          new WireCodec<>(MemberCodec::encodeNumber, MemberCodec::decodeNumber));
+
+  /** The request says whether to skip the trial period. */
+  public static final Rpc<Boolean, LevelPlan> UPGRADE =
+      new Rpc<>(
+          MessageKind.UPGRADE,
+          new WireCodec<>(UpgradeCodec::encode, UpgradeCodec::decode),
+          new WireCodec<>(UpgradeCodec::encodePlan, UpgradeCodec::decodePlan));
+
+  /** Responds with the session while it exists. */
+  public static final Rpc<SessionId, Optional<Holder>> EVICT =
+      new Rpc<>(
+          MessageKind.EVICT,
+          new WireCodec<>(InspectCodec::encodeEviction, InspectCodec::decodeEviction),
+          new WireCodec<>(InspectCodec::encodeHolder, InspectCodec::decodeHolder));
+
+  public static final Rpc<JobRequest, JobProgress> MAINTAIN =
+      new Rpc<>(
+          MessageKind.MAINTAIN,
+          new WireCodec<>(MaintenanceCodec::encodeRequest, MaintenanceCodec::decodeRequest),
+          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+
+  public static final Rpc<DiskRequest, JobProgress> DISK_ADMIN =
+      new Rpc<>(
+          MessageKind.DISK_ADMIN,
+          new WireCodec<>(MaintenanceCodec::encodeDiskRequest, MaintenanceCodec::decodeDiskRequest),
+          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+
+  public static final Rpc<StoreRequest.Numbered, JobProgress> STORE_ADMIN =
+      new Rpc<>(
+          MessageKind.STORE_ADMIN,
+          new WireCodec<>(StoreCodec::encodeRequest, StoreCodec::decodeRequest),
+          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+
+  /** Only {@link ServerRequest.EstimateDrain} gets an estimate. */
+  public static final Rpc<ServerRequest, Optional<ServerRequest.DrainEstimate>> SERVER_ADMIN =
+      new Rpc<>(
+          MessageKind.SERVER_ADMIN,
+          new WireCodec<>(ServerRequestCodec::encode, ServerRequestCodec::decode),
+          WireCodec.optional(
+              ServerRequestCodec::encodeEstimate, ServerRequestCodec::decodeEstimate));
+
+  /** Commits a change or, without one, responds with the state. */
+  public static final Rpc<Optional<StoreChange.OfBackups>, Optional<BackupState>> BACKUP_STATE =
+      new Rpc<>(
+          MessageKind.BACKUP_STATE,
+          WireCodec.optional(BackupCodec::encodeChange, BackupCodec::decodeChange),
+          WireCodec.optional(BackupCodec::encodeState, BackupCodec::decodeState));
+
+  /** Responds with the name of the checkpoint's directory. */
+  public static final Rpc<Empty, String> BACKUP =
+      new Rpc<>(
+          MessageKind.BACKUP,
+          WireCodec.EMPTY,
+          new WireCodec<>(
+              StandardCharsets.UTF_8::encode,
+              bytes -> StandardCharsets.UTF_8.decode(bytes).toString()));
+
+  private AdminRpcs() {}
+}
