@@ -20,6 +20,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -86,11 +87,16 @@ final class LogReplay {
         all.add(type.getSimpleName());
         continue;
       }
-      for (Class<?> change : type.getRecordComponents()[0].getType().getPermittedSubclasses()) {
-        all.add(type.getSimpleName() + "." + change.getSimpleName());
-      }
+      recordsOf(type.getRecordComponents()[0].getType())
+          .forEach(change -> all.add(type.getSimpleName() + "." + change.getSimpleName()));
     }
     return all;
+  }
+
+  private static Stream<Class<?>> recordsOf(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(LogReplay::recordsOf)
+        : Stream.of(type);
   }
 
   static int checksum(List<Outcome> outcomes) {
