@@ -3,16 +3,22 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.BLACKOUT;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
+import static io.distfs.integration.simulation.Action.CHMOD;
 import static io.distfs.integration.simulation.Action.CHURN_FILE;
 import static io.distfs.integration.simulation.Action.COMPACT;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.DELIVER;
+import static io.distfs.integration.simulation.Action.ISOLATE_MOUNT;
+import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
 import static io.distfs.integration.simulation.Action.LIST_LARGE;
 import static io.distfs.integration.simulation.Action.LOOKUP;
+import static io.distfs.integration.simulation.Action.READ;
 import static io.distfs.integration.simulation.Action.REMOVE_FILE;
+import static io.distfs.integration.simulation.Action.STAT;
 import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
 import static io.distfs.integration.simulation.Action.UNLINK;
 import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
+import static io.distfs.integration.simulation.Action.WRITE;
 
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -28,6 +34,8 @@ final class SearchOrder {
   /** By the bug's name. */
   static final Map<String, Set<Action>> NEEDED_ACTIONS =
       Map.of(
+          "REVIVE", Set.of(READ, WRITE, ISOLATE_MOUNT),
+          "MARK", Set.of(STAT, CHMOD, CHANGE_LEADER, LATE_MESSAGES),
           "HASTY", Set.of(LOOKUP, UNLINK, CHANGE_LEADER),
           "A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK", Set.of(CHURN_FILE, COMPACT),
           "THE_GRANT_OF_COMPACTION_IS_SWEPT", Set.of(CHURN_FILE, COMPACT),
