@@ -11,6 +11,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -162,13 +162,9 @@ public final class EmbeddedServer implements AutoCloseable {
 
   /** As long as it takes: minutes after a crash, on large disks. */
   private void awaitBlocks() {
-    try {
-      server.blocksOpened().join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof FsException known
-          ? known
-          : new FsException(Errno.EIO, "opening the blocks: " + e.getCause(), e);
-    }
+    Futures.join(
+        server.blocksOpened(),
+        cause -> Futures.asFsException(cause, Errno.EIO, "opening the blocks: " + cause));
   }
 
   /** Where it listens. */

@@ -6,7 +6,6 @@ import io.distfs.shared.workload.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutionException;
 
 /** {@code ls -l} of one directory with many files, as people run it. */
 final class LongListWorkload {
@@ -19,12 +18,12 @@ final class LongListWorkload {
     this.directory = directory;
   }
 
-  void create() throws IOException, InterruptedException, ExecutionException {
+  void create() throws IOException, InterruptedException {
     Files.createDirectories(directory);
     inParts(Files::createFile);
   }
 
-  void remove() throws IOException, InterruptedException, ExecutionException {
+  void remove() throws IOException, InterruptedException {
     inParts(Files::delete);
     Files.delete(directory);
   }
@@ -44,7 +43,7 @@ final class LongListWorkload {
   }
 
   private void inParts(SmallFilesWorkload.FileOperation operation)
-      throws InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Threads.runEach(
         THREADS,
         thread -> {

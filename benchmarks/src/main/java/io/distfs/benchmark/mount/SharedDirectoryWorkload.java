@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
 
 /** Two mounts create files of 4 KiB in one directory: the cost of moving its lease between them. */
 final class SharedDirectoryWorkload {
@@ -26,19 +25,17 @@ final class SharedDirectoryWorkload {
   }
 
   /** One thread, which switches mounts after every file. */
-  void alternate(String name, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  void alternate(String name, Report report) throws IOException, InterruptedException {
     run(name, 1, report);
   }
 
   /** One thread per mount. */
-  void contend(String name, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  void contend(String name, Report report) throws IOException, InterruptedException {
     run(name, mounts.size(), report);
   }
 
   private void run(String name, int threads, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory(mounts.getFirst(), name);
     List<Path> views =
         mounts.stream().map(mount -> mount.resolve(directory.getFileName())).toList();

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -90,18 +89,18 @@ public final class Suite {
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
       return true;
-    } catch (IOException | ExecutionException e) {
+    } catch (IOException e) {
       report.failed(group, e);
       return false;
     }
   }
 
-  private void makeCold() throws IOException, InterruptedException, ExecutionException {
+  private void makeCold() throws IOException, InterruptedException {
     target.makeCold();
     warmUp.reading();
   }
 
-  private void big() throws IOException, InterruptedException, ExecutionException {
+  private void big() throws IOException, InterruptedException {
     Path file = target.directory().resolve("big");
     SequentialWorkload sequential = new SequentialWorkload(file, sizes.bigMebibytes());
     warmUp.writing(sizes.bigMebibytes());
@@ -115,7 +114,7 @@ public final class Suite {
     Files.delete(file);
   }
 
-  private void small() throws IOException, InterruptedException, ExecutionException {
+  private void small() throws IOException, InterruptedException {
     SmallFilesWorkload files =
         new SmallFilesWorkload(target.directory().resolve("small"), sizes.files());
     files.makeDirectories();
@@ -146,7 +145,7 @@ public final class Suite {
     files.removeDirectories();
   }
 
-  private void list() throws IOException, InterruptedException, ExecutionException {
+  private void list() throws IOException, InterruptedException {
     LongListWorkload list = new LongListWorkload(target.directory().resolve("list"));
     list.create();
     makeCold();
@@ -160,7 +159,7 @@ public final class Suite {
     new CachedWorkload(file, TimeUnit.SECONDS.toNanos(sizes.seconds()), server).run(report);
   }
 
-  private void append() throws IOException, InterruptedException, ExecutionException {
+  private void append() throws IOException, InterruptedException {
     AppendWorkload append = new AppendWorkload(target.directory().resolve("log"));
     warmUp.appending();
     append.run("append_1k_fsync", sizes.appends(), report);
@@ -181,7 +180,7 @@ public final class Suite {
     new TreeWorkload(archive, target).run(report);
   }
 
-  private void shared() throws IOException, InterruptedException, ExecutionException {
+  private void shared() throws IOException, InterruptedException {
     if (secondMount == null) {
       throw new IOException("no second mount given: --second-mount DIRECTORY");
     }

@@ -7,7 +7,6 @@ import io.distfs.shared.workload.SmallFilesWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -43,7 +42,7 @@ final class WarmUp {
     }
   }
 
-  void smallFiles(int threads) throws IOException, InterruptedException, ExecutionException {
+  void smallFiles(int threads) throws IOException, InterruptedException {
     SmallFilesWorkload files = new SmallFilesWorkload(directory, FILES);
     for (long begin = System.nanoTime(); System.nanoTime() - begin < nanos; ) {
       files.makeDirectories();
@@ -56,7 +55,7 @@ final class WarmUp {
   }
 
   /** After a restart: reads of other files, so that what is measured next is still cold. */
-  void reading() throws IOException, InterruptedException, ExecutionException {
+  void reading() throws IOException, InterruptedException {
     if (nanos == 0) {
       return;
     }

@@ -1,7 +1,6 @@
 package io.distfs.cli.bench;
 
 import io.distfs.shared.config.ByteSize;
-import io.distfs.shared.error.Reasons;
 import io.distfs.shared.libc.RawFile;
 import io.distfs.shared.workload.AppendWorkload;
 import io.distfs.shared.workload.RandomWorkload;
@@ -12,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 
 /**
  * A short run of each workload. Write figures include the final sync, and data is read with
@@ -37,8 +34,6 @@ public record Benchmark(int mebibytes, int files, int threads, Duration randomTi
       smallFiles(scratch.path(), report);
       new AppendWorkload(scratch.path().resolve("log"))
           .run("fsync", Math.min(files, APPENDS_MAX), report);
-    } catch (ExecutionException e) {
-      throw new IOException(Reasons.of(Objects.requireNonNull(e.getCause())), e);
     }
   }
 
@@ -53,8 +48,7 @@ public record Benchmark(int mebibytes, int files, int threads, Duration randomTi
     }
   }
 
-  private void largeFile(Path file, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  private void largeFile(Path file, Report report) throws IOException, InterruptedException {
     SequentialWorkload sequential = new SequentialWorkload(file, mebibytes);
     sequential.write("sequential_write", report);
     sequential.read("sequential_read", RawFile.O_DIRECT, report);
@@ -64,8 +58,7 @@ public record Benchmark(int mebibytes, int files, int threads, Duration randomTi
     Files.delete(file);
   }
 
-  private void smallFiles(Path directory, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  private void smallFiles(Path directory, Report report) throws IOException, InterruptedException {
     SmallFilesWorkload small = new SmallFilesWorkload(directory, files);
     small.makeDirectories();
     sync(directory);

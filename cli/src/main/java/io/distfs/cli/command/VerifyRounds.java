@@ -5,12 +5,12 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.message.VerifyReport;
+import io.distfs.shared.runtime.Futures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -58,11 +58,8 @@ record VerifyRounds(Function<HostPort, VerifyReport> check, LongSupplier nanos) 
   private static void add(
       HostPort server, CompletableFuture<VerifyReport> answer, VerifyView view) {
     try {
-      view.answered(server, answer.join());
-    } catch (CompletionException e) {
-      if (!(e.getCause() instanceof FsException failure)) {
-        throw e;
-      }
+      view.answered(server, Futures.join(answer));
+    } catch (FsException failure) {
       view.failed(server, Reasons.of(failure));
     }
   }

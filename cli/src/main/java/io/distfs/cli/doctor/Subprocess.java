@@ -1,11 +1,10 @@
 package io.distfs.cli.doctor;
 
+import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +24,14 @@ final class Subprocess {
         new FutureTask<>(() -> process.getInputStream().readNBytes(OUTPUT_BYTES_MAX));
     Thread _ = Thread.ofPlatform().daemon().start(output);
     try {
-      return new String(
-          output.get(limit.toMillis(), TimeUnit.MILLISECONDS), StandardCharsets.UTF_8);
+      byte[] bytes =
+          Futures.get(
+              output,
+              limit.toNanos(),
+              cause -> new IOException("cannot read the output of " + command[0], cause));
+      return new String(bytes, StandardCharsets.UTF_8);
     } catch (TimeoutException _) {
       return null;
-    } catch (ExecutionException e) {
-      throw new IOException("cannot read the output of " + command[0], e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

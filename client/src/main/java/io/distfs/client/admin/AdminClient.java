@@ -26,6 +26,7 @@ import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.status.SummaryQuery;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClientTls;
@@ -49,7 +50,6 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -423,15 +423,9 @@ public final class AdminClient implements AutoCloseable {
 
   private static <T> T answer(CompletableFuture<T> future) {
     try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw switch (e.getCause()) {
-        case FsException failure -> failure;
-        case NotLeaderException moved ->
-            new FsException(
-                Errno.EAGAIN, "the leader has just changed to " + moved.leader(), moved);
-        case null, default -> e;
-      };
+      return Futures.join(future);
+    } catch (NotLeaderException moved) {
+      throw moved.asRetryable();
     }
   }
 

@@ -3,12 +3,10 @@ package io.distfs.client.call;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
@@ -41,7 +39,7 @@ public final class Waiting {
     try {
       while (true) {
         try {
-          return Scheduler.current().get(future, Math.max(0, end - CLOCK.runningNanos()));
+          return Futures.get(future, Math.max(0, end - CLOCK.runningNanos()), Waiting::failure);
         } catch (InterruptedException e) {
           interrupted = true;
         } catch (TimeoutException e) {
@@ -57,8 +55,6 @@ public final class Waiting {
           end = now + STOOD_STILL_NANOS;
         }
       }
-    } catch (ExecutionException | CancellationException e) {
-      throw failure(e);
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -118,9 +114,7 @@ public final class Waiting {
       BeforeWait.waiting();
     }
     try {
-      return Scheduler.current().get(future, limit.toNanos());
-    } catch (ExecutionException | CancellationException e) {
-      throw failure(e);
+      return Futures.get(future, limit.toNanos(), Waiting::failure);
     } catch (TimeoutException e) {
       throw new FsException(
           Errno.ETIMEDOUT, what + ": no response within " + limit.toMillis() + " ms", e);
@@ -142,11 +136,7 @@ public final class Waiting {
 
   /** The failure a future ended with, without the wrappers. */
   public static RuntimeException failure(Throwable thrown) {
-    Throwable cause = thrown;
-    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-        && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Futures.cause(thrown);
     if (cause instanceof RuntimeException failure) {
       return failure;
     }

@@ -13,7 +13,6 @@ import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,9 +101,7 @@ final class InlineRelocator {
     try {
       relocation.copy = upload.get();
       relocation.uploadEnded.complete(null);
-      Waiting.until(
-          Scheduler.current()
-              .completeOnTimeout(relocation.taken.copy(), null, Duration.ofMillis(LINGER_MILLIS)));
+      Waiting.upTo(relocation.taken, Duration.ofMillis(LINGER_MILLIS));
       Waiting.until(file.flushed());
       parts
           .behind()

@@ -115,9 +115,7 @@ final class ReadWindow {
 
   /** Waits briefly for a map query that is in flight. */
   void awaitMap() {
-    Waiting.until(
-        Scheduler.current()
-            .completeOnTimeout(mapFetch.copy(), null, Duration.ofMillis(MAP_WAIT_MILLIS_MAX)));
+    Waiting.upTo(mapFetch, Duration.ofMillis(MAP_WAIT_MILLIS_MAX));
   }
 
   private boolean prefetch(CachedBlocks cached, long from, long to) {

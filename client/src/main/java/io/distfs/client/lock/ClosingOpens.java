@@ -2,7 +2,6 @@ package io.distfs.client.lock;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +48,7 @@ final class ClosingOpens {
   void awaitReleases(List<Closing> opens) {
     CompletableFuture<?>[] releases =
         opens.stream().map(Closing::released).toArray(CompletableFuture<?>[]::new);
-    Waiting.until(
-        Scheduler.current().completeOnTimeout(CompletableFuture.allOf(releases), null, PATIENCE));
+    Waiting.upTo(CompletableFuture.allOf(releases), PATIENCE);
     // Those that did not go have other descriptors: nobody waits for them again.
     closing.values().removeAll(opens);
   }

@@ -2,9 +2,9 @@ package io.distfs.csi.node;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -32,24 +32,23 @@ final class BlockingCalls {
   /** Throws an FsException after the limit; the call then goes on. */
   <T> T get(Supplier<T> call) {
     try {
-      return CompletableFuture.supplyAsync(call, pool)
-          .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
-          .join();
+      return Futures.join(
+          CompletableFuture.supplyAsync(call, pool).orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS),
+          BlockingCalls::translate);
     } catch (RejectedExecutionException e) {
       throw new FsException(
           Errno.EAGAIN, THREADS_MAX + " calls are waiting for the node's mount", e);
-    } catch (CompletionException e) {
-      throw switch (e.getCause()) {
-        case TimeoutException _ ->
-            new FsException(
-                Errno.ETIMEDOUT,
-                "the node's mount has not responded for %d s; check its pod and the servers"
-                    .formatted(LIMIT.toSeconds()),
-                e);
-        case RuntimeException failure -> failure;
-        case null, default -> e;
-      };
     }
+  }
+
+  private static RuntimeException translate(Throwable cause) {
+    return cause instanceof TimeoutException
+        ? new FsException(
+            Errno.ETIMEDOUT,
+            "the node's mount has not responded for %d s; check its pod and the servers"
+                .formatted(LIMIT.toSeconds()),
+            cause)
+        : Futures.unchecked(cause);
   }
 
   /** As {@link #get}, without a result. */

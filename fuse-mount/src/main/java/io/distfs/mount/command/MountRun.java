@@ -17,6 +17,7 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.logging.ProgramLog;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.signal.Hangup;
 import io.distfs.shared.signal.Reload;
 import io.distfs.shared.systemd.ServiceManager;
@@ -25,9 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -185,8 +184,9 @@ final class MountRun {
   private void terminate(CompletableFuture<RunningMount> starting, ServiceManager manager) {
     RunningMount mount;
     try {
-      mount = starting.get(START_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (CancellationException | ExecutionException | TimeoutException e) {
+      mount =
+          Futures.get(starting, TimeUnit.SECONDS.toNanos(START_SECONDS_MAX), Futures::unchecked);
+    } catch (RuntimeException | TimeoutException e) {
       return; // it has failed, and says so itself, or waits for servers
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

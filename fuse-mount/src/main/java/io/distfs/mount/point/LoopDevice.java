@@ -5,13 +5,13 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,18 +125,15 @@ public final class LoopDevice implements AutoCloseable {
   }
 
   private static void runIn(Path directory, Runnable action) {
-    try {
-      CompletableFuture.runAsync(
-              () -> {
-                int _ = SystemCalls.call("unshare", CLONE_FS); // other threads keep their directory
-                int _ = SystemCalls.call("chdir", directory);
-                action.run();
-              },
-              Thread.ofPlatform().name("distfs-blkdev")::start)
-          .join();
-    } catch (CompletionException e) {
-      throw Waiting.failure(e);
-    }
+    CompletableFuture<Void> done =
+        CompletableFuture.runAsync(
+            () -> {
+              int _ = SystemCalls.call("unshare", CLONE_FS); // other threads keep their directory
+              int _ = SystemCalls.call("chdir", directory);
+              action.run();
+            },
+            Thread.ofPlatform().name("distfs-blkdev")::start);
+    Futures.join(done, Waiting::failure);
   }
 
   private static void remove(Path temporary) {

@@ -5,12 +5,11 @@ import io.distfs.server.block.space.BlockLocation;
 import io.distfs.server.block.space.UnitAllocator;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.Futures;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -356,12 +355,13 @@ final class BlockFiles {
   /** What a future brings, within {@link #WAIT_SECONDS_MAX}. */
   static <T extends @Nullable Object> T await(CompletableFuture<T> future, String what) {
     try {
-      return Scheduler.current().get(future, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof FsException failure) {
-        throw new FsException(failure.errno(), what, failure);
-      }
-      throw new IllegalStateException(what, e);
+      return Futures.get(
+          future,
+          TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX),
+          cause ->
+              cause instanceof FsException failure
+                  ? new FsException(failure.errno(), what, failure)
+                  : new IllegalStateException(what, cause));
     } catch (TimeoutException e) {
       throw new FsException(Errno.ETIMEDOUT, what + ": not done in " + WAIT_SECONDS_MAX + " s", e);
     } catch (InterruptedException e) {

@@ -14,6 +14,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.nio.ByteBuffer;
@@ -21,10 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -590,10 +589,10 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
 
   private boolean hasEndedOpening() {
     try {
-      Scheduler.current().get(opened, TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX));
-      return true;
-    } catch (ExecutionException | CancellationException e) {
-      return true;
+      return Futures.get(
+          opened.handle((_, _) -> true),
+          TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX),
+          Futures::unchecked);
     } catch (TimeoutException e) {
       return false;
     } catch (InterruptedException e) {

@@ -1,12 +1,12 @@
 package io.distfs.server.block;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -81,15 +81,10 @@ final class FileOpenings {
   }
 
   private static void await(CompletableFuture<Void> opening) {
-    try {
-      opening.join();
-    } catch (CompletionException e) {
-      switch (e.getCause()) {
-        case FsException known -> throw known;
-        case RuntimeException fault -> throw fault;
-        case Error fault -> throw fault;
-        case null, default -> throw e;
-      }
+    switch (Futures.awaitFailure(opening)) {
+      case null -> {}
+      case Error fatal -> throw fatal;
+      case Throwable failure -> throw Futures.unchecked(failure);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.maintenance.BlockBuild;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.wire.RepackCodec;
@@ -22,7 +23,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 
 /**
  * Carries out {@link BlockBuild} orders. Every source is verified against its row, or damage would
@@ -67,8 +67,8 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
                 return writer.commit().join();
               });
       return new BlockBuild.Built(built.checksum(), encoded.encoding());
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof FsException known ? known : e;
+    } catch (RuntimeException e) {
+      throw Futures.unchecked(e);
     }
   }
 

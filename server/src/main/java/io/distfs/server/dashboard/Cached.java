@@ -1,10 +1,10 @@
 package io.distfs.server.dashboard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -55,15 +55,6 @@ final class Cached<T> implements Supplier<T> {
 
   @Override
   public T get() {
-    return join(load());
-  }
-
-  /** The result of a load; throws what the loader threw. */
-  static <T> T join(CompletableFuture<T> load) {
-    try {
-      return load.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+    return Futures.join(load());
   }
 }

@@ -16,6 +16,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.route.Routes;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
@@ -151,7 +152,7 @@ public final class Dashboard {
     parts.forEach(
         (name, part) -> {
           try {
-            json.put(name, Cached.join(part));
+            json.put(name, Futures.join(part));
           } catch (FsException e) {
             unavailable.put(name, e.detail());
           }

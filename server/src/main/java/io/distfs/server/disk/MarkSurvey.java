@@ -3,6 +3,7 @@ package io.distfs.server.disk;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -54,8 +54,8 @@ final class MarkSurvey {
   private static Optional<ProgressMark> await(
       Path disk, FutureTask<Optional<ProgressMark>> read, long deadline) {
     try {
-      return Scheduler.current().get(read, deadline - Scheduler.current().nanos());
-    } catch (ExecutionException | TimeoutException e) {
+      return Futures.get(read, deadline - Scheduler.current().nanos(), Futures::unchecked);
+    } catch (RuntimeException | TimeoutException e) {
       LOG.debug("disk {} is checked when it is opened: {}", disk, e.toString());
       return Optional.empty();
     } catch (InterruptedException e) {

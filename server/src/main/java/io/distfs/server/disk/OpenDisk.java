@@ -9,13 +9,13 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.metrics.MeasuredPool;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -197,11 +197,12 @@ final class OpenDisk {
       }
       context.workers.execute(() -> complete(result, work, release));
       started = true;
-      return result.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException known
-          ? known
-          : new FsException(Errno.EIO, "disk " + path + ": " + e.getCause(), e);
+      return Futures.join(
+          result,
+          cause ->
+              cause instanceof RuntimeException known
+                  ? known
+                  : new FsException(Errno.EIO, "disk " + path + ": " + cause, cause));
     } finally {
       if (!started) {
         calls.remove(release);

@@ -13,6 +13,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Greeting;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -213,13 +213,13 @@ public final class Standing {
    */
   public void requireOwnPlace(Set<HostPort> addresses) {
     for (HostPort address : addresses) {
-      Greeting answer;
-      try {
-        answer = rpc.greet(address).join();
-      } catch (CompletionException e) {
-        LOG.debug("no server of this cluster has {}", address, e); // as it should be
+      CompletableFuture<Greeting> greeting = rpc.greet(address);
+      Throwable failure = Futures.awaitFailure(greeting);
+      if (failure != null) {
+        LOG.debug("no server of this cluster has {}", address, failure); // as it should be
         continue;
       }
+      Greeting answer = greeting.resultNow();
       if (isReplaced(answer)) {
         throw end(replaced());
       }

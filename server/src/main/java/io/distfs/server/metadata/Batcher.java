@@ -8,6 +8,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -275,8 +275,7 @@ final class Batcher {
   }
 
   private static void fail(Waiter waiter, @Nullable Throwable error) {
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = error == null ? null : Futures.cause(error);
     if (cause instanceof NotLeaderException elsewhere) {
       waiter.redirected(elsewhere.leader());
     } else if (cause instanceof FsException refused) {

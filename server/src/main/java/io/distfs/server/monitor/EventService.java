@@ -9,6 +9,7 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RpcClient;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,10 +111,11 @@ public final class EventService {
                         .question(server.address(), MonitoringRpcs.EVENTS, digest, REQUEST_LIMIT))
             .toList();
     for (CompletableFuture<List<ClusterEvent>> response : responses) {
-      try {
-        log.merge(response.join());
-      } catch (CompletionException e) { // down, or of an older version
-        LOG.debug("no events from a server: {}", Reasons.of(e.getCause()));
+      Throwable failure = Futures.awaitFailure(response);
+      if (failure == null) {
+        log.merge(response.resultNow());
+      } else { // down, or of an older version
+        LOG.debug("no events from a server: {}", Reasons.of(failure));
       }
     }
   }

@@ -25,6 +25,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.WaitingServer;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
@@ -38,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -335,12 +335,13 @@ public final class HealthMonitor {
     if (leader == null || state.hasLeader()) {
       return null;
     }
-    try {
-      return reportOf(leader.address()).join();
-    } catch (CompletionException e) {
-      LOG.debug("the leader does not report its health: {}", Reasons.of(e.getCause()));
+    CompletableFuture<HealthReport> report = reportOf(leader.address());
+    Throwable failure = Futures.awaitFailure(report);
+    if (failure != null) {
+      LOG.debug("the leader does not report its health: {}", Reasons.of(failure));
       return null;
     }
+    return report.resultNow();
   }
 
   private CompletableFuture<HealthReport> reportOf(HostPort leader) {

@@ -10,6 +10,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerStatus;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RpcClient;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -53,13 +53,13 @@ record VitalsPoll(List<Observations.Polled> vitals, Map<ServerId, Boolean> respo
     Map<ServerId, Boolean> responds = new TreeMap<>();
     polls.forEach(
         (server, poll) -> {
-          try {
-            vitals.add(poll.join());
+          Throwable failure = Futures.awaitFailure(poll);
+          if (failure == null) {
+            vitals.add(poll.resultNow());
             responds.put(server, true);
-          } catch (CompletionException e) {
+          } else {
             responds.put(
-                server,
-                e.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP);
+                server, failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP);
           }
         });
     return new VitalsPoll(vitals, responds);

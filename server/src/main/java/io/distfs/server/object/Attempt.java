@@ -1,10 +1,10 @@
 package io.distfs.server.object;
 
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 
@@ -41,9 +41,10 @@ final class Attempt {
 
   /**
    * Runs the request until it ends, moves no byte for {@code stallMax}, or reaches the deadline.
+   * Its failure is thrown as {@link Futures#unchecked} returns it.
    */
   <T> T run(Callable<T> request, Duration stallMax, long deadlineNanos)
-      throws InterruptedException, ExecutionException, TimeoutException {
+      throws InterruptedException, TimeoutException {
     FutureTask<T> task =
         new FutureTask<>(() -> ScopedValue.where(CURRENT, this).call(request::call));
     scheduler.start(ThreadKind.VIRTUAL, "distfs-s3", task);
@@ -52,7 +53,7 @@ final class Attempt {
         long now = scheduler.nanos();
         long leftNanos = Math.min(deadlineNanos - now, progressNanos - now + stallMax.toNanos());
         try {
-          return scheduler.get(task, leftNanos);
+          return Futures.get(task, leftNanos, Futures::unchecked);
         } catch (TimeoutException e) {
           if (leftNanos <= 0) {
             throw e;

@@ -2,12 +2,11 @@ package io.distfs.server.object;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -64,8 +63,8 @@ final class Retries {
       } catch (TimeoutException e) {
         stalls++;
         failure = e;
-      } catch (ExecutionException e) {
-        failure = Objects.requireNonNull(e.getCause());
+      } catch (RuntimeException e) {
+        failure = Futures.cause(e);
       }
       if (failure instanceof Error fatal) {
         throw fatal;

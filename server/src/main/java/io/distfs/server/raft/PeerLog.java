@@ -4,9 +4,9 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ final class PeerLog {
       }
       return;
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.cause(failure);
     if (cause instanceof FsException error
         && (error.errno() == Errno.EHOSTDOWN || error.errno() == Errno.ETIMEDOUT)) {
       failed(address, peer, error.detail());

@@ -9,13 +9,13 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.RpcClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -74,11 +74,12 @@ public record RemoteSnapshot(
   private Message await(CompletableFuture<Message> response) {
     while (!isCancelled.getAsBoolean()) {
       try {
-        return response.get(CANCEL_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return Futures.get(
+            response,
+            TimeUnit.MILLISECONDS.toNanos(CANCEL_POLL_MILLIS),
+            cause -> failed(Reasons.of(cause), cause));
       } catch (TimeoutException _) {
         // the call has its own deadline
-      } catch (ExecutionException e) {
-        throw failed(Reasons.of(e.getCause()), e.getCause());
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         break;

@@ -6,9 +6,9 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.Message;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
@@ -86,7 +86,7 @@ final class ReplyDelivery implements BiConsumer<@Nullable Reply, @Nullable Throw
   }
 
   static RemotingException failure(@Nullable Throwable given) {
-    Throwable cause = given instanceof CompletionException wrapped ? wrapped.getCause() : given;
+    Throwable cause = given == null ? null : Futures.cause(given);
     if (cause instanceof FsException e && e.errno() == Errno.ETIMEDOUT) {
       return new InvokeTimeoutException(e.detail(), e);
     }

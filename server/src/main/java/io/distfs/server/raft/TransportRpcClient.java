@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Reply;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +71,8 @@ final class TransportRpcClient implements RpcClient {
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
       throws InterruptedException, RemotingException {
     try {
-      return ReplyDelivery.decoded(send(endpoint, request, timeoutMillis).get());
-    } catch (ExecutionException e) {
-      throw ReplyDelivery.failure(e.getCause());
+      return ReplyDelivery.decoded(
+          Futures.get(send(endpoint, request, timeoutMillis), ReplyDelivery::failure));
     } catch (FsException e) {
       throw ReplyDelivery.failure(e);
     }

@@ -9,6 +9,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,10 +78,11 @@ final class Donors {
     Map<HostPort, ClusterState> responses = new HashMap<>();
     calls.forEach(
         (server, call) -> {
-          try {
-            responses.put(server, call.join());
-          } catch (CompletionException e) {
-            LOG.debug("{} does not respond: {}", server, Reasons.of(e.getCause()));
+          Throwable failure = Futures.awaitFailure(call);
+          if (failure == null) {
+            responses.put(server, call.resultNow());
+          } else {
+            LOG.debug("{} does not respond: {}", server, Reasons.of(failure));
           }
         });
     return responses;

@@ -9,11 +9,10 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /** Takes Raft snapshots on demand. Calls block; thread-safe. */
@@ -53,11 +52,13 @@ public record FreshSnapshots(RaftMember raft, MetadataState state, SystemCommand
 
   private static void await(CompletableFuture<?> result, Duration limit) {
     try {
-      Object _ = Scheduler.current().get(result, limit.toNanos());
-    } catch (ExecutionException | TimeoutException e) {
-      throw e.getCause() instanceof FsException known
-          ? known
-          : new FsException(Errno.EAGAIN, Reasons.of(e), e);
+      Object _ =
+          Futures.get(
+              result,
+              limit.toNanos(),
+              cause -> Futures.asFsException(cause, Errno.EAGAIN, Reasons.of(cause)));
+    } catch (TimeoutException e) {
+      throw new FsException(Errno.EAGAIN, Reasons.of(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new FsException(Errno.EINTR, "the server is stopping", e);

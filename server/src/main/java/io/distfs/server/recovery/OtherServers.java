@@ -10,6 +10,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** What {@code recover} checks with the other servers before it changes anything. Stateless. */
 public final class OtherServers {
@@ -81,15 +81,11 @@ public final class OtherServers {
   }
 
   private static boolean responds(ServerInfo server, CompletableFuture<ClusterState> response) {
+    ServerId leader;
     try {
-      // The membership may have changed while this server was off: a leader settles it.
-      ServerId leader = response.join().leader();
-      if (leader != null) {
-        throw quorum("%s reports that server %s leads".formatted(server.address(), leader));
-      }
-      return true;
-    } catch (CompletionException e) {
-      Errno errno = cause(e).errno();
+      leader = Futures.join(response, OtherServers::translate).leader();
+    } catch (FsException e) {
+      Errno errno = e.errno();
       if (errno == Errno.ESTALE) {
         throw new FsException(
             Errno.EBUSY,
@@ -100,6 +96,11 @@ public final class OtherServers {
       // It runs, and has removed this server's key or cannot check it.
       return errno == Errno.EACCES || errno == Errno.EAGAIN;
     }
+    // The membership may have changed while this server was off: a leader settles it.
+    if (leader != null) {
+      throw quorum("%s reports that server %s leads".formatted(server.address(), leader));
+    }
+    return true;
   }
 
   private static FsException quorum(String evidence) {
@@ -117,36 +118,39 @@ public final class OtherServers {
   public static ClusterState successor(DataFolder folder, HostPort server) {
     ClusterId old = folder.map().cluster();
     try (PeerClient member = new PeerClient(folder.layout(), old)) {
-      ClusterState _ = member.state(server).join();
-      throw new FsException(
-          Errno.EINVAL,
-          "%s belongs to the same cluster: start this server as usual".formatted(server));
-    } catch (CompletionException e) {
-      if (cause(e).errno() == Errno.EPROTO) {
+      Throwable failure = Futures.awaitFailure(member.state(server));
+      if (failure == null) {
+        throw new FsException(
+            Errno.EINVAL,
+            "%s belongs to the same cluster: start this server as usual".formatted(server));
+      }
+      FsException e = translate(failure);
+      if (e.errno() == Errno.EPROTO) {
         throw new FsException(
             Errno.EINVAL,
             "the cluster of %s was not recovered from this server's, %s".formatted(server, old),
             e);
       }
-      if (cause(e).errno() != Errno.ESTALE) {
-        throw cause(e);
+      if (e.errno() != Errno.ESTALE) {
+        throw e;
       }
     }
     try (PeerClient visitor = new PeerClient(folder.layout(), null)) {
-      return visitor.state(server).join();
-    } catch (CompletionException e) {
-      throw cause(e).errno() == Errno.EACCES
-          ? new FsException(
-              Errno.EACCES,
-              "the recovered cluster has replaced this server or removed its key: move the data directory away and run 'distfs-server join'",
-              e)
-          : cause(e);
+      return Futures.join(visitor.state(server), OtherServers::translateForVisitor);
     }
   }
 
-  private static FsException cause(CompletionException e) {
-    return e.getCause() instanceof FsException known
-        ? known
-        : new FsException(Errno.EIO, "asking a server: " + e.getCause(), e);
+  private static FsException translateForVisitor(Throwable cause) {
+    FsException e = translate(cause);
+    return e.errno() == Errno.EACCES
+        ? new FsException(
+            Errno.EACCES,
+            "the recovered cluster has replaced this server or removed its key: move the data directory away and run 'distfs-server join'",
+            e)
+        : e;
+  }
+
+  private static FsException translate(Throwable cause) {
+    return Futures.asFsException(cause, Errno.EIO, "asking a server: " + cause);
   }
 }

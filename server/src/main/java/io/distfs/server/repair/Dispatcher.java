@@ -8,6 +8,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.runtime.Futures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -240,12 +240,11 @@ final class Dispatcher {
   }
 
   private static String describe(@Nullable Throwable error) {
-    return switch (error) {
-      case null -> "the cluster changed before the commit";
-      case CompletionException wrapped -> describe(wrapped.getCause());
-      case FsException known -> known.detail();
-      default -> error.toString();
-    };
+    if (error == null) {
+      return "the cluster changed before the commit";
+    }
+    Throwable cause = Futures.cause(error);
+    return cause instanceof FsException known ? known.detail() : cause.toString();
   }
 
   int inFlight() {

@@ -7,10 +7,11 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.LostCopies;
+import io.distfs.shared.runtime.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -84,13 +85,9 @@ public final class Inventory {
       periodNanos = PERIOD_NANOS_MIN;
       dueNanos = began;
     }
-    try {
-      boolean more = began - dueNanos >= 0;
-      while (more) {
-        more = step() && nanoClock.getAsLong() - began < STEP_NANOS;
-      }
-    } catch (CompletionException e) {
-      LOG.debug("the inventory waits for the leader: {}", String.valueOf(e.getCause()));
+    boolean more = began - dueNanos >= 0;
+    while (more) {
+      more = step() && nanoClock.getAsLong() - began < STEP_NANOS;
     }
   }
 
@@ -102,9 +99,15 @@ public final class Inventory {
   /** Returns whether another step can follow at once. */
   private boolean step() {
     if (leaderIndex.isEmpty()) {
-      leaderIndex = OptionalLong.of(leader.appliedIndex().join());
+      CompletableFuture<Long> index = leader.appliedIndex();
+      if (!leaderResponds(index)) {
+        return false;
+      }
+      leaderIndex = OptionalLong.of(index.resultNow());
     }
-    reportMissing(); // what an earlier step could not report
+    if (!reportMissing()) { // what an earlier step could not report
+      return false;
+    }
     boolean ended;
     try (RepairSnapshot snapshot = RepairSnapshot.of(state.get())) {
       if (snapshot.appliedIndex() < leaderIndex.getAsLong()
@@ -113,7 +116,9 @@ public final class Inventory {
       }
       ended = walk.step(snapshot, this::check);
     }
-    reportMissing();
+    if (!reportMissing()) {
+      return false;
+    }
     if (ended) {
       finishPass();
     }
@@ -138,12 +143,24 @@ public final class Inventory {
     }
   }
 
-  private void reportMissing() {
+  /** Returns whether the leader has taken all of them. */
+  private boolean reportMissing() {
     while (!missing.isEmpty()) {
       List<BlockId> next = missing.subList(0, Math.min(missing.size(), LostCopies.BLOCKS_MAX));
-      leader.reportBad(new LostCopies(self, next)).join();
+      if (!leaderResponds(leader.reportBad(new LostCopies(self, next)))) {
+        return false;
+      }
       reported += next.size();
       next.clear();
     }
+    return true;
+  }
+
+  private static boolean leaderResponds(CompletableFuture<?> request) {
+    Throwable failure = Futures.awaitFailure(request);
+    if (failure != null) {
+      LOG.debug("the inventory waits for the leader: {}", String.valueOf(failure));
+    }
+    return failure == null;
   }
 }

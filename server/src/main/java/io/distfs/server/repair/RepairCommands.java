@@ -11,12 +11,14 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -158,18 +160,18 @@ public final class RepairCommands {
 
   /** Every change may be repeated, so the command retries one whose fate is unknown. */
   private void commit(HealingChange change) {
-    Errno result;
-    try {
-      result =
-          Scheduler.current()
-              .orTimeout(
-                  parts.commands().propose(new Mutation.Heal(change)),
-                  Duration.ofSeconds(COMMIT_SECONDS_MAX))
-              .join()
-              .errno();
-    } catch (CompletionException e) {
-      throw new FsException(Errno.EAGAIN, "the leader could not commit the change; try again", e);
-    }
+    CompletableFuture<Outcome> outcome =
+        Scheduler.current()
+            .orTimeout(
+                parts.commands().propose(new Mutation.Heal(change)),
+                Duration.ofSeconds(COMMIT_SECONDS_MAX));
+    Errno result =
+        Futures.join(
+                outcome,
+                cause ->
+                    new FsException(
+                        Errno.EAGAIN, "the leader could not commit the change; try again", cause))
+            .errno();
     if (result != Errno.OK) {
       throw new FsException(
           result,

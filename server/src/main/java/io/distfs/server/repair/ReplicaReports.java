@@ -3,10 +3,10 @@ package io.distfs.server.repair;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.LostCopies;
+import io.distfs.shared.runtime.Futures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -42,11 +42,9 @@ public final class ReplicaReports {
   public void flush() {
     while (!waiting.isEmpty()) {
       List<BlockId> batch = waiting.stream().limit(LostCopies.BLOCKS_MAX).toList();
-      try {
-        leader.apply(new LostCopies(self, batch)).join();
-      } catch (CompletionException e) {
-        LOG.debug(
-            "{} replicas are not reported yet: {}", waiting.size(), String.valueOf(e.getCause()));
+      Throwable failure = Futures.awaitFailure(leader.apply(new LostCopies(self, batch)));
+      if (failure != null) {
+        LOG.debug("{} replicas are not reported yet: {}", waiting.size(), String.valueOf(failure));
         return;
       }
       batch.forEach(waiting::remove);

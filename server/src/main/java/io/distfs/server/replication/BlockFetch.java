@@ -12,6 +12,7 @@ import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.Payload;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -109,12 +109,7 @@ public final class BlockFetch {
   }
 
   private static <T> T await(CompletableFuture<T> future) {
-    try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof FsException known
-          ? known
-          : new FsException(Errno.EIO, "copying a block: " + e.getCause(), e);
-    }
+    return Futures.join(
+        future, cause -> Futures.asFsException(cause, Errno.EIO, "copying a block: " + cause));
   }
 }

@@ -4,13 +4,13 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.BlockCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -146,8 +146,7 @@ final class IncomingBlock {
   }
 
   private static Throwable cause(Throwable error) {
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = Futures.cause(error);
     return cause instanceof TimeoutException
         ? new FsException(Errno.ETIMEDOUT, "the block was not fsynced in time", cause)
         : cause;

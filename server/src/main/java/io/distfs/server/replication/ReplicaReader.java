@@ -15,6 +15,7 @@ import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.route.Call;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.Payload;
@@ -27,7 +28,6 @@ import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -197,19 +197,14 @@ public final class ReplicaReader {
   }
 
   private Checksums fetchChunk(HostPort address, BlockRead chunk, ByteBuffer into, Duration limit) {
-    Reply reply;
-    try {
-      reply =
-          rpc.call(
-                  address,
-                  Lane.BULK,
-                  BlockRpcs.BLOCK_SALVAGE.kind(),
-                  RpcClient.Outgoing.of(BlockRpcs.BLOCK_SALVAGE.encodeRequest(chunk)),
-                  limit)
-              .join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof FsException known ? known : e;
-    }
+    Reply reply =
+        Futures.join(
+            rpc.call(
+                address,
+                Lane.BULK,
+                BlockRpcs.BLOCK_SALVAGE.kind(),
+                RpcClient.Outgoing.of(BlockRpcs.BLOCK_SALVAGE.encodeRequest(chunk)),
+                limit));
     try (Payload payload = reply.payload()) {
       if (payload.bytes() != chunk.length()) {
         throw new FsException(

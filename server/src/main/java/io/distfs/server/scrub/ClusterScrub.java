@@ -19,6 +19,7 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -109,10 +109,11 @@ public record ClusterScrub(
     Map<ServerId, ScrubReport> reports = new HashMap<>();
     calls.forEach(
         (server, call) -> {
-          try {
-            reports.put(server, call.join());
-          } catch (CompletionException e) {
-            LOG.debug("no scrub report from server {}: {}", server, Reasons.of(e));
+          Throwable failure = Futures.awaitFailure(call);
+          if (failure == null) {
+            reports.put(server, call.resultNow());
+          } else {
+            LOG.debug("no scrub report from server {}: {}", server, Reasons.of(failure));
           }
         });
     return reports;

@@ -16,6 +16,7 @@ import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.PeerRpc;
@@ -23,7 +24,6 @@ import io.distfs.shared.transport.Rpc;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,16 +99,11 @@ public record AccessParts(
       return CompletableFuture.failedFuture(noLeader());
     }
     return rpc.question(leader.address(), kind, header, PASSING_ON_MAX)
-        .handle(
-            (reply, error) -> {
-              if (reply != null) {
-                return reply;
-              }
-              Throwable cause =
-                  error instanceof CompletionException wrapped ? wrapped.getCause() : error;
-              throw cause instanceof NotLeaderException
+        .exceptionally(
+            error -> {
+              throw Futures.cause(error) instanceof NotLeaderException
                   ? noLeader()
-                  : new CompletionException(cause);
+                  : Futures.unchecked(error);
             });
   }
 

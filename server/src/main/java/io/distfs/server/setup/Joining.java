@@ -15,12 +15,12 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
-import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.route.Routes;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -127,14 +126,13 @@ public record Joining(
         if (peer.server().equals(self.server())) {
           continue;
         }
-        try {
-          ClusterState _ = peers.state(peer.address()).join();
+        Throwable failure = Futures.awaitFailure(peers.state(peer.address()));
+        if (failure == null) {
           return true;
-        } catch (CompletionException e) {
-          if (e.getCause() instanceof FsException refusal
-              && (refusal.errno() == Errno.EACCES || refusal.errno() == Errno.ESTALE)) {
-            return false;
-          }
+        }
+        if (failure instanceof FsException refusal
+            && (refusal.errno() == Errno.EACCES || refusal.errno() == Errno.ESTALE)) {
+          return false;
         }
       }
     }

@@ -3,9 +3,8 @@ package io.distfs.server.task;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
-import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -36,13 +35,12 @@ public interface Cancellation {
   static <T> T await(CompletableFuture<T> future, Runnable check) {
     while (true) {
       try {
-        return Scheduler.current().get(future, CHECK_NANOS);
+        return Futures.get(
+            future,
+            CHECK_NANOS,
+            cause -> Futures.asFsException(cause, Errno.EAGAIN, Reasons.of(cause)));
       } catch (TimeoutException _) {
         check.run();
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof FsException known
-            ? known
-            : new FsException(Errno.EAGAIN, Reasons.of(e.getCause()), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new FsException(Errno.EINTR, "the server is stopping", e);

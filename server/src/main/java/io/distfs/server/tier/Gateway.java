@@ -10,6 +10,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.route.Call;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -178,9 +178,9 @@ public final class Gateway {
         call.reply(reply.header(), reply.payload());
         return;
       }
-      switch (error instanceof CompletionException ? error.getCause() : error) {
+      switch (Futures.cause(Objects.requireNonNull(error))) {
         case TimeoutException _, RejectedExecutionException _ -> call.fail(Errno.EBUSY, obstacle);
-        case null, default -> call.fail(Objects.requireNonNull(error));
+        default -> call.fail(error);
       }
     }
   }

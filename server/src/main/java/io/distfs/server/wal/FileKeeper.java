@@ -2,13 +2,13 @@ package io.distfs.server.wal;
 
 import io.distfs.server.wal.WalFolder.Made;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.slf4j.Logger;
@@ -48,7 +48,7 @@ final class FileKeeper implements AutoCloseable {
           try {
             return folder.make(wanted);
           } catch (IOException e) {
-            throw new CompletionException(e);
+            throw Futures.unchecked(e);
           }
         },
         thread);
@@ -63,20 +63,13 @@ final class FileKeeper implements AutoCloseable {
     if (next.isCompletedExceptionally()) {
       next = make(); // there may be room by now
     }
-    try {
-      Made taken = next.join();
-      number++;
-      next = make();
-      return taken;
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IOException failed) {
-        throw failed;
-      }
-      if (e.getCause() instanceof FsException refused) {
-        throw refused;
-      }
-      throw e;
+    if (Futures.awaitFailure(next) instanceof IOException failed) {
+      throw failed;
     }
+    Made taken = Futures.join(next);
+    number++;
+    next = make();
+    return taken;
   }
 
   /** Removes files some time later, from the first on: what is left is a whole log at any time. */

@@ -9,6 +9,7 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.Futures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -43,17 +43,18 @@ public record DiskSurvey(
     Map<ServerId, String> unknown = new TreeMap<>();
     requests.forEach(
         (server, request) -> {
-          try {
-            List<DiskStatus> own = request.join().disks();
+          Throwable failure = Futures.awaitFailure(request);
+          if (failure == null) {
+            List<DiskStatus> own = request.resultNow().disks();
             if (own.isEmpty()) {
               unknown.put(server, "it reports none; it may be starting");
             } else {
               disks.put(server, own);
             }
-          } catch (CompletionException e) {
+          } else {
             boolean isOlder =
-                e.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
-            unknown.put(server, isOlder ? "it runs an older version" : Reasons.of(e.getCause()));
+                failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
+            unknown.put(server, isOlder ? "it runs an older version" : Reasons.of(failure));
           }
         });
     return new DiskSurvey(

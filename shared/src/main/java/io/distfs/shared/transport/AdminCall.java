@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.runtime.Futures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -17,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -82,14 +82,13 @@ public final class AdminCall extends ChannelInboundHandlerAdapter {
                   }
                 });
     try {
-      return reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
-    } catch (CompletionException e) {
-      throw switch (e.getCause()) {
-        case FsException refused -> refused;
-        case NotLeaderException elsewhere -> elsewhere;
-        case null, default ->
-            new FsException(Errno.ETIMEDOUT, socket + " did not respond within " + limit, e);
-      };
+      return Futures.join(
+          reply.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS),
+          cause ->
+              cause instanceof NotLeaderException elsewhere
+                  ? elsewhere
+                  : Futures.asFsException(
+                      cause, Errno.ETIMEDOUT, socket + " did not respond within " + limit));
     } finally {
       var _ = connection.channel().close();
     }

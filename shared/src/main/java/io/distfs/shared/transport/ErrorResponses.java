@@ -2,9 +2,9 @@ package io.distfs.shared.transport;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class ErrorResponses {
 
   /** Responds with a failure, which may be that of a future. */
   public static void send(MessageKind kind, Responder responder, Throwable error) {
-    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+    Throwable cause = Futures.cause(error);
     switch (cause) {
       case NotLeaderException elsewhere -> responder.redirect(elsewhere.leader());
       case FsException known -> responder.fail(known.errno(), known.detail());
@@ -49,7 +49,7 @@ public final class ErrorResponses {
       // How the JVM reports an I/O error under a mapping.
       case InternalError fault ->
           responder.fail(Errno.EIO, "the device failed: " + fault.getMessage());
-      case null, default -> {
+      default -> {
         LOG.error("{} failed unexpectedly", kind, error);
         responder.fail(Errno.EIO, "the server failed on this request: " + cause);
       }

@@ -1,5 +1,7 @@
 package io.distfs.shared.transport;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +20,10 @@ public final class NotLeaderException extends RuntimeException {
   /** The leader, as that server knows it. */
   public @Nullable ServerId leader() {
     return leader;
+  }
+
+  /** EAGAIN, for a caller that does not follow redirects. */
+  public FsException asRetryable() {
+    return new FsException(Errno.EAGAIN, "the leader has just changed to " + leader, this);
   }
 }

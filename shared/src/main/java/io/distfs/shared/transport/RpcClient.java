@@ -3,10 +3,10 @@ package io.distfs.shared.transport;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Futures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Sends requests to servers, connecting as needed. Thread-safe. */
 public interface RpcClient extends AutoCloseable {
@@ -74,17 +74,12 @@ public interface RpcClient extends AutoCloseable {
    * @throws FsException as {@link #call}; EAGAIN in place of a {@link NotLeaderException}
    */
   default ByteBuffer ask(HostPort to, MessageKind kind, ByteBuffer question, Duration deadline) {
-    try {
-      return question(to, kind, question, deadline).join();
-    } catch (CompletionException e) {
-      throw switch (e.getCause()) {
-        case FsException known -> known;
-        case NotLeaderException moved ->
-            new FsException(
-                Errno.EAGAIN, "the leader has just changed to " + moved.leader(), moved);
-        case null, default -> new FsException(Errno.EIO, to + ": " + e.getCause(), e);
-      };
-    }
+    return Futures.join(
+        question(to, kind, question, deadline),
+        cause ->
+            cause instanceof NotLeaderException moved
+                ? moved.asRetryable()
+                : Futures.asFsException(cause, Errno.EIO, to + ": " + cause));
   }
 
   /** The same, with the codecs of an {@link Rpc}. */

@@ -9,11 +9,11 @@ import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -48,15 +48,11 @@ public final class TokenCall {
   }
 
   private static ClusterId clusterAt(NettyRpcClient rpc, HostPort server) {
-    try {
-      ClusterId cluster = rpc.greet(server).join().identity().cluster();
-      if (cluster == null) {
-        throw new FsException(Errno.EHOSTDOWN, server + " is not in a cluster yet");
-      }
-      return cluster;
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof FsException known ? known : e;
+    ClusterId cluster = Futures.join(rpc.greet(server)).identity().cluster();
+    if (cluster == null) {
+      throw new FsException(Errno.EHOSTDOWN, server + " is not in a cluster yet");
     }
+    return cluster;
   }
 
   private static <T> T firstResponse(

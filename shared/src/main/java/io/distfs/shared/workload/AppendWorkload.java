@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -32,7 +31,7 @@ public final class AppendWorkload {
 
   /** Appends while the other workload runs in this thread, and reports the appends. */
   public void runDuring(String name, SequentialWorkload other, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Latencies latencies = new Latencies(RECORDS_MAX);
     AtomicBoolean stop = new AtomicBoolean();
     try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
@@ -47,7 +46,7 @@ public final class AppendWorkload {
       } finally {
         stop.set(true);
       }
-      appends.get();
+      Threads.await(appends);
     }
     report.latencies(name, latencies);
     Files.delete(log);

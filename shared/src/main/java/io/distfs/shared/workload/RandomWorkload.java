@@ -7,7 +7,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 
 /** I/O of 4 KiB at random offsets of an existing file, by several threads for a limited time. */
@@ -32,8 +31,7 @@ public final class RandomWorkload {
   }
 
   /** Reads the file, opened with these flags of open(2). */
-  public void read(String name, int flags, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  public void read(String name, int flags, Report report) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     try (RawFile input = RawFile.openToRead(file, flags)) {
       long reads = repeat(Long.MAX_VALUE, (_, offset, unit) -> input.readFully(offset, unit));
@@ -42,8 +40,7 @@ public final class RandomWorkload {
   }
 
   /** Overwrites at most the file's size, with fdatasync after every 32 writes and at the end. */
-  public void write(String name, Report report)
-      throws IOException, InterruptedException, ExecutionException {
+  public void write(String name, Report report) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     try (RawFile output = RawFile.open(file, 0)) {
       long writes =
@@ -61,7 +58,7 @@ public final class RandomWorkload {
   }
 
   private long repeat(long perThreadMax, Transfer transfer)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     long units = Files.size(file) / UNIT_BYTES;
     long begin = System.nanoTime();
     LongAdder total = new LongAdder();

@@ -10,7 +10,6 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -42,7 +41,7 @@ public final class SmallFilesWorkload {
   }
 
   public void create(String name, int threads, boolean sync, Report report)
-      throws InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(
         name,
@@ -51,8 +50,7 @@ public final class SmallFilesWorkload {
         report);
   }
 
-  public void overwrite(String name, Report report)
-      throws InterruptedException, ExecutionException {
+  public void overwrite(String name, Report report) throws IOException, InterruptedException {
     ByteBuffer content = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(
         name,
@@ -61,7 +59,7 @@ public final class SmallFilesWorkload {
         report);
   }
 
-  public void stat(String name, Report report) throws InterruptedException, ExecutionException {
+  public void stat(String name, Report report) throws IOException, InterruptedException {
     timed(
         name,
         1,
@@ -73,17 +71,17 @@ public final class SmallFilesWorkload {
         report);
   }
 
-  public void read(String name, Report report) throws InterruptedException, ExecutionException {
+  public void read(String name, Report report) throws IOException, InterruptedException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(FILE_BYTES);
     timed(name, 1, file -> readFile(file, buffer), report);
   }
 
-  public void rename(String name, Report report) throws InterruptedException, ExecutionException {
+  public void rename(String name, Report report) throws IOException, InterruptedException {
     timed(name, 1, file -> Files.move(file, renamed(file)), report);
   }
 
   public void unlink(String name, boolean renamed, int threads, Report report)
-      throws InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     timed(name, threads, file -> Files.delete(renamed ? renamed(file) : file), report);
   }
 
@@ -114,7 +112,7 @@ public final class SmallFilesWorkload {
   }
 
   private void timed(String name, int threads, FileOperation operation, Report report)
-      throws InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     long begin = System.nanoTime();
     Threads.runEach(
         threads,

@@ -1,10 +1,11 @@
 package io.distfs.shared.workload;
 
+import io.distfs.shared.error.Reasons;
+import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -20,8 +21,7 @@ public final class Threads {
   }
 
   /** Runs the part of each thread, numbered from 0; returns when all are done. */
-  public static void runEach(int threads, Part part)
-      throws InterruptedException, ExecutionException {
+  public static void runEach(int threads, Part part) throws IOException, InterruptedException {
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       List<Future<?>> running = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
@@ -35,7 +35,7 @@ public final class Threads {
       }
       try {
         for (Future<?> one : running) {
-          one.get();
+          await(one);
         }
       } finally {
         var _ = pool.shutdownNow(); // after a failure or an interrupt, the others stop early
@@ -48,5 +48,10 @@ public final class Threads {
     if (Thread.currentThread().isInterrupted()) {
       throw new InterruptedIOException("interrupted");
     }
+  }
+
+  /** Waits for another thread's work, and reports any failure of it as an IOException. */
+  static void await(Future<?> work) throws IOException, InterruptedException {
+    Object _ = Futures.get(work, cause -> new IOException(Reasons.of(cause), cause));
   }
 }
