@@ -6,6 +6,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.TimeToGo;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,17 +35,8 @@ record JobWatch(
 
   /** Starts the job and returns its first progress. */
   JobProgress start() {
-    long began = nanoClock.getAsLong();
-    while (true) {
-      try {
-        return poll.get();
-      } catch (FsException e) {
-        if (!mayPass(e, false) || since(began).compareTo(START_MAX) >= 0) {
-          throw e;
-        }
-      }
-      pause.run();
-    }
+    return new RetryPolicy(RetryPolicy.FAILOVER, Duration.ZERO, START_MAX)
+        .call(poll, (failure, _) -> mayPass(failure, false), nanoClock, _ -> pause.run());
   }
 
   /** Starts the job and returns its result, which is a failure once the timeout has passed. */

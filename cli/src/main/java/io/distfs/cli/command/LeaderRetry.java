@@ -5,8 +5,8 @@ import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.ServerRequest;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.time.Duration;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -16,38 +16,23 @@ import java.util.function.Supplier;
 final class LeaderRetry {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(300);
-  private static final Set<Errno> TRANSIENT =
-      Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT);
+  private static final RetryPolicy POLICY = new RetryPolicy(RetryPolicy.FAILOVER, PAUSE, LIMIT);
 
   private LeaderRetry() {}
 
   static <T> T get(Supplier<T> request) throws InterruptedException {
-    return retry(false, request);
+    return POLICY.call(
+        request, (failure, attempt) -> attempt > 1 || failure.errno() == Errno.EAGAIN);
   }
 
   /** For a command that waits already, having reached a leader before. */
   static <T> T acrossFailover(Supplier<T> request) throws InterruptedException {
-    return retry(true, request);
+    return POLICY.call(request);
   }
 
   /** Whether a request may fail like this merely because the leader changes. */
   static boolean isTransient(FsException failure) {
-    return TRANSIENT.contains(failure.errno());
-  }
-
-  private static <T> T retry(boolean wasWaiting, Supplier<T> request) throws InterruptedException {
-    long began = System.nanoTime();
-    for (boolean isWaiting = wasWaiting; ; isWaiting = true) {
-      try {
-        return request.get();
-      } catch (FsException e) {
-        boolean mayPass = isWaiting ? isTransient(e) : e.errno() == Errno.EAGAIN;
-        if (!mayPass || System.nanoTime() - began > LIMIT.toNanos()) {
-          throw e;
-        }
-      }
-      Thread.sleep(PAUSE);
-    }
+    return RetryPolicy.FAILOVER.contains(failure.errno());
   }
 
   static void send(AdminClient client, ServerRequest request) throws InterruptedException {

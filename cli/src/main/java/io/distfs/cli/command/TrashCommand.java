@@ -14,10 +14,12 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.TrashChange;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -120,17 +122,15 @@ final class TrashCommand {
               trash.state().isEmptying()
                   ? JobProgress.running("purging the trash", 0)
                   : JobProgress.done("");
-      while (true) {
-        try {
-          MountedTrash.empty(directory.path(), age);
-          break;
-        } catch (FsException e) {
-          if (e.errno() != Errno.EBUSY) {
-            throw e;
-          }
-          await(progress); // another user's request
-        }
-      }
+      Supplier<Boolean> request =
+          () -> {
+            MountedTrash.empty(directory.path(), age);
+            return true;
+          };
+      // EBUSY means that another user's request is running.
+      Boolean _ =
+          new RetryPolicy(Set.of(Errno.EBUSY), Duration.ZERO, RetryPolicy.NO_LIMIT)
+              .call(request, RetryPolicy.Condition.ALWAYS, System::nanoTime, _ -> await(progress));
       await(progress);
     }
 

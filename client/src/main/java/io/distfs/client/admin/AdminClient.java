@@ -27,6 +27,7 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.runtime.Futures;
+import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.status.SummaryQuery;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClientTls;
@@ -47,10 +48,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,19 +118,14 @@ public final class AdminClient implements AutoCloseable {
    */
   public ClusterState clusterState() {
     long busyUntil = System.nanoTime() + BUSY_LIMIT.toNanos();
-    for (boolean isFirst = true; ; isFirst = false) {
-      try {
-        return askAll();
-      } catch (FsException e) {
-        boolean isBusy =
-            servers.stream().anyMatch(rpc.link()::accepts) && System.nanoTime() - busyUntil < 0;
-        if (e.errno() != Errno.EHOSTDOWN
-            || !(isBusy || (isFirst && machine.hasDiscoveredServer()))) {
-          throw e;
-        }
-        LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
-      }
-    }
+    return AdminRetries.call(
+        new RetryPolicy(Set.of(Errno.EHOSTDOWN), RECONNECT_PAUSE, RetryPolicy.NO_LIMIT),
+        this::askAll,
+        (_, attempt) -> {
+          boolean isBusy =
+              servers.stream().anyMatch(rpc.link()::accepts) && System.nanoTime() - busyUntil < 0;
+          return isBusy || (attempt == 1 && machine.hasDiscoveredServer());
+        });
   }
 
   private ClusterState askAll() {
@@ -220,17 +216,10 @@ public final class AdminClient implements AutoCloseable {
    */
   public VerifyReport verify(HostPort server, long index) {
     VerifyQuestion question = new VerifyQuestion.At(index);
-    long until = System.nanoTime() + BEHIND_MAX.toNanos();
-    while (true) {
-      try {
-        return call(server, MonitoringRpcs.VERIFY, question, VERIFY_LIMIT);
-      } catch (FsException e) {
-        if (e.errno() != Errno.EAGAIN || System.nanoTime() - until > 0) {
-          throw e;
-        }
-        LockSupport.parkNanos(BEHIND_PAUSE.toNanos());
-      }
-    }
+    return AdminRetries.call(
+        new RetryPolicy(Set.of(Errno.EAGAIN), BEHIND_PAUSE, BEHIND_MAX),
+        () -> call(server, MonitoringRpcs.VERIFY, question, VERIFY_LIMIT),
+        RetryPolicy.Condition.ALWAYS);
   }
 
   /**
@@ -350,19 +339,12 @@ public final class AdminClient implements AutoCloseable {
 
   /** A query changes nothing, so it is repeated while the leader is only busy. */
   private Answer askPatiently(Query query) {
-    long until = System.nanoTime() + ClientSettings.OPERATION_DEADLINE_DEFAULT.toNanos();
-    while (true) {
-      HostPort leader = leader(clusterState()).address();
-      try {
-        return ask(leader, MetadataRpcs.QUERY, query);
-      } catch (FsException e) {
-        if (e.errno() != Errno.ETIMEDOUT
-            || !rpc.link().accepts(leader)
-            || System.nanoTime() - until > 0) {
-          throw e;
-        }
-      }
-    }
+    return AdminRetries.atLeader(
+        new RetryPolicy(
+            Set.of(Errno.ETIMEDOUT), Duration.ZERO, ClientSettings.OPERATION_DEADLINE_DEFAULT),
+        () -> leader(clusterState()).address(),
+        leader -> ask(leader, MetadataRpcs.QUERY, query),
+        (leader, _) -> rpc.link().accepts(leader));
   }
 
   static ServerInfo leader(ClusterState state) {

@@ -14,6 +14,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MetadataRpcs;
@@ -23,7 +24,10 @@ import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.wire.Empty;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -122,20 +126,24 @@ public final class AdminSession implements AutoCloseable {
    * @return mounts that have not responded within 10 s, or are stale; empty if all have flushed
    */
   public List<AwaitedMount> flushMounts() {
-    for (int attempt = 1; ; attempt++) {
-      var _ = metadata.query(new Query.StatFilesystem()); // waits for a leader
-      HostPort leader = metadata.leader();
-      try {
-        if (leader == null) {
-          throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
-        }
-        return rpc.ask(leader, MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
-      } catch (FsException e) {
-        if (attempt == FLUSH_ATTEMPTS_MAX || e.errno() == Errno.EOPNOTSUPP) {
-          throw e;
-        }
-      }
-    }
+    Set<Errno> retried = EnumSet.complementOf(EnumSet.of(Errno.EOPNOTSUPP));
+    return AdminRetries.atLeader(
+        new RetryPolicy(retried, Duration.ZERO, RetryPolicy.NO_LIMIT),
+        this::awaitLeader,
+        this::flushMountsAt,
+        (_, attempt) -> attempt < FLUSH_ATTEMPTS_MAX);
+  }
+
+  /** Empty if it was lost again at once. */
+  private Optional<HostPort> awaitLeader() {
+    var _ = metadata.query(new Query.StatFilesystem());
+    return Optional.ofNullable(metadata.leader());
+  }
+
+  private List<AwaitedMount> flushMountsAt(Optional<HostPort> leader) {
+    HostPort address =
+        leader.orElseThrow(() -> new FsException(Errno.EHOSTDOWN, "the cluster has no leader now"));
+    return rpc.ask(address, MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
   }
 
   @Override

@@ -1,14 +1,12 @@
 package io.distfs.client.admin;
 
 import io.distfs.client.backup.BackupStore;
-import io.distfs.client.call.Waiting;
-import io.distfs.client.clock.ClientClock;
-import io.distfs.client.clock.Deadline;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
@@ -186,22 +184,15 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   }
 
   private <T> T retry(Set<Errno> retried, Duration limit, Supplier<T> request) {
-    Deadline end = null;
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return request.get();
-      } catch (FsException e) {
-        // From the first failure on, which may itself have taken longer.
-        end = end == null ? Deadline.in(ClientClock.system(), limit) : end;
-        if (!retried.contains(e.errno()) || end.passed()) {
-          throw e;
-        }
-        if (attempt == 2) {
-          onWait.accept("waiting up to " + limit.toSeconds() + " s: " + e.detail());
-        }
-      }
-      Waiting.pause(PAUSE);
-    }
+    return AdminRetries.call(
+        new RetryPolicy(retried, PAUSE, limit).fromFirstFailure(),
+        request,
+        (e, attempt) -> {
+          if (attempt == 2) {
+            onWait.accept("waiting up to " + limit.toSeconds() + " s: " + e.detail());
+          }
+          return true;
+        });
   }
 
   @Override

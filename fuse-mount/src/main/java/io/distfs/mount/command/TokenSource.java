@@ -10,7 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.key.TokenInput;
-import io.distfs.shared.transport.Retry;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +46,12 @@ final class TokenSource {
     if (machine == null || (file == null && servers.stream().allMatch(ServersHere::isHere))) {
       return false;
     }
-    long until = System.nanoTime() + config.get(MountKeys.WAIT).toNanos();
-    return Retry.whileDown(
-        until,
-        () -> {
-          Enrolment.ensure(machine, servers, () -> token(inBackground));
-          return text != null;
-        });
+    return RetryPolicy.whileDown(config.get(MountKeys.WAIT))
+        .call(
+            () -> {
+              Enrolment.ensure(machine, servers, () -> token(inBackground));
+              return text != null;
+            });
   }
 
   /** Read once: standard input has it once only. */

@@ -10,7 +10,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.Token;
-import io.distfs.shared.transport.Retry;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -102,6 +102,10 @@ final class JoinCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
+  private static RetryPolicy whileDown(long untilNanos) {
+    return RetryPolicy.whileDown(Duration.ofNanos(untilNanos - System.nanoTime()));
+  }
+
   /** Returns whether there was anything to do. */
   private boolean join(Joining joining, long until) throws InterruptedException {
     GivenToken given = new GivenToken(tokenFile);
@@ -114,16 +118,16 @@ final class JoinCommand implements Callable<Integer> {
     Entry beside = tokenFile == null ? ServerBeside.find(joining.here()) : null;
     Entry entry =
         beside == null ? Entry.by(given.await(wait == null ? System.nanoTime() : until)) : beside;
-    if (!Retry.whileDown(until, () -> joining.isNeeded(entry))) {
+    if (!whileDown(until).call(() -> joining.isNeeded(entry))) {
       return false;
     }
     if (!machine.isNotToStart()) {
       Unit.stop(); // it may have the port
     }
     ServerId _ =
-        Retry.whileDown(
-            until,
-            () -> joining.by(entry, former -> sayWhereFormerIs("the data directory", former)));
+        whileDown(until)
+            .call(
+                () -> joining.by(entry, former -> sayWhereFormerIs("the data directory", former)));
     return true;
   }
 

@@ -12,7 +12,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.MemberChange;
-import io.distfs.shared.transport.Retry;
+import io.distfs.shared.runtime.RetryPolicy;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -126,8 +126,7 @@ final class RecoverCommand implements Callable<Integer> {
       throws InterruptedException {
     ServerInfo self = folder.self();
     ClusterState state =
-        Retry.whileDown(
-            System.nanoTime() + START_WAIT.toNanos(), () -> OtherServers.successor(folder, server));
+        RetryPolicy.whileDown(START_WAIT).call(() -> OtherServers.successor(folder, server));
     warnIfAhead(recovery, state);
     requireConsent("Changes that only this server has will be lost. Its blocks are kept.");
     recovery.join(state);

@@ -7,18 +7,20 @@ import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.IssuedToken;
+import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.NotLeaderException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 
 /** Makes the token by which further servers join a new one. Stateless. */
 public final class FurtherServers {
   private static final Duration VALID = Duration.ofHours(1);
   private static final Duration ASK_LIMIT = Duration.ofSeconds(10);
   private static final Duration BEGINNING_MAX = Duration.ofSeconds(20);
-  private static final long PAUSE_MILLIS = 300;
+  private static final Duration PAUSE = Duration.ofMillis(300);
 
   private FurtherServers() {}
 
@@ -31,20 +33,15 @@ public final class FurtherServers {
   public static Token token(Path data) throws InterruptedException {
     AdminRequest wish =
         new AdminRequest.MakeToken(Token.Role.SERVER, VALID.toSeconds(), IssuedToken.ANY_NUMBER);
-    long until = System.nanoTime() + BEGINNING_MAX.toNanos();
-    while (true) {
-      try {
-        return made(
-            AdminCall.ask(new FolderLayout(data).adminSocket(), AdminRpcs.ADMIN, wish, ASK_LIMIT));
-      } catch (FsException e) {
-        boolean begins = e.errno() == Errno.EHOSTDOWN || e.errno() == Errno.EAGAIN;
-        if (!begins || System.nanoTime() - until > 0) {
-          throw e;
-        }
-      } catch (NotLeaderException e) {
-        throw new FsException(Errno.EAGAIN, "server " + e.leader() + " leads", e);
-      }
-      Thread.sleep(PAUSE_MILLIS);
+    try {
+      return new RetryPolicy(Set.of(Errno.EHOSTDOWN, Errno.EAGAIN), PAUSE, BEGINNING_MAX)
+          .call(
+              () ->
+                  made(
+                      AdminCall.ask(
+                          new FolderLayout(data).adminSocket(), AdminRpcs.ADMIN, wish, ASK_LIMIT)));
+    } catch (NotLeaderException e) {
+      throw new FsException(Errno.EAGAIN, "server " + e.leader() + " leads", e);
     }
   }
 
