@@ -1,6 +1,7 @@
 package io.distfs.client.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -10,7 +11,6 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockLocate;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,13 +26,11 @@ final class LocalPlaces {
   /** Greatest number of places: 4 MiB of checksums. */
   static final int PLACES_MAX = 1024;
 
-  private static final float LOAD = 0.75f;
-
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<Key, CompletableFuture<BlockLocate.Place>> places =
-      new LinkedHashMap<>(PLACES_MAX, LOAD, true);
+  private final LruMap<Key, CompletableFuture<BlockLocate.Place>> places =
+      new LruMap<>(PLACES_MAX, LruMap.Use.ACCESS);
 
   private record Key(ServerId server, BlockId block) {}
 
@@ -64,9 +62,6 @@ final class LocalPlaces {
     try {
       CompletableFuture<BlockLocate.Place> known =
           places.putIfAbsent(new Key(server, block.block()), place);
-      if (places.size() > PLACES_MAX) {
-        places.pollFirstEntry();
-      }
       return new Question(server, block, known == null ? place : known, known == null);
     } finally {
       lock.unlock();

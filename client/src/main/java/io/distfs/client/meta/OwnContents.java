@@ -1,13 +1,13 @@
 package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.Scheduler;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +23,7 @@ public final class OwnContents {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final Map<InodeId, Run> runs =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<InodeId, Run> eldest) {
-          return size() > FILES_MAX;
-        }
-      };
+  private final Map<InodeId, Run> runs = new LruMap<>(FILES_MAX, LruMap.Use.ACCESS);
 
   /** The newest versions in a row that are own: those after the first, up to the last. */
   private record Run(long after, long last) {}

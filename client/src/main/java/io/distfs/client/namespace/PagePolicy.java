@@ -1,10 +1,10 @@
 package io.distfs.client.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
-import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,7 +41,8 @@ final class PagePolicy {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<InodeId, Integer> foundInRow = new LinkedHashMap<>();
+  private final LruMap<InodeId, Integer> foundInRow =
+      new LruMap<>(DIRECTORIES_MAX, LruMap.Use.INSERTION);
 
   /** How many pages may be fetched at the first name of a directory. */
   @GuardedBy("lock")
@@ -110,11 +111,7 @@ final class PagePolicy {
     lock.lock();
     try {
       int streak = found ? Math.min(STREAK_MAX, foundInRow.getOrDefault(directory, 0) + 1) : 0;
-      foundInRow.remove(directory);
-      foundInRow.put(directory, streak);
-      if (foundInRow.size() > DIRECTORIES_MAX) {
-        foundInRow.pollFirstEntry();
-      }
+      foundInRow.putLast(directory, streak);
       if (streak == STREAK_MIN) {
         credit = CREDIT_MAX;
       }

@@ -3,10 +3,10 @@ package io.distfs.client.namespace;
 import io.distfs.client.namespace.ListingIndex.Entry;
 import io.distfs.client.namespace.ListingIndex.Kind;
 import io.distfs.client.namespace.ListingIndex.Page;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Query;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class PrefetchPolicy {
   private final Kind kind;
   private final ListingIndex index;
   private final Predicate<InodeId> isAvailable;
-  private final LinkedHashMap<InodeId, Batch> unused = new LinkedHashMap<>();
+  private final LruMap<InodeId, Batch> unused = new LruMap<>(UNUSED_MAX, LruMap.Use.INSERTION);
   private int credit = WINDOW_MIN;
   private int batchBytesMax = BATCH_BYTES_MIN;
   private boolean wasHit;
@@ -136,9 +136,6 @@ final class PrefetchPolicy {
     batch.size = selection.inodes.size();
     credit -= selection.cost;
     selection.inodes.forEach(inode -> unused.put(inode, batch));
-    while (unused.size() > UNUSED_MAX) {
-      unused.pollFirstEntry();
-    }
     return List.copyOf(selection.inodes);
   }
 

@@ -2,6 +2,7 @@ package io.distfs.client.namespace;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
@@ -10,7 +11,6 @@ import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.SessionMode;
-import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 
@@ -28,7 +28,8 @@ final class QuotaAllowance {
   private final MetadataCache cache;
   private final WriteLeases leases;
   private final UnaryOperator<Attributes> withBuffered;
-  private final LinkedHashMap<InodeId, Footprint.Entry> made = new LinkedHashMap<>();
+  private final LruMap<InodeId, Footprint.Entry> made =
+      new LruMap<>(MADE_MAX, LruMap.Use.INSERTION);
   private long bytes;
   private int files;
 
@@ -69,9 +70,6 @@ final class QuotaAllowance {
   void created(Mutation creation) {
     if (leases.hasHint(LeasedKeepAlive.Hint.QUOTAS) && creation instanceof Mutation.MakeNode node) {
       made.put(node.inode(), new Footprint.Entry(node.parent(), node.name()));
-      if (made.size() > MADE_MAX) {
-        made.pollFirstEntry();
-      }
     }
   }
 

@@ -1,9 +1,9 @@
 package io.distfs.client.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,8 +32,8 @@ public final class RemovalRuns {
   private final LongSupplier nanoClock;
 
   @GuardedBy("lock")
-  private final LinkedHashMap<InodeId, LinkedHashMap<Integer, Run>> directories =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final LruMap<InodeId, Map<Integer, Run>> directories =
+      new LruMap<>(DIRECTORIES_MAX, LruMap.Use.ACCESS);
 
   @GuardedBy("lock")
   private long lastNumber;
@@ -116,19 +116,14 @@ public final class RemovalRuns {
   public long removing(InodeId directory, int process) {
     lock.lock();
     try {
-      LinkedHashMap<Integer, Run> runs =
-          directories.computeIfAbsent(directory, _ -> new LinkedHashMap<>(2));
+      Map<Integer, Run> runs =
+          directories.computeIfAbsent(
+              directory, _ -> new LruMap<>(PROCESSES_PER_DIRECTORY_MAX, LruMap.Use.INSERTION));
       Run run = runs.remove(process);
       run = run == null || run.isOver ? new Run(++lastNumber) : run;
       run.removedSinceListing++;
       run.removedNanos = nanoClock.getAsLong();
       runs.put(process, run);
-      if (runs.size() > PROCESSES_PER_DIRECTORY_MAX) {
-        runs.pollFirstEntry();
-      }
-      if (directories.size() > DIRECTORIES_MAX) {
-        directories.pollFirstEntry();
-      }
       return run.number;
     } finally {
       lock.unlock();

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.SnapshotInfo;
@@ -11,7 +12,6 @@ import io.distfs.shared.id.InodeNumbers;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -26,12 +26,17 @@ final class SnapshotNumbers {
 
   /** By slot. A number must not change while a kernel caches it, so the first hash stays. */
   @GuardedBy("lock")
-  private final LinkedHashMap<Integer, Long> hashes = new LinkedHashMap<>(16, 0.75f, true);
+  private final LruMap<Integer, Long> hashes;
 
   private final StateJournal journal;
 
   SnapshotNumbers(StateJournal journal) {
     this.journal = journal;
+    this.hashes =
+        new LruMap<>(
+            SNAPSHOTS_MAX,
+            LruMap.Use.ACCESS,
+            (slot, _) -> journal.remove(StateRecord.SnapshotHash.key(slot)));
   }
 
   /** A walk that is inside a snapshot passes its name no second time. */
@@ -90,9 +95,6 @@ final class SnapshotNumbers {
       long hash = UUID.nameUUIDFromBytes(path).getLeastSignificantBits();
       hashes.put(slot, hash);
       journal.put(new StateRecord.SnapshotHash(slot, hash));
-      if (hashes.size() > SNAPSHOTS_MAX) {
-        journal.remove(StateRecord.SnapshotHash.key(hashes.pollFirstEntry().getKey()));
-      }
       return hash;
     } finally {
       lock.unlock();

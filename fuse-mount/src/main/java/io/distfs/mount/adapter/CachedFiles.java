@@ -2,13 +2,13 @@ package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +34,7 @@ final class CachedFiles {
   private final Map<InodeId, CachedFile> open = new ConcurrentHashMap<>();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<InodeId, Closed> closed = new LinkedHashMap<>();
+  private final LruMap<InodeId, Closed> closed = new LruMap<>(CLOSED_MAX, LruMap.Use.INSERTION);
 
   private record Closed(CachedPages.Summary pages, long sizeMax) {
     static Closed ofSize(long size) {
@@ -177,8 +177,5 @@ final class CachedFiles {
   @GuardedBy("lock")
   private void remember(InodeId inode, Closed file) {
     closed.putLast(inode, file);
-    if (closed.size() > CLOSED_MAX) {
-      closed.pollFirstEntry();
-    }
   }
 }

@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.mount.adapter.KernelDirectory.Node;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +59,6 @@ public final class DirectoryNodes {
 
   private final NodeIds ids;
   private final long cachedNanos;
-  private final long directoriesMax;
   private final LongSupplier nanoClock;
   private final StateJournal journal;
   private final ReentrantLock lock = new ReentrantLock();
@@ -69,8 +68,7 @@ public final class DirectoryNodes {
 
   /** The least recently used comes first. */
   @GuardedBy("lock")
-  private final LinkedHashMap<InodeId, KernelDirectory> directories =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final LruMap<InodeId, KernelDirectory> directories;
 
   /** A move that a thread has attempted; without a node once it is known to have failed. */
   private record Attempt(long node, long parent, long untilNanos) {}
@@ -106,7 +104,13 @@ public final class DirectoryNodes {
     this.journal = journal;
     this.ids = ids;
     this.cachedNanos = cached.toNanos();
-    this.directoriesMax = directoriesMax;
+    this.directories =
+        new LruMap<>(
+            directoriesMax,
+            LruMap.Use.ACCESS,
+            (_, evicted) ->
+                evicted.nodes.forEach(
+                    node -> journal.remove(StateRecord.DirectoryNode.key(node.id))));
     this.nanoClock = nanoClock;
   }
 
@@ -299,13 +303,6 @@ public final class DirectoryNodes {
       directory = new KernelDirectory(nanoClock.getAsLong());
       Node _ = directory.add(firstNode, parent);
       directories.put(inode, directory);
-      if (directories.size() > directoriesMax) {
-        directories
-            .pollFirstEntry()
-            .getValue()
-            .nodes
-            .forEach(node -> journal.remove(StateRecord.DirectoryNode.key(node.id)));
-      }
     }
     return directory;
   }

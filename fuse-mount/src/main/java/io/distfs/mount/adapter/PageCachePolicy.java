@@ -1,10 +1,10 @@
 package io.distfs.mount.adapter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -55,15 +55,7 @@ final class PageCachePolicy {
   private final ConcurrentMap<Long, Dropping> dropping = new ConcurrentHashMap<>();
 
   @GuardedBy("lock")
-  private final Map<InodeId, Seen> files =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<InodeId, Seen> eldest) {
-          return size() > FILES_MAX;
-        }
-      };
+  private final Map<InodeId, Seen> files = new LruMap<>(FILES_MAX, LruMap.Use.ACCESS);
 
   private final boolean bypassed;
   private final OwnChanges own;

@@ -2,6 +2,7 @@ package io.distfs.server.maintenance;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.maintenance.Activity;
@@ -15,7 +16,6 @@ import io.distfs.shared.store.StorageUsage;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,7 +41,7 @@ public final class MaintenanceService {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<Key, Job> jobs = new LinkedHashMap<>();
+  private final LruMap<Key, Job> jobs = new LruMap<>(JOBS_MAX, LruMap.Use.INSERTION);
 
   /** A job does not outlive the term in which it began. */
   private record Key(long term, Record request) {}
@@ -151,9 +151,6 @@ public final class MaintenanceService {
     lock.lock();
     try {
       jobs.putLast(key, job);
-      if (jobs.size() > JOBS_MAX) {
-        jobs.pollFirstEntry();
-      }
     } finally {
       lock.unlock();
     }

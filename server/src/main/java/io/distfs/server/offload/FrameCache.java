@@ -1,13 +1,13 @@
 package io.distfs.server.offload;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.ObjectLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class FrameCache {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<Key, ByteString> frames = new LinkedHashMap<>();
+  private final LruMap<Key, ByteString> frames = new LruMap<>(FRAMES_MAX, LruMap.Use.ACCESS);
 
   private record Key(ObjectId object, int offset) {}
 
@@ -38,7 +38,6 @@ final class FrameCache {
         if (frame == null) {
           return null;
         }
-        frames.putLast(key, frame);
         found.add(frame);
       }
     } finally {
@@ -53,12 +52,9 @@ final class FrameCache {
     lock.lock();
     try {
       for (int at = 0; at < plain.limit(); at += FRAME) {
-        frames.putLast(
+        frames.put(
             new Key(object, from + at),
             ByteString.copyOf(plain.slice(at, Math.min(FRAME, plain.limit() - at))));
-        if (frames.size() > FRAMES_MAX) {
-          frames.pollFirstEntry();
-        }
       }
     } finally {
       lock.unlock();

@@ -5,6 +5,7 @@ import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.replication.ReplicaReader;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.maintenance.ScrubReport;
@@ -14,7 +15,6 @@ import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,8 @@ public final class Scrubber {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<ScrubRequest, ScrubReport> requests = new LinkedHashMap<>();
+  private final LruMap<ScrubRequest, ScrubReport> requests =
+      new LruMap<>(REQUESTS_MAX, LruMap.Use.INSERTION);
 
   private volatile ScrubReport current = ScrubReport.IDLE;
   private volatile boolean isOverdue;
@@ -92,9 +93,6 @@ public final class Scrubber {
     try {
       ScrubReport report = requests.getOrDefault(request, ScrubReport.QUEUED);
       requests.putLast(request, report);
-      if (requests.size() > REQUESTS_MAX) {
-        requests.pollFirstEntry();
-      }
       return report;
     } finally {
       lock.unlock();

@@ -1,9 +1,10 @@
 package io.distfs.shared.transport;
 
+import io.distfs.shared.cache.LruMap;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -36,7 +37,8 @@ final class Strangers {
   private final Supplier<Set<InetAddress>> servers;
   private final Map<InetAddress, Integer> taken = new HashMap<>();
   private final Map<Origin, Integer> takenInAll = new EnumMap<>(Origin.class);
-  private final SequencedSet<InetAddress> familiar = new LinkedHashSet<>();
+  private final SequencedSet<InetAddress> familiar =
+      Collections.newSequencedSetFromMap(new LruMap<>(FAMILIAR_MAX, LruMap.Use.INSERTION));
 
   /**
    * @param servers where the cluster's servers are
@@ -68,9 +70,6 @@ final class Strangers {
 
   private synchronized void remember(InetAddress from) {
     familiar.addLast(from);
-    if (familiar.size() > FAMILIAR_MAX) {
-      familiar.removeFirst();
-    }
   }
 
   /** One connection's. Thread-safe. */
