@@ -343,7 +343,9 @@ class MetadataRebuildTest {
   @Test
   void onlyServerRegeneratesItsStateFromSnapshotAndLog() throws IOException {
     startCluster(1);
-    VerifyReport before = client.verify(address(FIRST));
+    // A leader also commits by itself, so states are comparable only as of a marked entry.
+    long mark = client.mark();
+    VerifyReport before = client.verifyAt(address(FIRST), mark);
     stop(FIRST);
     Files.move(
         Objects.requireNonNull(file(FIRST, "meta", "CURRENT").getParent()),
@@ -352,7 +354,7 @@ class MetadataRebuildTest {
     start(FIRST);
 
     leader();
-    assertThat(client.verify(address(FIRST)).stateHash()).isEqualTo(before.stateHash());
+    assertThat(client.verifyAt(address(FIRST), mark).stateHash()).isEqualTo(before.stateHash());
   }
 
   @Test
