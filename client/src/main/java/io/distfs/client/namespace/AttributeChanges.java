@@ -34,7 +34,7 @@ public final class AttributeChanges {
   private final XattrValues xattrs;
   private final Files files;
   private final WriteBehind behind;
-  private final UpdateClaims claims;
+  private final Claimer claimer;
 
   AttributeChanges(
       Mutator mutator,
@@ -42,18 +42,18 @@ public final class AttributeChanges {
       XattrValues xattrs,
       Files files,
       WriteBehind behind,
-      UpdateClaims claims) {
+      Claimer claimer) {
     this.mutator = mutator;
     this.resolver = resolver;
     this.xattrs = xattrs;
     this.files = files;
     this.behind = behind;
-    this.claims = claims;
+    this.claimer = claimer;
   }
 
   /** A file is about to be opened for writing; may claim its write lease. ETIMEDOUT. */
   public void beforeWriting(InodeId inode) {
-    claims.changing(inode);
+    claimer.beforeUpdate(inode);
   }
 
   /** setxattr, removexattr. */
@@ -68,7 +68,8 @@ public final class AttributeChanges {
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     Effect predicted =
         mutator.tryWriteBehind(
-            new Mutation.SetAttributes(inode, change, credentials), () -> claims.changing(inode));
+            new Mutation.SetAttributes(inode, change, credentials),
+            () -> claimer.beforeUpdate(inode));
     if (predicted != null) {
       return files.merged(predicted.subject());
     }

@@ -11,6 +11,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
@@ -40,13 +41,25 @@ final class ClaimWalk {
   private final WriteLeases leases;
   private final Resolver resolver;
   private final TreeListings tree;
-  private final Set<InodeId> walked;
+  private final Owner owner;
   private final int countMax;
   private final Set<InodeId> entered = new HashSet<>();
   private final Map<InodeId, Batch> wanted = new ConcurrentHashMap<>();
 
   /** The one that is being gathered; null when the walk is over. */
   private volatile @Nullable Batch next = new Batch();
+
+  /** Sends the claims, and knows where the program goes, which may change during the walk. */
+  interface Owner {
+    /** Sends one claim, without waiting for its outcome. */
+    CompletableFuture<Outcome> send(List<InodeVersion> inodes);
+
+    /** Whether the program descends into subdirectories. */
+    boolean isTree();
+
+    /** Whether it goes from one subdirectory of this directory to the next. */
+    boolean isWalked(InodeId directory);
+  }
 
   /** What is claimed by one command. */
   private static final class Batch {
@@ -66,22 +79,13 @@ final class ClaimWalk {
     }
   }
 
-  /**
-   * Not begun yet.
-   *
-   * @param walked directories in which the program goes from one directory to the next; may change
-   */
   ClaimWalk(
-      MetadataClient metadata,
-      WriteLeases leases,
-      Resolver resolver,
-      Set<InodeId> walked,
-      int countMax) {
+      MetadataClient metadata, WriteLeases leases, Resolver resolver, Owner owner, int countMax) {
     this.metadata = metadata;
     this.leases = leases;
     this.resolver = resolver;
     this.tree = new TreeListings(resolver, leases);
-    this.walked = walked;
+    this.owner = owner;
     this.countMax = countMax;
   }
 
@@ -134,7 +138,7 @@ final class ClaimWalk {
       return false;
     }
     add(listing.directory());
-    boolean isTree = !walked.isEmpty();
+    boolean isTree = owner.isTree();
     if (isTree) {
       addAbove(listing);
       tree.expect(listing);
@@ -183,7 +187,7 @@ final class ClaimWalk {
 
   /** Not where it is unknown and dirty: a listing would wait for all before it. */
   private boolean goesOnIn(InodeId directory) {
-    return walked.contains(directory)
+    return owner.isWalked(directory)
         && (!leases.isAhead(List.of(directory)) || resolver.cache().listing(directory, 0) != null);
   }
 
@@ -217,7 +221,7 @@ final class ClaimWalk {
   private void send() {
     Batch batch = gathering();
     if (!batch.inodes.isEmpty()) {
-      var outcome = metadata.session().submit(new Mutation.Claim(batch.inodes));
+      var outcome = owner.send(batch.inodes);
       next = new Batch();
       var _ = outcome.whenComplete((_, thrown) -> batch.end(thrown));
     }

@@ -21,19 +21,12 @@ public record NamespaceParts(
     cache.subscribe(new OpenFileSubscriber(files));
     XattrValues xattrs = new XattrValues(metadata, cache, clock);
     Mutator mutator = new Mutator(metadata, cache, files, behind, clock);
-    DirectoryClaims directories = new DirectoryClaims(metadata, behind.leases(), resolver, clock);
-    Claims claims = new Claims(metadata, behind, resolver, clock, directories);
+    Claimer claimer = new Claimer(metadata, behind, resolver, clock);
     return new NamespaceParts(
         resolver,
         xattrs,
-        new NodeChanges(mutator, resolver, xattrs, files, behind, claims),
-        new AttributeChanges(
-            mutator,
-            resolver,
-            xattrs,
-            files,
-            behind,
-            new UpdateClaims(metadata, behind, resolver, clock, directories)));
+        new NodeChanges(mutator, resolver, xattrs, files, behind, claimer),
+        new AttributeChanges(mutator, resolver, xattrs, files, behind, claimer));
   }
 
   private record OpenFileSubscriber(Files files) implements MetadataCache.Subscriber {

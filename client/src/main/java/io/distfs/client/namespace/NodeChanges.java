@@ -36,7 +36,7 @@ public final class NodeChanges {
   private final XattrValues xattrs;
   private final Files files;
   private final WriteBehind behind;
-  private final Claims claims;
+  private final Claimer claimer;
 
   NodeChanges(
       Mutator mutator,
@@ -44,13 +44,13 @@ public final class NodeChanges {
       XattrValues xattrs,
       Files files,
       WriteBehind behind,
-      Claims claims) {
+      Claimer claimer) {
     this.mutator = mutator;
     this.resolver = resolver;
     this.xattrs = xattrs;
     this.files = files;
     this.behind = behind;
-    this.claims = claims;
+    this.claimer = claimer;
   }
 
   /** A file made and open, or with a null descriptor one that existed. */
@@ -169,7 +169,7 @@ public final class NodeChanges {
 
   /** unlink(2) or rmdir(2) of this entry. */
   public void remove(InodeId parent, FileName name, Mutation removal) {
-    Effect _ = mutator.change(removal, () -> claims.taking(parent, name));
+    Effect _ = mutator.change(removal, () -> claimer.beforeRemoval(parent, name));
   }
 
   /** Whether the servers take removals with {@link RemovalRuns}. */
@@ -239,7 +239,7 @@ public final class NodeChanges {
     if (!isContentOrdered) {
       flushBefore(rename);
     }
-    claims.taking(rename.parent(), rename.name());
+    claimer.beforeRemoval(rename.parent(), rename.name());
     refreshDirectories(rename);
   }
 

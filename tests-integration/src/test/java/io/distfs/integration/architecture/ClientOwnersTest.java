@@ -1,5 +1,6 @@
 package io.distfs.integration.architecture;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -11,6 +12,11 @@ import com.tngtech.archunit.lang.ArchRule;
 /** Each of these mechanisms of the client has one owner, which other classes cannot bypass. */
 @AnalyzeClasses(packages = "io.distfs.client", importOptions = ProductOnly.class)
 class ClientOwnersTest {
+  private static final String PREDICTORS = ".*\\.namespace\\.(\\w+Predictor|ClaimBackoff)(\\$.*)?";
+  private static final String VALUES =
+      "java\\.(lang\\.(Object|Record|String|Math)|util\\.(\\w*Set|List|OptionalInt)|time\\.Duration)"
+          + "|io\\.distfs\\.shared\\.(id|fs)\\..*";
+
   @ArchTest
   static final ArchRule onlyTheMutatorPassesTheCloseBarrierFromOutside =
       noClasses()
@@ -48,6 +54,23 @@ class ClientOwnersTest {
           .should()
           .accessClassesThat()
           .resideInAPackage("..rescue");
+
+  @ArchTest
+  static final ArchRule onlyTheClaimerSendsClaims =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("Claimer")
+          .should()
+          .accessTargetWhere(member("Claim", "<init>"));
+
+  @ArchTest
+  static final ArchRule claimPredictorsArePure =
+      classes()
+          .that()
+          .haveNameMatching(PREDICTORS)
+          .should()
+          .onlyDependOnClassesThat()
+          .haveNameMatching(PREDICTORS + "|" + VALUES);
 
   private static DescribedPredicate<JavaAccess<?>> member(String type, String namePattern) {
     return DescribedPredicate.describe(
