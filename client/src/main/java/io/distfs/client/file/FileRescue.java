@@ -5,6 +5,7 @@ import io.distfs.client.content.FlushBatch;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.client.rescue.SavedContent;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteRange;
 import java.util.List;
@@ -80,6 +81,12 @@ final class FileRescue {
       return;
     }
     used = true;
+    if (sessionEnded && outlastsOutages && !batch.isPatient()) {
+      // It was still in the buffer, so no flush will fail for it.
+      parts
+          .ledger()
+          .addMountError(new FsException(Errno.EIO, "session " + batch.session().id() + " lost"));
+    }
     FileContent.Told known = content.lastTold();
     long version = known == null ? -1 : known.attributes().content().version();
     List<ByteRange> places = batch.places(shift(content, batch, version));

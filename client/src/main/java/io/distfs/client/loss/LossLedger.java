@@ -19,24 +19,23 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * loss                                file error   mount error   fence   unsaved list
  * data refused while the file is open    yes           -           -     if unreported
- * data refused after close(2)            yes          yes          -         yes
+ * data refused after close(1)            yes          yes          -         yes
  * queued change rejected                 yes          yes         yes        yes
- * session ended                          yes          (1)         yes        yes
+ * session ended                          yes          yes         yes        yes
  * daemon died with a dirty mark          yes          yes         yes        yes
  *
  * call that reports it
- * write                                 once (2)       -          once        -
+ * write                                 once (1)       -          once        -
  * other change of the inode               -            -          once        -
  * close                               until fsync      -           -          -
  * fsync of a file                        once         once        once        -
  * fsync of a directory                    -           once        once        -
- * syncfs                                 (3)          once         -          -
+ * syncfs                                 (2)          once         -          -
  * rename over another file            until fsync      -          once        -
  * unmount                                 -            -           -         yes
  *
- * (1) if a change was queued or an upload in flight
- * (2) only ENOSPC, or if the write would leave a hole in place of the lost data
- * (3) only errors that arise during the call
+ * (1) only ENOSPC, or if the write would leave a hole in place of the lost data
+ * (2) only errors that arise during the call
  * </pre>
  *
  * <p>File and mount errors are reported once per open. A fence fails one change and one fsync per

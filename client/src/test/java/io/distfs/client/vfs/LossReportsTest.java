@@ -50,7 +50,7 @@ class LossReportsTest {
       REFUSED_WHILE_OPEN   ENOSPC  ENOSPC  ENOSPC*  -            -                -       listed
       REFUSED_AFTER_CLOSE  ENOSPC  ENOSPC  ENOSPC*  EIO          EIO              EIO     listed
       REJECTED_IN_QUEUE    EIO     EIO     EIO*     EIO          EIO              EIO     listed
-      EXPIRED_IN_BUFFER    EIO     EIO     EIO*     -            EIO              -       listed
+      EXPIRED_IN_BUFFER    EIO     EIO     EIO*     EIO          EIO              EIO     listed
       EXPIRED_IN_QUEUE     EIO     EIO     EIO*     EIO          EIO              EIO     listed
       DAEMON_DIED          EIO     EIO     EIO*     EIO          EIO              EIO     listed
       """;
