@@ -4,20 +4,33 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredSnapshots;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaStore;
-import io.distfs.server.metadata.InspectService;
+import io.distfs.server.frontend.InspectService;
+import io.distfs.server.frontend.LeaseService;
+import io.distfs.server.frontend.MutationService;
+import io.distfs.server.frontend.QueryService;
+import io.distfs.server.lock.LockAdmission;
+import io.distfs.server.lock.LockService;
+import io.distfs.server.metadata.Batcher;
+import io.distfs.server.metadata.CollectionPace;
 import io.distfs.server.metadata.LeaderDuties;
 import io.distfs.server.metadata.LeaderFigures;
-import io.distfs.server.metadata.LeaseService;
-import io.distfs.server.metadata.LockService;
-import io.distfs.server.metadata.MetadataService;
+import io.distfs.server.metadata.Leadership;
+import io.distfs.server.metadata.LeaseDesk;
+import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.session.ReadOnlySessions;
+import io.distfs.server.session.SessionExpiry;
+import io.distfs.server.session.SessionService;
+import io.distfs.server.session.SessionWatch;
+import io.distfs.server.space.SpaceAdmission;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.shared.health.Health;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.route.Routes;
@@ -27,16 +40,24 @@ import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
-final class MetadataServices {
+public final class MetadataServices {
   private static final Duration DUTY_PERIOD = Duration.ofMillis(500);
   private static final Duration LOCK_PERIOD = Duration.ofMillis(250);
   private static final Duration LEASE_PERIOD = Duration.ofMillis(100);
   private static final Duration VERIFY_PERIOD = Duration.ofSeconds(1);
 
-  private final TaskRunner tasks;
-  private final MetadataService metadata;
+  private final MetadataContext context;
+  private final Batcher batcher;
+  private final LeaseDesk desk;
+  private final SessionExpiry expiry;
+  private final SpaceAdmission space;
+  private final SessionService sessions;
+  private final MutationService mutations;
+  private final QueryService queries;
   private final LockService locks;
   private final LeaseService leases;
   private final VerifyService verify;
@@ -44,9 +65,70 @@ final class MetadataServices {
   private final SystemCommands commands;
   private final LeaderDuties duties;
 
-  MetadataServices(ServerCore core) {
-    MetadataService.Parts parts =
-        new MetadataService.Parts(
+  /**
+   * Builds the services and has them follow the state. Starts no task, so it needs no server.
+   *
+   * @param verifier the pool for checks of the whole state
+   */
+  public MetadataServices(MetadataContext context, Executor verifier) {
+    this.context = context;
+    MetadataState state = context.state();
+    LongSupplier nanoClock = context.nanoClock();
+    SessionWatch watch = new SessionWatch();
+    ReadOnlySessions readOnly = new ReadOnlySessions(state::snapshot, nanoClock.getAsLong());
+    CollectionPace pace = new CollectionPace(nanoClock.getAsLong());
+
+    batcher = new Batcher(context.raft(), context.clock(), nanoClock);
+    desk = new LeaseDesk(context, batcher, watch::isStale);
+    commands = new SystemCommands(batcher, desk);
+    sessions = new SessionService(context, watch, readOnly);
+    expiry = new SessionExpiry(context, watch, desk.leases(), commands, readOnly);
+    space =
+        new SpaceAdmission(
+            new SpaceAdmission.Parts(
+                state::snapshot,
+                state::clusterMap,
+                context.board(),
+                readOnly::writersAmong,
+                context.clock(),
+                nanoClock));
+    LockAdmission lockAdmission = new LockAdmission(state, desk.delegations(), expiry, readOnly);
+    mutations =
+        new MutationService(
+            context, new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate()));
+    queries = new QueryService(context, desk, space, lockAdmission);
+    state.onApplied(expiry::applied);
+    state.onLeadership(new TermChanges());
+
+    locks = new LockService(context, sessions, watch, desk.delegations());
+    leases =
+        new LeaseService(
+            context, new LeaseService.Parts(sessions, mutations, queries, space, commands, desk));
+    inspect = new InspectService(context, sessions, watch, desk, locks);
+    verify = new VerifyService(context, verifier);
+    duties = new LeaderDuties(context, commands, space, pace, expiry::allowsCollection);
+  }
+
+  private final class TermChanges implements Leadership {
+    @Override
+    public void began(long term) {
+      desk.began(term);
+      expiry.restart();
+      context.board().restart();
+      space.restart();
+    }
+
+    @Override
+    public void ended() {
+      desk.ended(); // first: what it let in must not stay in the queue for a later term
+      batcher.redirectQueued();
+    }
+  }
+
+  /** The services of a server, with their metrics and status lines. */
+  static MetadataServices of(ServerCore core) {
+    MetadataContext context =
+        new MetadataContext(
             core.parts().engine(core.raft()),
             core.state(),
             core.board(),
@@ -55,18 +137,13 @@ final class MetadataServices {
             ServerWiring::wallClock,
             Scheduler.current()::nanos,
             core.settings().session());
-    tasks = core.tasks();
-    core.state().onActivity(tasks::wake);
-    metadata = new MetadataService(parts);
-    locks = new LockService(parts, metadata);
-    leases = new LeaseService(parts, metadata);
-    inspect = new InspectService(parts, metadata, locks, core.metrics());
-    verify = new VerifyService(parts, core.pools().verifier());
-    commands = new SystemCommands(metadata);
-    duties = new LeaderDuties(parts, metadata, core.id());
+    core.state().onActivity(core.tasks()::wake);
+    MetadataServices services = new MetadataServices(context, core.pools().verifier());
+    services.inspect.exportTo(core.metrics());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
     core.maintenance().addActivities(() -> inlineActivities(core.state()));
     core.maintenance().addActivities(new QuotaWarnings(core.state(), Scheduler.current()::nanos));
+    return services;
   }
 
   private static List<Activity> inlineActivities(MetadataState state) {
@@ -90,32 +167,38 @@ final class MetadataServices {
     }
   }
 
-  MetadataService service() {
-    return metadata;
+  SpaceAdmission space() {
+    return space;
   }
 
-  SystemCommands commands() {
+  public SystemCommands commands() {
     return commands;
   }
 
-  LeaderFigures figures(MetadataState state) {
-    return LeaderFigures.of(metadata, state);
+  LeaderFigures figures() {
+    return LeaderFigures.of(context.state(), desk.leases(), space);
   }
 
-  LeaseService leases() {
-    return leases;
+  public LeaseDesk leases() {
+    return desk;
   }
 
   VerifyService verify() {
     return verify;
   }
 
-  void lookAtRoom() {
-    duties.lookAtRoom();
+  void lookAtRoom(ServerId self) {
+    duties.lookAtRoom(self);
+  }
+
+  /** One round. Sessions come first: the end of one delays the collection of orphans. */
+  public void runDuties() {
+    expiry.run(space::isShort);
+    duties.run();
   }
 
   /** Starts the background tasks; short ones share the thread of {@code chores}. */
-  void schedule(Closing closing, TaskLane chores) {
+  void schedule(Closing closing, TaskRunner tasks, TaskLane chores) {
     chores.repeat(
         TaskSpec.onEveryServer("locks", LOCK_PERIOD).dormantUnless(tasks::isLeading), locks::tick);
     chores.repeat(TaskSpec.onEveryServer("mount-reports", MountReport.PERIOD), inspect::tick);
@@ -123,18 +206,23 @@ final class MetadataServices {
         .add("leases", tasks.lane("distfs-leases"))
         .repeat(
             TaskSpec.onEveryServer("leases", LEASE_PERIOD).dormantUnless(tasks::isLeading),
-            leases::tick);
-    chores.repeat(TaskSpec.onEveryServer("duties", DUTY_PERIOD), duties::run);
+            desk::tick);
+    chores.repeat(TaskSpec.onEveryServer("duties", DUTY_PERIOD), this::runDuties);
     chores.repeat(TaskSpec.onLeader("verify", VERIFY_PERIOD), verify::markDaily);
   }
 
-  void register(Routes routes) {
+  /** Adds the requests by which clients use the filesystem. */
+  public void registerFilesystem(Routes routes) {
     leases.register(routes);
-    routes.handle(MetadataRpcs.MUTATE, metadata::mutate);
-    routes.handle(MetadataRpcs.QUERY, metadata::query);
-    routes.handle(MetadataRpcs.KEEP_ALIVE, metadata::keepAlive);
+    routes.handle(MetadataRpcs.MUTATE, mutations::mutate);
+    routes.handle(MetadataRpcs.QUERY, queries::query);
+    routes.handle(MetadataRpcs.KEEP_ALIVE, sessions::keepAlive);
     routes.handle(MetadataRpcs.AWAIT_LOCK, locks::await);
     routes.handle(MetadataRpcs.WITHDRAW_LOCK, locks::withdraw);
+  }
+
+  void register(Routes routes) {
+    registerFilesystem(routes);
     routes.handle(MonitoringRpcs.VERIFY, verify::verify);
     routes.handle(MonitoringRpcs.INSPECT, inspect::inspect);
     routes.handle(MonitoringRpcs.MOUNT_REPORT, inspect::report);

@@ -63,7 +63,7 @@ public final class MonitoringServices {
     this.core = core;
     this.blocks = blocks;
     this.dataDisk = core.dataDisk();
-    figures = () -> metadata.figures(core.state());
+    figures = metadata::figures;
     vitals =
         new OwnVitals(
             () ->

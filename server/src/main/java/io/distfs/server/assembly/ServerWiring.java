@@ -17,7 +17,6 @@ import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
 import io.distfs.server.membership.Standing;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.metadata.ReadOnlyThrottle;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.monitor.OwnReport;
@@ -30,6 +29,7 @@ import io.distfs.server.security.KnownKeys;
 import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
+import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
@@ -222,7 +222,7 @@ public final class ServerWiring {
             tasks,
             server.metrics(),
             server.routes());
-    MetadataServices metadata = new MetadataServices(core);
+    MetadataServices metadata = MetadataServices.of(core);
     VerifyService verify = metadata.verify();
     SystemCommands commands = metadata.commands();
     Upgrades upgrades =
@@ -291,12 +291,12 @@ public final class ServerWiring {
             reporter.run();
           }
         });
-    looks.repeat(TaskSpec.onLeader("cluster-space", LOOK_PERIOD), metadata::lookAtRoom);
+    looks.repeat(TaskSpec.onLeader("cluster-space", LOOK_PERIOD), () -> metadata.lookAtRoom(id));
     TaskLane room = closing.add("room", tasks.lane("distfs-room")); // a round may take minutes
     room.repeat(TaskSpec.onEveryServer("free-space", REPORT_PERIOD), disk::makeRoom);
     room.repeat(TaskSpec.onEveryServer("flush", REPORT_PERIOD), store::flushInPause);
     chores.repeat(TaskSpec.onEveryServer("report", REPORT_PERIOD), reporter::run);
-    metadata.schedule(closing, chores);
+    metadata.schedule(closing, tasks, chores);
     chores.repeat(TaskSpec.onLeader("upgrade", REPORT_PERIOD), upgrades::tick);
     members.schedule(chores);
     NetworkChecks.schedule(core, network, closing);

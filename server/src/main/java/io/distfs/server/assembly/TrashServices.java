@@ -36,7 +36,7 @@ final class TrashServices {
                 () -> ServerWiring.wallClock().seconds(),
                 Scheduler.current()::nanos));
     core.maintenance().addActivities(keeper::activities);
-    metadata.service().makeRoomBy(keeper::makeRoom);
+    metadata.space().makeRoomBy(keeper::makeRoom);
   }
 
   void schedule(Closing closing) {

@@ -89,7 +89,7 @@ final class UpkeepServices {
             (server, copy) -> core.call(server, BlockRpcs.BLOCK_COPY, copy, BUILD_LIMIT));
     builder = new BlockBuilder(services.replicas(), blocks);
     state.onChurn(compactor::noteChurn);
-    metadata.service().holdOverwritesWhile(compactor::isFreeing);
+    metadata.space().holdOverwritesWhile(compactor::isFreeing);
     scrubber =
         new Scrubber(
             new Scrubber.Parts(

@@ -36,7 +36,7 @@ final class Arrival implements Waiter {
   private final Responder responder;
   private final boolean leased;
   private final boolean mayGoOn;
-  private final ChangeGate gate;
+  private final CommandCompletion completion;
   private long sinceNanos;
 
   private @Nullable LeaseTable table;
@@ -46,27 +46,25 @@ final class Arrival implements Waiter {
   private volatile @Nullable Runnable proposal;
 
   /**
-   * What came, and how it is to be in the log.
-   *
-   * @param logged with what only the leader knows
-   * @param bytes of the logged command
-   */
-  record Parts(Command command, Mutation logged, ByteBuffer bytes) {}
-
-  /**
    * A command that has come.
    *
    * @param leased whether its session takes leases with the outcome, and can be sent away
    */
-  Arrival(Parts parts, Responder responder, boolean leased, ChangeGate gate, long nowNanos) {
-    this.command = parts.command();
-    this.logged = parts.logged();
-    this.bytes = parts.bytes();
-    this.change = Footprint.of(parts.logged()).unleased(); // a refusal in its place changes nothing
+  Arrival(
+      AdmittedCommand admitted,
+      Responder responder,
+      boolean leased,
+      CommandCompletion completion,
+      long nowNanos) {
+    this.command = admitted.command();
+    this.logged = admitted.logged();
+    this.bytes = admitted.bytes();
+    // A refusal in its place changes nothing.
+    this.change = Footprint.of(admitted.logged()).unleased();
     this.responder = responder;
     this.leased = leased;
-    this.mayGoOn = parts.logged() instanceof Mutation.Together;
-    this.gate = gate;
+    this.mayGoOn = admitted.logged() instanceof Mutation.Together;
+    this.completion = completion;
     this.sinceNanos = nowNanos;
   }
 
@@ -150,14 +148,14 @@ final class Arrival implements Waiter {
     countOut();
     if (!leased) {
       if (entrant != null) {
-        gate.landed(command, table, entrant, Set.of(), false);
+        completion.landed(command, table, entrant, Set.of(), false);
       }
       responder.reply(OutcomeCodec.encode(outcome), Payload.empty());
       return;
     }
     Set<InodeId> told = bringsLeases ? ToldInodes.of(outcome.result(), entrant) : Set.of();
-    ChangeGate.Granted granted =
-        gate.landed(command, table, entrant, told, bringsLeases && mayGoOn);
+    GrantedLeases granted =
+        completion.landed(command, table, entrant, told, bringsLeases && mayGoOn);
     LeasedOutcome whole =
         new LeasedOutcome(granted.generation(), granted.leases(), awaited(outcome), outcome);
     responder.reply(LeaseCodec.encodeOutcome(whole), Payload.empty());
@@ -179,14 +177,14 @@ final class Arrival implements Waiter {
     if (proposal == null) {
       countOut(); // it never was in the queue; else it may be in the log all the same
     }
-    gate.doubt(table, entrant);
+    completion.doubt(table, entrant);
     responder.fail(errno, message);
   }
 
   @Override
   public void redirected(@Nullable ServerId leader) {
     countOut();
-    gate.withdrawn(table, entrant);
+    completion.withdrawn(table, entrant);
     responder.redirect(leader);
   }
 

@@ -6,11 +6,15 @@ import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
+import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Commands are applied in the order of {@link #submit}. The outcomes of one entry are told in
  * the same order, on the thread that applied it, after the next entry was proposed if that is due.
  */
-final class Batcher {
+public final class Batcher {
   /** Most commands in one entry. */
   static final int ENTRY_COMMANDS_MAX = 4096;
 
@@ -82,7 +86,7 @@ final class Batcher {
    *
    * @param nextTime the time of the next entry, asked when no entry is in flight
    */
-  Batcher(RaftEngine raft, Supplier<Timestamp> nextTime, LongSupplier nanoClock) {
+  public Batcher(RaftEngine raft, Supplier<Timestamp> nextTime, LongSupplier nanoClock) {
     this.raft = raft;
     this.nextTime = nextTime;
     this.nanoClock = nanoClock;
@@ -114,13 +118,37 @@ final class Batcher {
     }
   }
 
+  /** Queues a command of no session; see {@link SystemCommands#propose}. */
+  CompletableFuture<Outcome> submitSystem(Mutation mutation) {
+    CompletableFuture<Outcome> decision = new CompletableFuture<>();
+    submit(
+        CommandCodec.encode(Command.system(mutation)),
+        new Waiter() {
+          @Override
+          public void decided(Outcome outcome) {
+            decision.complete(outcome);
+          }
+
+          @Override
+          public void refused(Errno errno, String message) {
+            decision.completeExceptionally(new FsException(errno, message));
+          }
+
+          @Override
+          public void redirected(@Nullable ServerId leader) {
+            decision.completeExceptionally(new NotLeaderException(leader));
+          }
+        });
+    return decision;
+  }
+
   /** Sends a command that was not queued to the leader. */
   void redirect(Waiter waiter) {
     waiter.redirected(raft.leader());
   }
 
   /** Sends everything queued to the leader, because this server is it no more. */
-  void redirectQueued() {
+  public void redirectQueued() {
     List<Item> left;
     lock.lock();
     try {

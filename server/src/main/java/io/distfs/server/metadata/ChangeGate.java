@@ -1,18 +1,14 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.rules.row.Written;
 import io.distfs.server.lease.Entrant;
 import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
-import io.distfs.shared.message.Generation;
-import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
@@ -21,11 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -48,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * place in the line. Sessions of older versions have nothing to give back, and wait here.
  * Thread-safe; never blocks.
  */
-final class ChangeGate {
+public final class ChangeGate {
   /** What a live mount takes to give a lease back, several times over. */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -63,6 +57,7 @@ final class ChangeGate {
   private final Leases leases;
   private final DelegationRecalls delegations;
   private final Batcher batcher;
+  private final CommandCompletion completion;
 
   /** Has what is held up looked at again, on another thread. */
   private final Runnable lookSoon;
@@ -77,35 +72,35 @@ final class ChangeGate {
 
   private volatile boolean idle = true;
 
-  /** What a session gets with an answer. */
-  record Granted(Generation generation, List<Lease> leases) {
-    /** Of a server that does not lead. */
-    static final Granted NOTHING = new Granted(Generation.NONE, List.of());
-  }
-
   ChangeGate(
-      MetadataService.Parts parts,
+      MetadataContext context,
       Leases leases,
       DelegationRecalls delegations,
       Batcher batcher,
       Runnable lookSoon) {
-    this.state = parts.state();
-    this.nanoClock = parts.nanoClock();
+    this.state = context.state();
+    this.nanoClock = context.nanoClock();
     this.delegations = delegations;
     this.leases = leases;
     this.batcher = batcher;
     this.lookSoon = lookSoon;
+    this.completion = new CommandCompletion(state, leases, nanoClock, this::isIdle, lookSoon);
   }
 
   /** See {@link SystemCommands#proposeGated}. */
   void enterOwn(Mutation mutation, Responder responder) {
     Command command = Command.system(mutation);
-    var parts = new Arrival.Parts(command, mutation, CommandCodec.encode(command));
-    enter(new Arrival(parts, responder, false, this, nanoClock.getAsLong()));
+    var admitted = new AdmittedCommand(command, mutation, CommandCodec.encode(command));
+    enter(admitted, responder, false, nanoClock.getAsLong());
   }
 
-  /** A command has come. */
-  void enter(Arrival arrival) {
+  /**
+   * Submits a command to the log, now or once the conflicting leases are released.
+   *
+   * @param leased whether its session takes leases with the outcome
+   */
+  public void enter(AdmittedCommand command, Responder responder, boolean leased, long nowNanos) {
+    Arrival arrival = new Arrival(command, responder, leased, completion, nowNanos);
     boolean behindOthers = !idle && hold(arrival, true);
     if (!behindOthers && !pass(arrival)) {
       hold(arrival, false);
@@ -289,100 +284,6 @@ final class ChangeGate {
       }
     } finally {
       lock.unlock();
-    }
-  }
-
-  /**
-   * A command has its outcome, on the thread that applies the log.
-   *
-   * @param by the table that let it in, if that was needed
-   * @param told what its session is told of
-   * @param writes whether it may go on changing what the state remembers of it
-   */
-  Granted landed(
-      Command command,
-      @Nullable LeaseTable by,
-      @Nullable Entrant entrant,
-      Set<InodeId> told,
-      boolean writes) {
-    SessionId session = command.session();
-    Written written = writes ? state.written(session, command.sequence()) : null;
-    Set<InodeId> all = new LinkedHashSet<>(told);
-    if (written != null) {
-      all.addAll(written.inodes());
-    }
-    Told changed = new Told(session, List.copyOf(all), state.appliedIndex());
-    Granted granted =
-        leases.with(
-            table -> {
-              if (entrant != null && table == by) {
-                table.landed(entrant, changed.index());
-              }
-              long now = nanoClock.getAsLong();
-              // Where others wait here already, turns of many changes bring more.
-              Told kept =
-                  entrant != null && !all.isEmpty() && idle
-                      ? table.passOn(entrant, changed, now)
-                      : changed;
-              List<Lease> given = leases.look(table, kept, now);
-              return new Granted(
-                  table.generation(session),
-                  written == null ? given : table.widen(given, written, now));
-            });
-    if (!idle || isAnyRecalled()) {
-      lookSoon.run(); // somebody may wait for just these names, or is to give a lease back
-    }
-    if (granted == null) {
-      return Granted.NOTHING;
-    }
-    return written == null ? granted : unremovable(granted, state.snapshotted(written.inodes()));
-  }
-
-  /**
-   * The rmdir of a directory with snapshots is refused, so it must never be written behind. Every
-   * client, old ones too, leaves a name alone while another kernel is said to cache it.
-   */
-  private static Granted unremovable(Granted granted, Set<InodeId> directories) {
-    if (directories.isEmpty()) {
-      return granted;
-    }
-    List<Lease> leases = new ArrayList<>(granted.leases());
-    leases.replaceAll(
-        lease ->
-            lease.kind() == Lease.Kind.WRITE && directories.contains(lease.inode())
-                ? new Lease(lease.inode(), Lease.Kind.WRITE, Integer.MAX_VALUE)
-                : lease);
-    return new Granted(granted.generation(), leases);
-  }
-
-  private boolean isAnyRecalled() {
-    Boolean isAny = leases.with(table -> !table.recalled().isEmpty());
-    return isAny != null && isAny;
-  }
-
-  /** A command is certainly not in the log. */
-  void withdrawn(@Nullable LeaseTable by, @Nullable Entrant entrant) {
-    if (entrant != null) {
-      leases.with(
-          table -> {
-            if (table == by) {
-              table.withdraw(entrant);
-            }
-            return null;
-          });
-    }
-  }
-
-  /** A command may be in the log, or may not. */
-  void doubt(@Nullable LeaseTable by, @Nullable Entrant entrant) {
-    if (entrant != null) {
-      leases.with(
-          table -> {
-            if (table == by) {
-              table.doubt(entrant, nanoClock.getAsLong());
-            }
-            return null;
-          });
     }
   }
 }

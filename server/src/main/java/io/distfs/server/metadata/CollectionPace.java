@@ -7,7 +7,7 @@ import io.distfs.shared.message.Mutation;
  * long as making them did, and a mount stands still when its changes get old. One collection a
  * round goes on, which is gigabytes of a large file. Thread-safe.
  */
-final class CollectionPace {
+public final class CollectionPace {
   /** More than a program changes between two of its syncs, and fewer than fill a piece. */
   private static final int BURST_PARTS_MIN = 32;
 
@@ -20,13 +20,13 @@ final class CollectionPace {
   private volatile long burstUntilNanos;
   private volatile long doneNanos;
 
-  CollectionPace(long nowNanos) {
+  public CollectionPace(long nowNanos) {
     this.burstUntilNanos = nowNanos;
     this.doneNanos = nowNanos;
   }
 
   /** A client has sent this. */
-  void heard(Mutation mutation, long nowNanos) {
+  public void heard(Mutation mutation, long nowNanos) {
     if (mutation instanceof Mutation.Together piece && piece.parts().size() >= BURST_PARTS_MIN) {
       burstUntilNanos = nowNanos + BURST_NANOS;
     }

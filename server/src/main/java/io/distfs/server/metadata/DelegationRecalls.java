@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +24,12 @@ import org.slf4j.LoggerFactory;
  * Gets lock delegations back for the requests that need them. A waiting request asks again and
  * again, so nothing has to survive a lost message or a change of leader. Thread-safe; never blocks.
  */
-final class DelegationRecalls {
+public final class DelegationRecalls {
   /**
    * What a mount is told to wait for when its lock request is sent away. It names no real inode:
    * version 0.1 passes it to AWAIT_LEASE, which would recall the leases of that inode.
    */
-  static final List<AwaitLease.Wanted> PENDING =
+  public static final List<AwaitLease.Wanted> PENDING =
       List.of(new AwaitLease.Wanted(new InodeId(0), false));
 
   private static final Logger LOG = LoggerFactory.getLogger(DelegationRecalls.class);
@@ -38,8 +39,8 @@ final class DelegationRecalls {
   private final LongSupplier nanoClock;
   private final Leases leases;
   private final RecallLine line;
-  private final SessionWatch watch;
-  private final SystemCommands commands;
+  private final Predicate<SessionId> isStale;
+  private final Batcher batcher;
 
   /** Recalled since the last tick. */
   private final Set<DelegationRow> recalled = ConcurrentHashMap.newKeySet();
@@ -47,18 +48,18 @@ final class DelegationRecalls {
   private final Set<DelegationRow> revoking = ConcurrentHashMap.newKeySet();
 
   DelegationRecalls(
-      MetadataService.Parts parts,
+      MetadataContext context,
       Leases leases,
       RecallLine line,
-      SessionWatch watch,
-      SystemCommands commands) {
-    this.raft = parts.raft();
-    this.state = parts.state();
-    this.nanoClock = parts.nanoClock();
+      Predicate<SessionId> isStale,
+      Batcher batcher) {
+    this.raft = context.raft();
+    this.state = context.state();
+    this.nanoClock = context.nanoClock();
     this.leases = leases;
     this.line = line;
-    this.watch = watch;
-    this.commands = commands;
+    this.isStale = isStale;
+    this.batcher = batcher;
   }
 
   /** Whether a command has to wait for a delegation, which is then demanded. */
@@ -70,7 +71,7 @@ final class DelegationRecalls {
   }
 
   /** Recalls another session's delegation, or revokes a stale one's; false if there is none. */
-  boolean demand(SessionId by, @Nullable DelegationRow delegation) {
+  public boolean demand(SessionId by, @Nullable DelegationRow delegation) {
     if (delegation == null || delegation.session().equals(by)) {
       return false;
     }
@@ -79,7 +80,7 @@ final class DelegationRecalls {
           table.noteBlocked(by, delegation.session(), nanoClock.getAsLong());
           return null;
         });
-    if (watch.isStale(delegation.session())) {
+    if (isStale.test(delegation.session())) {
       revoke(by, delegation);
     } else {
       recall(delegation);
@@ -88,7 +89,7 @@ final class DelegationRecalls {
   }
 
   /** Asks the holder to return a delegation. */
-  void recall(DelegationRow delegation) {
+  public void recall(DelegationRow delegation) {
     if (recalled.add(delegation)) {
       send(List.of(delegation), AwaitRecall.Kind.RETURN_DELEGATION);
     }
@@ -102,14 +103,15 @@ final class DelegationRecalls {
           by,
           delegation.inode());
       var _ =
-          commands
-              .propose(new Mutation.Delegation(new DelegationChange.Revoke(delegation.inode())))
+          batcher
+              .submitSystem(
+                  new Mutation.Delegation(new DelegationChange.Revoke(delegation.inode())))
               .whenComplete((_, _) -> revoking.remove(delegation)); // the next demand retries
     }
   }
 
   /** Tells a session that has resumed of its revoked delegations; false if there are none. */
-  boolean announceRevoked(MetaStore.Snapshot snapshot, SessionId session) {
+  public boolean announceRevoked(MetaStore.Snapshot snapshot, SessionId session) {
     List<DelegationRow> revoked = DelegationRow.revoked(snapshot, session);
     if (!revoked.isEmpty()) {
       send(revoked, AwaitRecall.Kind.SURRENDER_DELEGATION);

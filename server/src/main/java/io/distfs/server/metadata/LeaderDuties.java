@@ -5,30 +5,28 @@ import io.distfs.rules.query.StoredSnapshots;
 import io.distfs.rules.query.StoredUsage;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Reclaim;
-import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerReport;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader proposes by itself: gives silent sessions up, frees orphans nobody holds, and
- * drops the records of blocks that servers have deleted. The next round waits until what the last
- * one proposed is decided. Each method is for one thread.
+ * What the leader proposes by itself: frees orphans nobody holds, and drops the records of blocks
+ * that servers have deleted. The next round waits until what the last one proposed is decided. Each
+ * method is for one thread.
  */
 public final class LeaderDuties {
   /** Segments freed by one command: some milliseconds of work. */
@@ -37,28 +35,18 @@ public final class LeaderDuties {
   /** An election takes a while, and may end with the same leader. */
   private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /**
-   * Rounds further apart than this, and than a sixth of a session, show that a server stood still.
-   */
-  private static final long LATE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
-
   private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
   private final RaftEngine raft;
   private final MetadataState state;
-  private final MetadataService service;
+  private final SpaceAdmission space;
+  private final BooleanSupplier mayCollect;
   private final SystemCommands commands;
   private final StepwiseUpkeep snapshots;
   private final StepwiseUpkeep usage;
   private final CollectionPace pace;
   private final ReportBoard board;
   private final LongSupplier nanoClock;
-  private final Supplier<Timestamp> clock;
-
-  /** How long a silent session is kept until the servers have agreed on it. */
-  private final long sessionNanosUsual;
-
-  private final ServerId self;
   private long handedOverNanos;
 
   /** Log index at which there was nothing to free; the same state is not looked at twice. */
@@ -70,46 +58,35 @@ public final class LeaderDuties {
   /** All else that is proposed and not decided. */
   private final AtomicInteger outstanding = new AtomicInteger();
 
-  /** The duties of a server whose metadata these parts are. */
-  public LeaderDuties(MetadataService.Parts parts, MetadataService service, ServerId self) {
-    this.self = self;
-    this.raft = parts.raft();
-    this.state = parts.state();
-    this.service = service;
-    this.commands = new SystemCommands(service);
+  /**
+   * The duties of one server.
+   *
+   * @param mayCollect whether orphans may be freed now
+   */
+  public LeaderDuties(
+      MetadataContext context,
+      SystemCommands commands,
+      SpaceAdmission space,
+      CollectionPace pace,
+      BooleanSupplier mayCollect) {
+    this.raft = context.raft();
+    this.state = context.state();
+    this.space = space;
+    this.mayCollect = mayCollect;
+    this.commands = commands;
     this.snapshots = new StepwiseUpkeep(commands, view -> new StoredSnapshots(view).upkeep());
     this.usage = new StepwiseUpkeep(commands, view -> new StoredUsage(view).upkeep());
-    this.pace = service.collectionPace();
-    this.board = parts.board();
-    this.nanoClock = parts.nanoClock();
-    this.clock = parts.clock();
-    this.sessionNanosUsual = positive(parts.session());
+    this.pace = pace;
+    this.board = context.board();
+    this.nanoClock = context.nanoClock();
     this.handedOverNanos = nanoClock.getAsLong() - HAND_OVER_NANOS;
-  }
-
-  private static long positive(Duration session) {
-    if (session.isZero() || session.isNegative()) {
-      throw new IllegalArgumentException("session time-out of " + session);
-    }
-    return session.toNanos();
-  }
-
-  private long sessionNanos() {
-    SessionTerm agreed = state.sessionTerm();
-    return agreed == null
-        ? sessionNanosUsual
-        : TimeUnit.MILLISECONDS.toNanos(agreed.kept(clock.get()));
   }
 
   /** One round, about twice a second; does nothing unless this server leads. */
   public void run() {
-    long now = nanoClock.getAsLong();
-    long sessionNanos = sessionNanos();
-    service.watch().round(now, Math.max(LATE_NANOS_MIN, sessionNanos / 6));
     if (!raft.isLeader()) {
       return;
     }
-    service.expiry().run(now, sessionNanos, service::isSpaceShort);
     boolean idle = outstanding.get() == 0;
     boolean collects = collections.get() > 0;
     if (!idle && collects) {
@@ -123,7 +100,7 @@ public final class LeaderDuties {
       if (idle) {
         dropReclaimed(facts);
       }
-      if (!collects && mayCollect()) {
+      if (!collects && mayCollect.getAsBoolean()) {
         collectOrphans(facts, toFree);
       }
     }
@@ -134,8 +111,8 @@ public final class LeaderDuties {
    * of one without. Several times a second, always by the same thread, which need not be that of
    * {@link #run}; only on the leader.
    */
-  public void lookAtRoom() {
-    ServerId heir = service.room().look(state.clusterMap(), board, self);
+  public void lookAtRoom(ServerId self) {
+    ServerId heir = space.checkMetadataSpace(self);
     long now = nanoClock.getAsLong();
     if (heir != null && now - handedOverNanos >= HAND_OVER_NANOS) {
       handedOverNanos = now;
@@ -164,14 +141,10 @@ public final class LeaderDuties {
           boolean more = outcome.result() instanceof Result.Collected collected && collected.more();
           if (!more) {
             pace.done(nanoClock.getAsLong());
-          } else if (mayCollect() && !pace.givesWay(nanoClock.getAsLong())) {
+          } else if (mayCollect.getAsBoolean() && !pace.givesWay(nanoClock.getAsLong())) {
             collect(); // else the next round goes on
           }
         });
-  }
-
-  private boolean mayCollect() {
-    return service.expiry().allowsCollection();
   }
 
   private void dropReclaimed(StateFacts facts) {

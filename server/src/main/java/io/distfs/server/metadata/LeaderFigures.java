@@ -5,6 +5,7 @@ import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.space.SpaceAdmission;
 
 /**
  * Counts of the filesystem at one moment, as the leader knows them. Immutable.
@@ -23,12 +24,12 @@ public record LeaderFigures(
     long recalls,
     DataServiceTotals data) {
   /** Reads them; takes a few lookups for each session. */
-  public static LeaderFigures of(MetadataService service, MetadataState state) {
-    Integer leases = service.leases().leases().with(LeaseTable::leaseCount);
-    Long recalls = service.leases().leases().with(LeaseTable::recallCount);
+  public static LeaderFigures of(MetadataState state, Leases table, SpaceAdmission admission) {
+    Integer leases = table.with(LeaseTable::leaseCount);
+    Long recalls = table.with(LeaseTable::recallCount);
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
-      Space space = service.knownSpace(snapshot);
+      Space space = admission.knownSpace(snapshot);
       return new LeaderFigures(
           space.usableBytes(),
           Math.max(0, space.spareBytes() - facts.reservedBytes()),

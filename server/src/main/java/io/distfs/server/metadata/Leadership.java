@@ -1,7 +1,7 @@
 package io.distfs.server.metadata;
 
 /** Hears when this server begins and ends to lead; called on the thread that applies the log. */
-interface Leadership {
+public interface Leadership {
   /** Everything of earlier leaders is applied. */
   void began(long term);
 

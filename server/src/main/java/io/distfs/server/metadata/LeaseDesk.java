@@ -26,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +34,13 @@ import org.slf4j.LoggerFactory;
  * All that a leader does about leases: the table, who is held up at the gate, and who waits to be
  * told. When anything changes for those, one round looks at all of them. Thread-safe.
  */
-final class LeaseDesk {
+public final class LeaseDesk {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseDesk.class);
 
   private final MetadataState state;
   private final Executor executor;
   private final LongSupplier nanoClock;
+  private final Predicate<SessionId> isStale;
   private final LeaseTimes times;
   private final Leases leases;
   private final RecallLine line;
@@ -51,61 +53,68 @@ final class LeaseDesk {
   private final AtomicInteger reasons = new AtomicInteger();
 
   /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
-  LeaseDesk(MetadataService.Parts parts, Batcher batcher, SessionWatch watch) {
-    this.state = parts.state();
-    this.executor = parts.keepAlives();
-    this.nanoClock = parts.nanoClock();
-    this.times = LeaseTimes.of(parts.session());
+  public LeaseDesk(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
+    this.state = context.state();
+    this.executor = context.keepAlives();
+    this.nanoClock = context.nanoClock();
+    this.isStale = isStale;
+    this.times = LeaseTimes.of(context.session());
     this.leases = new Leases(state::appliedIndex);
     this.line = new RecallLine(leases);
-    this.delegations =
-        new DelegationRecalls(parts, leases, line, watch, new SystemCommands(batcher, this));
-    this.gate = new ChangeGate(parts, leases, delegations, batcher, this::lookSoon);
+    this.delegations = new DelegationRecalls(context, leases, line, isStale, batcher);
+    this.gate = new ChangeGate(context, leases, delegations, batcher, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
-    this.barrier = new FlushBarrier(leases, watch::isStale);
+    this.barrier = new FlushBarrier(leases, isStale);
     state.onApplied(this::applied);
     state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
   }
 
-  Leases leases() {
+  public Leases leases() {
     return leases;
   }
 
-  RecallLine line() {
+  public RecallLine line() {
     return line;
   }
 
-  DelegationRecalls delegations() {
+  public DelegationRecalls delegations() {
     return delegations;
   }
 
-  ChangeGate gate() {
+  public ChangeGate gate() {
     return gate;
   }
 
-  QuestionLine questions() {
+  public QuestionLine questions() {
     return questions;
   }
 
-  LeaseTimes times() {
+  public LeaseTimes times() {
     return times;
   }
 
   /** See {@link SystemCommands#flushMounts}. */
-  CompletableFuture<List<AwaitedMount>> flushMounts() {
+  public CompletableFuture<List<AwaitedMount>> flushMounts() {
     CompletableFuture<Set<SessionId>> unflushed = barrier.request();
     lookSoon();
     return unflushed.thenApply(sessions -> describe(sessions, late()));
   }
 
+  /** Mounts that others may have to wait for; none unless this server leads. */
+  public List<AwaitedMount> awaited() {
+    Map<SessionId, Long> late = late();
+    return describe(late.keySet().stream().filter(isStale.negate()).toList(), late);
+  }
+
   /** By how many nanoseconds sessions are late that may hold others up. */
-  Map<SessionId, Long> late() {
+  private Map<SessionId, Long> late() {
     Map<SessionId, Long> late = leases.with(table -> table.awaited(nanoClock.getAsLong()));
     return late == null ? Map.of() : late;
   }
 
   /** The first {@link AwaitedMount#COUNT_MAX} of these sessions. */
-  List<AwaitedMount> describe(Collection<SessionId> sessions, Map<SessionId, Long> lateNanos) {
+  private List<AwaitedMount> describe(
+      Collection<SessionId> sessions, Map<SessionId, Long> lateNanos) {
     if (sessions.isEmpty()) {
       return List.of();
     }
@@ -125,7 +134,7 @@ final class LeaseDesk {
   }
 
   /** This server begins to lead; what sessions believe is what another leader has told them. */
-  void began(long term) {
+  public void began(long term) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       Collection<SessionId> before = facts.leaseTakers();
@@ -143,7 +152,7 @@ final class LeaseDesk {
   }
 
   /** It leads no more: all who wait here are to ask the next leader. */
-  void ended() {
+  public void ended() {
     leases.become(null);
     line.redirectAll();
     questions.redirectAll();
@@ -214,21 +223,21 @@ final class LeaseDesk {
   }
 
   /** What a session may believe of what an answer tells. */
-  ChangeGate.Granted granted(Told told) {
-    ChangeGate.Granted granted =
+  public GrantedLeases granted(Told told) {
+    GrantedLeases granted =
         leases.with(
             table ->
-                new ChangeGate.Granted(
+                new GrantedLeases(
                     table.generation(told.session()),
                     leases.look(table, told, nanoClock.getAsLong())));
     if (!gate.isIdle()) {
       lookSoon(); // a change may have given way to this
     }
-    return granted == null ? ChangeGate.Granted.NOTHING : granted;
+    return granted == null ? GrantedLeases.NOTHING : granted;
   }
 
   /** See {@link LeaseTable#hasLateWriter}. */
-  boolean hasLateWriter(Told told) {
+  public boolean hasLateWriter(Told told) {
     Boolean late =
         leases.with(
             table -> table.hasLateWriter(told.session(), told.inodes(), nanoClock.getAsLong()));
@@ -236,7 +245,7 @@ final class LeaseDesk {
   }
 
   /** Several times a second: time has passed. */
-  void tick() {
+  public void tick() {
     long now = nanoClock.getAsLong();
     List<SessionId> lapsed = leases.with(table -> table.tick(now));
     if (lapsed != null && !lapsed.isEmpty()) {
@@ -248,7 +257,7 @@ final class LeaseDesk {
   }
 
   /** Has one more round looked at those who wait, on another thread. */
-  void lookSoon() {
+  public void lookSoon() {
     if (reasons.getAndIncrement() == 0) {
       try {
         executor.execute(this::look);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * counted. Once somebody does, no lease is given before those under way have landed, nor of what
  * was read before.
  */
-final class Leases {
+public final class Leases {
   private final LongSupplier appliedIndex;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -64,7 +64,7 @@ final class Leases {
   }
 
   /** Does some short work that waits for nothing; null if this server does not lead. */
-  <T> @Nullable T with(Function<LeaseTable, @Nullable T> work) {
+  public <T> @Nullable T with(Function<LeaseTable, @Nullable T> work) {
     lock.lock();
     try {
       LeaseTable now = table;
@@ -110,7 +110,7 @@ final class Leases {
   }
 
   /** As {@link LeaseTable#isCurrent}, where the table has seen all that is under way. */
-  boolean isCurrent(Told told, Generation sureOf, long ledNanos) {
+  public boolean isCurrent(Told told, Generation sureOf, long ledNanos) {
     Boolean current =
         with(
             now -> unseen.get() == 0 && misled.get() == 0 && now.isCurrent(told, sureOf, ledNanos));

@@ -153,7 +153,7 @@ public final class MetadataState implements ReplicatedState {
   }
 
   /** From now on it hears of that; at once if this server leads already. */
-  void onLeadership(Leadership leadership) {
+  public void onLeadership(Leadership leadership) {
     leading.lock();
     try {
       leaderships.add(leadership);
@@ -279,12 +279,12 @@ public final class MetadataState implements ReplicatedState {
   }
 
   /** See {@link StateFacts#takesLeases}; as applied here. */
-  boolean takesLeases(SessionId session) {
+  public boolean takesLeases(SessionId session) {
     return new StateFacts(store).takesLeases(session);
   }
 
   /** Of the entry just applied; only for listeners of {@link #onApplied}. */
-  QuotaRecalls quotaRecalls() {
+  public QuotaRecalls quotaRecalls() {
     return position.namespace().quotaRecalls();
   }
 

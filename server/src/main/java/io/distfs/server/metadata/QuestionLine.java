@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Questions about inodes that a session may have changed before this server heard of it: held back
  * until it has told. Thread-safe; never blocks.
  */
-final class QuestionLine {
+public final class QuestionLine {
   /** Greatest number of questions held back; beyond it EAGAIN. */
   private static final int HELD_MAX = 16_384;
 
@@ -38,7 +38,7 @@ final class QuestionLine {
    * @param told what the answer would tell
    * @param again asks it anew
    */
-  record Question(Told told, Responder responder, Runnable again, long sinceNanos) {}
+  public record Question(Told told, Responder responder, Runnable again, long sinceNanos) {}
 
   /**
    * A question, and what is still to be shared for it: a writer that goes on afterwards is not
@@ -52,7 +52,7 @@ final class QuestionLine {
   }
 
   /** Holds a question back if that is needed; false if it can be answered by what is known. */
-  boolean hold(Question question) {
+  public boolean hold(Question question) {
     if (leases.isQuiet() || isUpToDate(question)) {
       return false;
     }

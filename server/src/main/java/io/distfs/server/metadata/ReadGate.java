@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * they are linearizable. One barrier is in flight, and all reads that queue meanwhile share the
  * next. Thread-safe; never blocks.
  */
-final class ReadGate {
+public final class ReadGate {
   /** Most reads waiting; beyond it EAGAIN. */
-  static final int QUEUE_MAX = 16_384;
+  public static final int QUEUE_MAX = 16_384;
 
   /** Reads that share a snapshot of the store and run one after the other on a thread. */
   static final int GROUP_MAX = 16;
@@ -65,7 +65,7 @@ final class ReadGate {
 
   /** A read: answers its responder, or throws FsException. */
   @FunctionalInterface
-  interface Read {
+  public interface Read {
     /** Reads from a snapshot and answers. */
     void run(MetaStore.Snapshot snapshot, Responder responder);
   }
@@ -73,7 +73,7 @@ final class ReadGate {
   private record Item(Read read, Responder responder, long enteredNanos) {}
 
   /** Runs a read behind the next barrier; failures go to the responder. */
-  void enter(Read read, Responder responder) {
+  public void enter(Read read, Responder responder) {
     boolean taken;
     lock.lock();
     try {
@@ -92,12 +92,12 @@ final class ReadGate {
   }
 
   /** Runs a read without a barrier: what it sees may be out of date, which it has to rule out. */
-  void bypass(Read read, Responder responder) {
+  public void bypass(Read read, Responder responder) {
     dispatch(List.of(new Item(read, responder, nanoClock.getAsLong())));
   }
 
   /** When the last barrier began that was passed. */
-  long ledNanos() {
+  public long ledNanos() {
     return ledNanos;
   }
 
@@ -180,7 +180,7 @@ final class ReadGate {
     }
   }
 
-  static void fail(Responder responder, Throwable error) {
+  public static void fail(Responder responder, Throwable error) {
     Throwable cause = Futures.cause(error);
     if (cause instanceof NotLeaderException elsewhere) {
       responder.redirect(elsewhere.leader());

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** What the leader does with the mutations, queries and locks of a read-only key. Stateless. */
-final class ReadOnlyGuard {
+public final class ReadOnlyGuard {
   private static final Mutation REFUSAL = new Mutation.ReadOnly();
   private static final Mutation NO_OP = new Mutation.NoteReads(List.of());
 
@@ -27,7 +27,7 @@ final class ReadOnlyGuard {
   private ReadOnlyGuard() {}
 
   /** What goes into the log. The mutation's kind decides, except in the cases here. */
-  static Mutation asLogged(Mutation mutation, BooleanSupplier isSpaceShort) {
+  public static Mutation asLogged(Mutation mutation, BooleanSupplier isSpaceShort) {
     return switch (mutation) {
       case Mutation.SetLock set when set.lock().mode() != FileLock.Mode.EXCLUSIVE -> set;
       // Clients retry it until it succeeds, but its kind also has commands that must be refused.
@@ -71,7 +71,8 @@ final class ReadOnlyGuard {
    * @param held all locks on the file
    * @param hasQuota whether the key may take further locks
    */
-  static boolean admits(SessionId session, FileLock lock, List<HeldLock> held, boolean hasQuota) {
+  public static boolean admits(
+      SessionId session, FileLock lock, List<HeldLock> held, boolean hasQuota) {
     if (hasQuota && held.size() < Limits.LOCKS_INODE_MAX / 2) {
       return true;
     }
@@ -89,12 +90,12 @@ final class ReadOnlyGuard {
   }
 
   /** EROFS for the one query with an effect: it reserves free space. */
-  static void check(Request request, Query query) {
+  public static void check(Request request, Query query) {
     refuseIf(request, query instanceof Query.RoomFor);
   }
 
   /** EROFS for a wait that would hold up the waiters behind it in vain. */
-  static void check(Request request, AwaitLock wait) {
+  public static void check(Request request, AwaitLock wait) {
     refuseIf(request, wait.lock().mode() == FileLock.Mode.EXCLUSIVE);
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Answers that are held back: to sessions that want to hear which leases to give back, and to those
  * that wait for leases of others. Thread-safe; never blocks.
  */
-final class RecallLine {
+public final class RecallLine {
   /** Of one session; it needs two. */
   private static final int LISTENERS_MAX = 4;
 
@@ -52,7 +52,7 @@ final class RecallLine {
   }
 
   /** A session wants to hear of recalls. */
-  void listen(SessionId session, Call<AwaitRecall.Reply> call, long nowNanos) {
+  public void listen(SessionId session, Call<AwaitRecall.Reply> call, long nowNanos) {
     Listener tooMany = null;
     lock.lock();
     try {
@@ -70,7 +70,7 @@ final class RecallLine {
   }
 
   /** A session waits until nobody else has a lease of what it wants to change. */
-  void await(AwaitLease wish, Call<Empty> call, long nowNanos) {
+  public void await(AwaitLease wish, Call<Empty> call, long nowNanos) {
     boolean taken;
     lock.lock();
     try {

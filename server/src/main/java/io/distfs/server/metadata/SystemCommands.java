@@ -7,13 +7,11 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
-import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.CommandCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,12 +23,8 @@ public final class SystemCommands {
   private final Batcher batcher;
   private final LeaseDesk leases;
 
-  /** Into the same entries as the service's clients. */
-  public SystemCommands(MetadataService service) {
-    this(service.batcher(), service.leases());
-  }
-
-  SystemCommands(Batcher batcher, LeaseDesk leases) {
+  /** Into the same entries as the commands of clients. */
+  public SystemCommands(Batcher batcher, LeaseDesk leases) {
     this.leases = leases;
     this.batcher = batcher;
   }
@@ -43,26 +37,7 @@ public final class SystemCommands {
    *     known
    */
   public CompletableFuture<Outcome> propose(Mutation mutation) {
-    CompletableFuture<Outcome> decision = new CompletableFuture<>();
-    batcher.submit(
-        CommandCodec.encode(Command.system(mutation)),
-        new Waiter() {
-          @Override
-          public void decided(Outcome outcome) {
-            decision.complete(outcome);
-          }
-
-          @Override
-          public void refused(Errno errno, String message) {
-            decision.completeExceptionally(new FsException(errno, message));
-          }
-
-          @Override
-          public void redirected(@Nullable ServerId leader) {
-            decision.completeExceptionally(new NotLeaderException(leader));
-          }
-        });
-    return decision;
+    return batcher.submitSystem(mutation);
   }
 
   /**

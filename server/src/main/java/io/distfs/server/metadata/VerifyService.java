@@ -45,11 +45,11 @@ public final class VerifyService {
   private volatile long comparedNanos;
 
   /** Checks of the state as it is now run on the pool, which may reject. */
-  public VerifyService(MetadataService.Parts parts, Executor pool) {
-    this.state = parts.state();
-    this.raft = parts.raft();
-    this.clock = parts.clock();
-    this.nanoClock = parts.nanoClock();
+  public VerifyService(MetadataContext context, Executor pool) {
+    this.state = context.state();
+    this.raft = context.raft();
+    this.clock = context.clock();
+    this.nanoClock = context.nanoClock();
     this.pool = pool;
     this.comparedNanos = nanoClock.getAsLong();
   }

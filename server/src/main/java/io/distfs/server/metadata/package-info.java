@@ -1,4 +1,7 @@
-/** The replicated state machine and the services that clients ask: mutations, queries, sessions. */
+/**
+ * The replicated metadata of a server, and the ways to it: lease recalls and batching before the
+ * log, and the read barrier before a snapshot.
+ */
 @NullMarked
 package io.distfs.server.metadata;
 

@@ -2,10 +2,10 @@ package io.distfs.server.leader;
 
 import io.distfs.rules.apply.Clusters;
 import io.distfs.rules.row.Level;
+import io.distfs.server.assembly.MetadataServices;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.metadata.MetadataService;
+import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
@@ -31,7 +31,7 @@ final class SoleLeader implements RaftEngine {
     state = MetadataState.open(store, Clusters.ofThree(), Level.HIGHEST);
     ReportBoard board = new ReportBoard(() -> 0);
     var parts =
-        new MetadataService.Parts(
+        new MetadataContext(
             this,
             state,
             board,
@@ -42,7 +42,7 @@ final class SoleLeader implements RaftEngine {
             Duration.ofMinutes(1));
     context =
         new LeaderContext(
-            this, state, board, new SystemCommands(new MetadataService(parts)), () -> false);
+            this, state, board, new MetadataServices(parts, Runnable::run).commands(), () -> false);
   }
 
   @Override

@@ -3,7 +3,9 @@ package io.distfs.server.metadata;
 import io.distfs.rules.apply.Clusters;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Level;
+import io.distfs.server.assembly.MetadataServices;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.error.Errno;
@@ -20,7 +22,6 @@ import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
 import io.distfs.shared.transport.RequestHandler;
@@ -34,15 +35,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A leader's metadata services over a real store, with a fake clock and no threads. */
-final class SimulatedLeader implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(20);
+public final class SimulatedLeader implements AutoCloseable {
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final ByteString SECRET = Token.sha256(ByteString.of("a secret"));
 
   /** What each server reports as free. */
-  long freeBytes = 1L << 40;
+  public long freeBytes = 1L << 40;
 
   /** While set, tasks for the reader threads are dropped. */
-  boolean isPoolPaused;
+  public boolean isPoolPaused;
 
   private long nanos;
   private long index;
@@ -51,19 +52,17 @@ final class SimulatedLeader implements AutoCloseable {
   private final ReportBoard board = new ReportBoard(() -> nanos);
   final RocksDbMetaStore store;
   private final MetadataState state;
-  private final MetadataService metadata;
-  private final LeaseService leases;
-  private final LeaderDuties duties;
+  private final MetadataServices metadata;
   private final Map<MessageKind, RequestHandler> handlers;
 
   /** A machine's key. */
-  record Sender(KeyId key, KeyHolder holder) {}
+  public record Sender(KeyId key, KeyHolder holder) {}
 
-  SimulatedLeader(Path directory) {
+  public SimulatedLeader(Path directory) {
     store = RocksDbMetaStore.open(directory, StoreSettings.DEFAULT);
     state = MetadataState.open(store, Clusters.ofThree(), Level.HIGHEST);
     var parts =
-        new MetadataService.Parts(
+        new MetadataContext(
             raft,
             state,
             board,
@@ -76,21 +75,16 @@ final class SimulatedLeader implements AutoCloseable {
             () -> Clusters.CREATED.plusSeconds(Duration.ofNanos(nanos).toSeconds()),
             () -> nanos,
             TIMEOUT);
-    metadata = new MetadataService(parts);
-    leases = new LeaseService(parts, metadata);
-    duties = new LeaderDuties(parts, metadata, new ServerId(1));
+    metadata = new MetadataServices(parts, Runnable::run);
     Routes routes = new Routes();
-    leases.register(routes);
-    routes.handle(MetadataRpcs.MUTATE, metadata::mutate);
-    routes.handle(MetadataRpcs.QUERY, metadata::query);
-    routes.handle(MetadataRpcs.AWAIT_LOCK, new LockService(parts, metadata)::await);
+    metadata.registerFilesystem(routes);
     ReadOnlyThrottle throttle = new ReadOnlyThrottle(() -> nanos);
     handlers = routes.networkHandlers(throttle::limit);
     state.leadershipBegan(1);
     tick();
   }
 
-  Sender enrol(Token.Role role) {
+  public Sender enrol(Token.Role role) {
     KeyId key = new KeyId(Token.sha256(ByteString.of("key " + keys++)));
     Outcome token = change(new AccessChange.MakeToken(SECRET, role, 60, 1));
     int number = (int) ((Result.Granted) token.result()).first();
@@ -99,17 +93,17 @@ final class SimulatedLeader implements AutoCloseable {
   }
 
   private Outcome change(AccessChange change) {
-    var outcome = new SystemCommands(metadata).propose(new Mutation.Access(change));
+    var outcome = metadata.commands().propose(new Mutation.Access(change));
     commit();
     return outcome.resultNow();
   }
 
-  StateFacts facts() {
+  public StateFacts facts() {
     return new StateFacts(store);
   }
 
   /** A second passes, with one round of each background task. */
-  void tick() {
+  public void tick() {
     nanos += Duration.ofSeconds(1).toNanos();
     for (int server = 1; server <= 3; server++) {
       long capacity = 1L << 40;
@@ -117,13 +111,13 @@ final class SimulatedLeader implements AutoCloseable {
           new ServerReport(
               new ServerId(server), capacity, capacity - freeBytes, 0, index, 0, false));
     }
-    leases.tick();
-    duties.run();
+    metadata.leases().tick();
+    metadata.runDuties();
     commit();
   }
 
   /** Sends a request; nothing is committed, and no read barrier passes. */
-  CompletableFuture<ByteBuffer> send(Sender from, MessageKind kind, ByteBuffer header) {
+  public CompletableFuture<ByteBuffer> send(Sender from, MessageKind kind, ByteBuffer header) {
     CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
     Request request = new Request(kind, header, Payload.empty(), from.key, from.holder);
     try {
@@ -135,7 +129,7 @@ final class SimulatedLeader implements AutoCloseable {
   }
 
   /** The response to a request; its failure is thrown. */
-  ByteBuffer call(Sender from, MessageKind kind, ByteBuffer header) {
+  public ByteBuffer call(Sender from, MessageKind kind, ByteBuffer header) {
     CompletableFuture<ByteBuffer> response = send(from, kind, header);
     commit();
     if (response.isCompletedExceptionally()) {
@@ -144,7 +138,7 @@ final class SimulatedLeader implements AutoCloseable {
     return response.resultNow();
   }
 
-  void commit() {
+  public void commit() {
     while (!raft.proposals.isEmpty() || !raft.barriers.isEmpty()) {
       ScriptedRaft.Proposal next = raft.proposals.poll();
       if (next != null) {

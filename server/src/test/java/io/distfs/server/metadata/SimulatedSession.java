@@ -21,49 +21,49 @@ import java.util.List;
 import java.util.UUID;
 
 /** An open session of a {@link SimulatedLeader}. */
-final class SimulatedSession {
-  final SessionId id;
+public final class SimulatedSession {
+  public final SessionId id;
   private final SimulatedLeader leader;
   private final Sender sender;
   private long applied;
 
-  SimulatedSession(SimulatedLeader leader, Sender sender) {
+  public SimulatedSession(SimulatedLeader leader, Sender sender) {
     this.leader = leader;
     this.sender = sender;
     Outcome opened = OutcomeCodec.decode(leader.call(sender, MessageKind.MUTATE, opening()));
     this.id = ((Result.SessionOpened) opened.result()).session();
   }
 
-  static ByteBuffer opening() {
+  public static ByteBuffer opening() {
     return CommandCodec.encode(
         Command.system(new Mutation.OpenSession(UUID.randomUUID(), ByteString.EMPTY)));
   }
 
-  ByteBuffer call(MessageKind kind, ByteBuffer header) {
+  public ByteBuffer call(MessageKind kind, ByteBuffer header) {
     return leader.call(sender, kind, header);
   }
 
-  Outcome mutate(Mutation mutation) {
+  public Outcome mutate(Mutation mutation) {
     Command command = new Command(id, applied + 1, applied + 1, mutation);
     Outcome outcome = OutcomeCodec.decode(call(MessageKind.MUTATE, CommandCodec.encode(command)));
     applied++;
     return outcome;
   }
 
-  LeasedKeepAlive.Reply keepAlive() {
+  public LeasedKeepAlive.Reply keepAlive() {
     return keepAlive(new LeasedKeepAlive(id, Generation.NONE, 0));
   }
 
-  LeasedKeepAlive.Reply keepAlive(LeasedKeepAlive request) {
+  public LeasedKeepAlive.Reply keepAlive(LeasedKeepAlive request) {
     return LeaseCodec.decodeKept(
         call(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.encodeKeepAlive(request)));
   }
 
-  InodeId grantInode() {
+  public InodeId grantInode() {
     return new InodeId(((Result.Granted) mutate(new Mutation.GrantInodes(1)).result()).first());
   }
 
-  Outcome create(String name, InodeId inode) {
+  public Outcome create(String name, InodeId inode) {
     return mutate(
         new Mutation.MakeNode(
             InodeId.ROOT,
@@ -76,7 +76,7 @@ final class SimulatedSession {
             true));
   }
 
-  Outcome reportHeld(InodeId... held) {
+  public Outcome reportHeld(InodeId... held) {
     return mutate(new Mutation.ReportHeld(leader.facts().orphanSequence(), List.of(held)));
   }
 }

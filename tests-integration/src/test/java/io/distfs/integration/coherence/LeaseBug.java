@@ -56,7 +56,7 @@ public enum LeaseBug {
 
   public List<SourceEdit> edits() {
     String table = "server/lease/LeaseTable";
-    String service = "server/metadata/MetadataService";
+    String service = "server/frontend/QueryService";
     String reads = "client/lease/HeldLeases";
     String writes = "client/lease/WriteLeases";
     String keeper = "client/lease/LeaseKeeper";

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.server.InProcessCluster;
-import io.distfs.server.metadata.ReadOnlyThrottle;
+import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;

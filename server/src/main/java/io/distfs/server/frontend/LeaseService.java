@@ -1,0 +1,295 @@
+package io.distfs.server.frontend;
+
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.lease.Told;
+import io.distfs.server.metadata.DelegationRecalls;
+import io.distfs.server.metadata.GrantedLeases;
+import io.distfs.server.metadata.LeaseDesk;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.ReadGate;
+import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.metadata.SystemCommands;
+import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.session.SessionService;
+import io.distfs.server.space.SpaceAdmission;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitLease;
+import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.Lease;
+import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.LeasedOutcome;
+import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Recalled;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.Empty;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Answers sessions that take leases, if this server leads and all servers know leases. {@link
+ * LeaseTable} has the rules. Thread-safe; handlers never block.
+ */
+public final class LeaseService {
+  private static final long DELEGATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final RaftEngine raft;
+  private final MetadataState state;
+  private final SessionService sessions;
+  private final MutationService mutations;
+  private final QueryService queries;
+  private final SpaceAdmission space;
+  private final SystemCommands commands;
+  private final LeaseDesk desk;
+  private final Supplier<Timestamp> clock;
+  private final LongSupplier nanoClock;
+
+  private final MountHints hints;
+
+  private record Renewal(LeasedKeepAlive sign, boolean isReadOnly) {}
+
+  private record Room(boolean forBlocks, boolean forInline, Set<LeasedKeepAlive.Hint> hints) {}
+
+  /** The services to whose responses it adds leases, and what it needs for that. */
+  public record Parts(
+      SessionService sessions,
+      MutationService mutations,
+      QueryService queries,
+      SpaceAdmission space,
+      SystemCommands commands,
+      LeaseDesk desk) {}
+
+  /** A service over these parts, which stay the caller's. */
+  public LeaseService(MetadataContext context, Parts parts) {
+    this.raft = context.raft();
+    this.state = context.state();
+    this.sessions = parts.sessions();
+    this.mutations = parts.mutations();
+    this.queries = parts.queries();
+    this.space = parts.space();
+    this.commands = parts.commands();
+    this.desk = parts.desk();
+    this.hints = new MountHints(state);
+    this.clock = context.clock();
+    this.nanoClock = context.nanoClock();
+  }
+
+  /** Answers who asks in vain; a follower may not have heard yet that there are leases. */
+  private boolean isServed(Responder responder) {
+    if (!raft.isLeader()) {
+      responder.redirect(raft.leader());
+      return false;
+    }
+    if (state.level() < Level.LEASES) {
+      responder.fail(
+          Errno.EOPNOTSUPP,
+          "leases need level %d, the cluster is at %d".formatted(Level.LEASES, state.level()));
+      return false;
+    }
+    return true;
+  }
+
+  /** Adds its requests. */
+  public void register(Routes routes) {
+    routes.handle(MetadataRpcs.LEASED_KEEP_ALIVE, this::keepAlive);
+    routes.handle(MetadataRpcs.LEASED_QUERY, this::query);
+    // A follower redirects even a mutation of a later version, which it could not decode.
+    routes.handleIf(MetadataRpcs.LEASED_MUTATE, this::isServed, this::mutate);
+    routes.handle(MetadataRpcs.AWAIT_RECALL, this::awaitRecall);
+    routes.handle(MetadataRpcs.FLUSH_MOUNTS, (_, call) -> flushMounts(call));
+    routes.handle(MetadataRpcs.RECALLED, this::recalled);
+    routes.handle(MetadataRpcs.AWAIT_LEASE, this::awaitLease);
+  }
+
+  /** {@code LEASED_KEEP_ALIVE}: behind a read barrier, as {@link SessionService#keepAlive}. */
+  private void keepAlive(LeasedKeepAlive sign, Call<LeasedKeepAlive.Reply> call) {
+    sessions.requireOwner(call.request(), sign.session());
+    if (isServed(call.responder())) {
+      Renewal renewal = new Renewal(sign, call.request().isReadOnly());
+      sessions.afterBarrier((snapshot, _) -> keep(renewal, snapshot, call), call.responder());
+    }
+  }
+
+  /** The log first says that the session takes leases, for the leaders to come. */
+  private void keep(
+      Renewal renewal, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
+    LeasedKeepAlive sign = renewal.sign();
+    StateFacts facts = new StateFacts(snapshot);
+    KeepAlive.Reply alive = sessions.renew(sign.session(), facts);
+    Room room =
+        new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
+    if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
+      reply(renewal, alive, room, call);
+      return;
+    }
+    if (desk.delegations().announceRevoked(snapshot, sign.session())) {
+      call.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
+      return;
+    }
+    var _ =
+        commands
+            .propose(new Mutation.TakeLeases(sign.session()))
+            .whenComplete(
+                (outcome, failure) -> {
+                  if (failure == null && outcome.errno() == Errno.OK) {
+                    reply(renewal, alive, room, call);
+                  } else {
+                    call.fail(Errno.EAGAIN, "the session could not be recorded; try again");
+                  }
+                });
+  }
+
+  private void reply(
+      Renewal renewal, KeepAlive.Reply alive, Room room, Call<LeasedKeepAlive.Reply> call) {
+    LeasedKeepAlive sign = renewal.sign();
+    Generation now =
+        desk.leases()
+            .with(
+                table -> {
+                  table.clean(sign.session(), sign.clean());
+                  Generation current =
+                      table.heard(
+                          sign.session(),
+                          sign.generation(),
+                          renewal.isReadOnly(),
+                          nanoClock.getAsLong());
+                  if (sign.takesContentLeases()) {
+                    table.enableContentLeases(sign.session());
+                  }
+                  return current;
+                });
+    if (now == null) {
+      call.fail(
+          Errno.EAGAIN,
+          "session " + sign.session() + " has not released a recalled lease; try again");
+      return;
+    }
+    int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
+    call.reply(
+        new LeasedKeepAlive.Reply(
+            alive,
+            now,
+            believedMillis,
+            room.forBlocks() && room.forInline(),
+            clock.get(),
+            true,
+            room.forBlocks() && !room.forInline(),
+            room.hints()));
+    desk.lookSoon(); // a change may have waited for just this
+  }
+
+  /** {@code LEASED_QUERY}: as {@link QueryService#query}, with leases of what is told. */
+  private void query(LeasedQuery query, Call<LeasedQuery.Reply> call) {
+    sessions.requireOwner(call.request(), query.session());
+    ReadOnlyGuard.check(call.request(), query.query());
+    if (!isServed(call.responder())) {
+      return;
+    }
+    if (query.query() instanceof Query.AfterNextChange) {
+      call.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
+    } else {
+      queries.ask(
+          query,
+          call.responder(),
+          (answer, told) -> call.reply(withLeases(query.query(), answer, told)));
+    }
+  }
+
+  /** An answer with leases of what it tells. */
+  private LeasedQuery.Reply withLeases(Query query, Answer answer, Told told) {
+    GrantedLeases granted = desk.granted(told);
+    Answer sent = answer;
+    if (query instanceof Query.Prefetch
+        && answer instanceof Answer.Divisible all
+        && granted.leases().size() < told.inodes().size()) {
+      Set<InodeId> leased = granted.leases().stream().map(Lease::inode).collect(Collectors.toSet());
+      sent = all.retain(leased::contains);
+    }
+    return new LeasedQuery.Reply(granted.generation(), granted.leases(), sent);
+  }
+
+  /** {@code LEASED_MUTATE}: as {@link MutationService#mutate}, with leases of what is changed. */
+  private void mutate(Command command, Call<LeasedOutcome> call) {
+    mutations.mutate(command, call, true);
+  }
+
+  /** {@code AWAIT_RECALL}: answered when there is something to give back, or after a while. */
+  private void awaitRecall(AwaitRecall wish, Call<AwaitRecall.Reply> call) {
+    sessions.requireOwner(call.request(), wish.session());
+    if (isServed(call.responder())) {
+      desk.line().listen(wish.session(), call, nanoClock.getAsLong());
+      desk.lookSoon();
+    }
+  }
+
+  /** {@code RECALLED}. */
+  private void recalled(Recalled recalled, Call<Empty> call) {
+    sessions.requireOwner(call.request(), recalled.session());
+    if (isServed(call.responder())) {
+      Boolean wasAwaited =
+          desk.leases()
+              .with(
+                  table -> {
+                    boolean owed = table.owes(recalled.session());
+                    table.givenBack(recalled.session(), recalled.done(), nanoClock.getAsLong());
+                    return owed;
+                  });
+      call.reply(Empty.MESSAGE);
+      if (wasAwaited != null && wasAwaited) {
+        desk.lookSoon();
+      }
+    }
+  }
+
+  /** {@code AWAIT_LEASE}: answered when nobody else has a lease of these, or after a while. */
+  private void awaitLease(AwaitLease wish, Call<Empty> call) {
+    sessions.requireOwner(call.request(), wish.session());
+    if (wish.wanted().equals(DelegationRecalls.PENDING)) {
+      call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
+    } else if (isServed(call.responder())) {
+      desk.line().await(wish, call, nanoClock.getAsLong());
+      desk.lookSoon();
+    }
+  }
+
+  /**
+   * {@code FLUSH_MOUNTS}: behind a read barrier, since a deposed leader may not know all writers.
+   */
+  private void flushMounts(Call<List<AwaitedMount>> call) {
+    if (isServed(call.responder())) {
+      sessions.afterBarrier((_, _) -> startFlush(call), call.responder());
+    }
+  }
+
+  private void startFlush(Call<List<AwaitedMount>> call) {
+    var _ =
+        desk.flushMounts()
+            .whenComplete(
+                (unflushed, failure) -> {
+                  if (failure == null) {
+                    call.reply(unflushed);
+                  } else {
+                    ReadGate.fail(call.responder(), failure);
+                  }
+                });
+  }
+}

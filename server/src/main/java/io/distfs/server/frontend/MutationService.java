@@ -1,0 +1,126 @@
+package io.distfs.server.frontend;
+
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.server.lock.LockAdmission;
+import io.distfs.server.metadata.AdmittedCommand;
+import io.distfs.server.metadata.ChangeGate;
+import io.distfs.server.metadata.CollectionPace;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.session.SessionService;
+import io.distfs.server.space.SpaceAdmission;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.CommandCodec;
+import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
+
+/**
+ * Admits the mutations of clients on the leader, and passes them to the {@link ChangeGate}.
+ * Thread-safe; handlers never block.
+ */
+public final class MutationService {
+  private final MetadataState state;
+  private final LongSupplier nanoClock;
+  private final SessionService sessions;
+  private final SpaceAdmission space;
+  private final LockAdmission locks;
+  private final CollectionPace collectionPace;
+  private final ChangeGate gate;
+
+  /** What a mutation passes on its way into the log. */
+  public record Parts(
+      SessionService sessions,
+      SpaceAdmission space,
+      LockAdmission locks,
+      CollectionPace collectionPace,
+      ChangeGate gate) {}
+
+  /** A service over these parts, which stay the caller's. */
+  public MutationService(MetadataContext context, Parts parts) {
+    this.state = context.state();
+    this.nanoClock = context.nanoClock();
+    this.sessions = parts.sessions();
+    this.space = parts.space();
+    this.locks = parts.locks();
+    this.collectionPace = parts.collectionPace();
+    this.gate = parts.gate();
+  }
+
+  /** {@code MUTATE}: into the log, in the order of arrival. */
+  public void mutate(Command command, Call<Outcome> call) {
+    mutate(command, call, false);
+  }
+
+  /**
+   * As {@link #mutate(Command, Call)}.
+   *
+   * @param leased whether the session takes leases with the outcome
+   */
+  void mutate(Command command, Call<?> call, boolean leased) {
+    Request request = call.request();
+    ByteBuffer bytes = request.header().slice();
+    MutationGuard.requireFromClient(command);
+    sessions.requireOwner(request, command);
+    Mutation logged = asLogged(command, request);
+    MutationGuard.requireLevel(logged, state.level());
+    if (!logged.equals(command.mutation())) {
+      bytes = CommandCodec.encode(with(command, logged));
+    }
+    long now = nanoClock.getAsLong();
+    sessions.noteCommand(command, now);
+    if (logged instanceof Mutation.SetLock set) {
+      locks.endStaleHolders(command.session(), set);
+    }
+    collectionPace.heard(command.mutation(), now);
+    Responder responder = sessions.admit(request, logged, call.responder(), now);
+    gate.enter(new AdmittedCommand(command, logged, bytes), responder, leased, now);
+  }
+
+  /**
+   * What goes into the log: with what only the leader knows, or a refusal in place of the mutation.
+   * Refused before the log, it would leave a gap that its session's next ones cannot pass.
+   */
+  private Mutation asLogged(Command command, Request request) {
+    Mutation permitted =
+        request.isReadOnly()
+            ? ReadOnlyGuard.asLogged(command.mutation(), space::isShort)
+            : command.mutation();
+    Mutation mutation = space.admit(permitted);
+    KeyId key = request.key();
+    return switch (mutation) {
+      case Mutation.OpenSession open
+          when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS ->
+          new Mutation.OpenBoundSession(open, key);
+      case Mutation.SetLock set when key != null && request.isReadOnly() ->
+          locks.withinLimits(command.session(), key, set);
+      case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
+      // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
+      case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
+          new Mutation.NotYet();
+      default -> mutation;
+    };
+  }
+
+  private Mutation withinGrants(SessionId session, Mutation.GrantInodes grant) {
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      boolean all = new StateFacts(snapshot).hasAllInodeGrants(session);
+      return new Mutation.GrantInodes(grant.count(), all);
+    }
+  }
+
+  private static Command with(Command command, Mutation mutation) {
+    return mutation instanceof Mutation.OpenBoundSession
+        ? Command.system(mutation)
+        : new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
+  }
+}

@@ -1,0 +1,154 @@
+package io.distfs.server.frontend;
+
+import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.Space;
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.server.lease.Told;
+import io.distfs.server.lock.LockAdmission;
+import io.distfs.server.metadata.LeaseDesk;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.QuestionLine;
+import io.distfs.server.metadata.ReadGate;
+import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.space.SpaceAdmission;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.QueryFootprint;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.Responder;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the queries of clients on the leader, from snapshots behind a {@link ReadGate}.
+ * Thread-safe; handlers never block.
+ */
+public final class QueryService {
+  /** For queries that do not ask for it. */
+  private static final Space NO_SPACE = new Space(0, 0);
+
+  private final ReadGate gate;
+  private final LongSupplier nanoClock;
+  private final LeaseDesk leases;
+  private final SpaceAdmission space;
+  private final LockAdmission locks;
+
+  /** A service over these parts, which stay the caller's. */
+  public QueryService(
+      MetadataContext context, LeaseDesk leases, SpaceAdmission space, LockAdmission locks) {
+    this.gate = context.newReadGate(context.readers());
+    this.nanoClock = context.nanoClock();
+    this.leases = leases;
+    this.space = space;
+    this.locks = locks;
+  }
+
+  /** {@code QUERY}: from a snapshot taken after a read barrier. */
+  public void query(Query query, Call<Answer> call) {
+    ReadOnlyGuard.check(call.request(), query);
+    // Nobody: who asks so is not known.
+    ask(
+        new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
+        call.responder(),
+        (answer, _) -> call.reply(answer));
+  }
+
+  /** Sends the response to a query. */
+  interface Replier {
+    void reply(Answer answer, Told told);
+  }
+
+  /**
+   * Answers with all that any session had changed when it was asked.
+   *
+   * <p>What those tell may lead to other inodes, which they may have changed too: one step further
+   * each round. What turns up after the last step has come there since, and to wait for it would
+   * have no end beside a writer.
+   */
+  void ask(LeasedQuery asked, Responder responder, Replier replier) {
+    boolean isBold = !asked.sureOf().equals(Generation.NONE);
+    if (asked.query() instanceof Query.Prefetch && !asked.session().equals(SessionId.SYSTEM)) {
+      // No round of recalls: an inode that may be dirty gets no lease, and is omitted for that.
+      ask(asked, responder, replier, 0, isBold);
+      return;
+    }
+    int steps =
+        switch (asked.query()) {
+          case Query.Lookup lookup -> lookup.names().size();
+          case Query.ReadDirectory _,
+              Query.ReadDirectories _,
+              Query.GetListings _,
+              Query.GetNames _ ->
+              1;
+          default -> 0;
+        };
+    ask(asked, responder, replier, steps + 1, isBold);
+  }
+
+  /**
+   * One round.
+   *
+   * @param isBold whether to try without a read barrier, which takes longer than all else
+   */
+  private void ask(
+      LeasedQuery asked, Responder responder, Replier replier, int rounds, boolean isBold) {
+    ReadGate.Read read =
+        (snapshot, to) -> {
+          Answer answer = answer(asked.query(), snapshot);
+          List<InodeId> inodes = List.copyOf(QueryFootprint.of(asked.query()).leasable(answer));
+          Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
+          Query needed = withoutPrefetch(asked.query());
+          if (needed != null && leases.hasLateWriter(told)) {
+            // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
+            ask(
+                new LeasedQuery(asked.session(), asked.sureOf(), needed),
+                to,
+                replier,
+                rounds,
+                isBold);
+            return;
+          }
+          Runnable again = () -> ask(asked, to, replier, rounds - 1, false);
+          var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
+          if (rounds > 0 && leases.questions().hold(question)) {
+            return;
+          }
+          if (isBold && !leases.leases().isCurrent(told, asked.sureOf(), gate.ledNanos())) {
+            ask(asked, to, replier, rounds, false);
+          } else {
+            replier.reply(answer, told);
+          }
+        };
+    if (isBold) {
+      gate.bypass(read, responder);
+    } else {
+      gate.enter(read, responder);
+    }
+  }
+
+  /** The part of a query that its sender needs; null if that is all of it. */
+  private static @Nullable Query withoutPrefetch(Query query) {
+    return query instanceof Query.Lookup lookup && lookup.pageEntries() > 0
+        ? new Query.Lookup(lookup.base(), lookup.names(), 0)
+        : null;
+  }
+
+  /** What a view of the state says. */
+  private Answer answer(Query query, MetaStore.Snapshot snapshot) {
+    if (query instanceof Query.FindLock find) {
+      locks.prepareTest(find, snapshot);
+    }
+    return switch (query) {
+      case Query.RoomFor room -> space.roomFor(room, snapshot);
+      case Query.StatFilesystem _, Query.GetUsage _, Query.ListQuotas _ ->
+          new NamespaceReader(snapshot).answer(query, space.reportedSpace(snapshot));
+      default -> new NamespaceReader(snapshot).answer(query, NO_SPACE);
+    };
+  }
+}

@@ -1,0 +1,97 @@
+package io.distfs.server.session;
+
+import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.SessionTerm;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.ReadGate;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.route.Call;
+import io.distfs.shared.transport.Request;
+import io.distfs.shared.transport.Responder;
+import java.util.function.LongSupplier;
+
+/**
+ * Serves keep-alives on the leader, and admits the requests of sessions. Thread-safe; never blocks.
+ */
+public final class SessionService {
+  private final SessionWatch watch;
+  private final ReadOnlySessions readOnly;
+  private final SessionOwners owners;
+  private final ReadGate keepAlives;
+  private final LongSupplier nanoClock;
+  private final int sessionMillis;
+
+  /** A service over these parts, which stay the caller's. */
+  public SessionService(MetadataContext context, SessionWatch watch, ReadOnlySessions readOnly) {
+    this.watch = watch;
+    this.readOnly = readOnly;
+    this.owners = new SessionOwners(context);
+    this.keepAlives = context.newReadGate(context.keepAlives());
+    this.nanoClock = context.nanoClock();
+    this.sessionMillis = Math.toIntExact(context.session().toMillis());
+  }
+
+  /**
+   * {@code KEEP_ALIVE}: behind a read barrier, so that a leader that was cut off, and whose
+   * successor may be giving the session up, does not say that all is well.
+   */
+  public void keepAlive(KeepAlive message, Call<KeepAlive.Reply> call) {
+    SessionId session = message.session();
+    owners.require(call.request(), session);
+    keepAlives.enter(
+        (snapshot, _) -> call.reply(renew(session, new StateFacts(snapshot))), call.responder());
+  }
+
+  /**
+   * Restarts a session's timeout, behind a read barrier.
+   *
+   * @throws FsException ESTALE if it is over, EAGAIN if it is being given up
+   */
+  public KeepAlive.Reply renew(SessionId session, StateFacts facts) {
+    if (!facts.hasSession(session)) {
+      throw new FsException(Errno.ESTALE, "session " + session + " has ended or expired");
+    }
+    if (!watch.heard(session, nanoClock.getAsLong())) {
+      throw new FsException(Errno.EAGAIN, "session " + session + " is being expired");
+    }
+    SessionTerm agreed = facts.sessionTerm();
+    return new KeepAlive.Reply(
+        facts.orphanSequence(),
+        facts.clusterMap().epoch(),
+        agreed == null ? sessionMillis : Math.toIntExact(agreed.millis()));
+  }
+
+  /** Runs a read behind the read barrier of keep-alives, where queries cannot delay it. */
+  public void afterBarrier(ReadGate.Read read, Responder responder) {
+    keepAlives.enter(read, responder);
+  }
+
+  /** ESTALE unless the request's key may use the session; see {@link SessionOwners}. */
+  public void requireOwner(Request request, SessionId session) {
+    owners.require(request, session);
+  }
+
+  /** The same, for every session that a command acts for. */
+  public void requireOwner(Request request, Command command) {
+    owners.require(request, command);
+  }
+
+  /** Counts a command as a keep-alive of its session. */
+  public void noteCommand(Command command, long nowNanos) {
+    if (!(command.mutation() instanceof Mutation.OpenSession)) {
+      watch.heardIfKnown(command.session(), nowNanos);
+    }
+  }
+
+  /** Counts the opening of a read-only session until its response. ENFILE, EAGAIN. */
+  public Responder admit(Request request, Mutation logged, Responder responder, long nowNanos) {
+    return request.isReadOnly() && logged instanceof Mutation.OpenBoundSession open
+        ? new ObservedResponder(responder, readOnly.admit(open.key(), nowNanos))
+        : responder;
+  }
+}
