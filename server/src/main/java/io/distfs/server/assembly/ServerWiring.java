@@ -1,10 +1,8 @@
 package io.distfs.server.assembly;
 
 import io.distfs.rules.row.Level;
-import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
-import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.cluster.Reporter;
@@ -13,55 +11,38 @@ import io.distfs.server.disk.BlockSpace;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.disk.RollbackGuard;
 import io.distfs.server.maintenance.MaintenanceService;
-import io.distfs.server.membership.LogNotes;
 import io.distfs.server.membership.OldCopies;
 import io.distfs.server.membership.Standing;
 import io.distfs.server.metadata.MetadataState;
-import io.distfs.server.metadata.SystemCommands;
-import io.distfs.server.metadata.VerifyService;
-import io.distfs.server.monitor.OwnReport;
 import io.distfs.server.offload.StoreFences;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.rebuild.DamageWatch;
-import io.distfs.server.recovery.BackupService;
 import io.distfs.server.security.KnownKeys;
-import io.distfs.server.security.MoveGuard;
 import io.distfs.server.security.Neighbours;
 import io.distfs.server.security.Whereabouts;
 import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.DurableMetaStore;
-import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
-import io.distfs.server.task.TaskSpec;
-import io.distfs.server.upgrade.Upgrades;
-import io.distfs.shared.ProductVersion;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.AccessChange;
-import io.distfs.shared.message.Program;
-import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
-import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.AdminSocket;
-import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Listener;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcMetrics;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -71,18 +52,16 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires the services of one server by hand, from top to bottom. Used once, by one thread. */
+/**
+ * Wires one server by hand: its storage, consensus, {@link ServerServices} and listeners, in that
+ * order. Used once, by one thread.
+ */
 public final class ServerWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ServerWiring.class);
-  private static final Duration REPORT_PERIOD = Duration.ofSeconds(1);
-
-  /** From a disk that gets full to a leader that lets nothing grow takes two of these. */
-  private static final Duration LOOK_PERIOD = Duration.ofMillis(100);
 
   private final Parts server;
   private final ServerSettings settings;
@@ -120,6 +99,18 @@ public final class ServerWiring {
       MetadataState state,
       StoreFences fences) {}
 
+  /** What a server has opened from its own disks, before it contacts another server. */
+  private record Storage(
+      DataFolder folder,
+      DurableMetaStore store,
+      MetadataState state,
+      KnownKeys keys,
+      Whereabouts peers,
+      RollbackGuard guard,
+      long appliedAtStart,
+      TaskRunner tasks,
+      DiskArray blocks) {}
+
   /** For a server with these parts. */
   public ServerWiring(Parts server, ServerNetwork network) {
     this.server = server;
@@ -137,7 +128,74 @@ public final class ServerWiring {
     ServerId id = self.id();
     Identity identity = Identity.server(folder.map().cluster(), id);
 
-    // State and blocks.
+    Storage storage = openStorage(folder);
+    MetadataState state = storage.state();
+
+    // Pools, network, consensus.
+    ServerPools pools = ServerPools.start(closing, server.metrics());
+    network.follow(storage.keys(), storage.peers());
+    PeerRpc rpc = closing.add("rpc client", network.client(identity));
+    RpcMetrics rpcMetrics = new RpcMetrics(server.metrics());
+    rpc.measureWith(rpcMetrics);
+    OldCopies oldCopies = new OldCopies(folder, state, onFailure);
+
+    Standing standing = new Standing(folder, storage.peers()::others, oldCopies, rpc, onFailure);
+    if (listening == null) {
+      standing.requireOwnPlace(ownAddresses(folder));
+    }
+    rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
+    folder.begin(); // from here on it may vote
+    RaftMember raft =
+        closing.add(
+            "Raft engine",
+            platform.startMember(
+                parts.raft(RaftSettings.of(id, folder.map(), folder.layout().raft())),
+                parts.state(state),
+                rpc,
+                onFailure));
+    network.catchUpBy(raft);
+    storage.tasks().leadBy(() -> raft.isLeader() ? raft.term() : TaskRunner.NOT_LEADING);
+    oldCopies.logRead(raft.logEndAtStart());
+    storage
+        .guard()
+        .begin(
+            Math.max(storage.appliedAtStart(), raft.logEndAtStart()),
+            DiskServices.progress(state, raft));
+
+    // Services.
+    ServerCore core = newCore(storage, pools, rpc, raft);
+    ServerServices services =
+        new ServerServices(
+            core,
+            new ServerServices.Parts(
+                storage.store(),
+                storage.blocks(),
+                storage.keys(),
+                standing,
+                network,
+                rpcMetrics,
+                onFailure));
+    Routes routes = services.start(closing);
+
+    // From here on requests come in.
+    serveAdmin(folder.layout(), identity, routes.socketHandlers());
+    // Last: the simulation takes this call to mean that the member can be reached.
+    routes.handleRaw(MessageKind.RAFT, raft.requests());
+    ReadOnlyThrottle throttle = new ReadOnlyThrottle(Scheduler.current()::nanos);
+    Map<MessageKind, RequestHandler> handlers =
+        routes.networkHandlers(rpcMetrics::measured, throttle::limit);
+    String admin = services.adminSocket();
+    Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
+    closing
+        .add("transport", receive(reception, listening))
+        .measureWith(rpcMetrics); // to be closed first
+    return new Wired(
+        self, raft, storage.blocks(), core.board(), services.reporter(), state, services.fences());
+  }
+
+  /** Opens the state and, unless that was rolled back, begins to open the blocks. */
+  private Storage openStorage(DataFolder folder) {
+    ServerInfo self = folder.self();
     DurableMetaStore store =
         closing.add("state store", platform.openStore(folder.layout().meta(), settings.store()));
     MetadataState state =
@@ -148,7 +206,7 @@ public final class ServerWiring {
     }
     Whereabouts peers =
         new Whereabouts(
-            new Whereabouts.Own(id, settings.here(), settings.address()),
+            new Whereabouts.Own(self.id(), settings.here(), settings.address()),
             settings.peer(),
             state,
             keys);
@@ -170,184 +228,34 @@ public final class ServerWiring {
             Scheduler.current()::nanos);
     tasks.export(server.metrics());
     DiskArray blocks = openBlocks(folder, state, guard, tasks);
+    return new Storage(folder, store, state, keys, peers, guard, appliedAtStart, tasks, blocks);
+  }
 
-    // Pools, network, consensus.
-    ServerPools pools = ServerPools.start(closing, server.metrics());
-    network.follow(keys, peers);
-    PeerRpc rpc = closing.add("rpc client", network.client(identity));
-    RpcMetrics rpcMetrics = new RpcMetrics(server.metrics());
-    rpc.measureWith(rpcMetrics);
-    OldCopies oldCopies = new OldCopies(folder, state, onFailure);
-
-    Standing standing = new Standing(folder, peers::others, oldCopies, rpc, onFailure);
-    if (listening == null) {
-      standing.requireOwnPlace(ownAddresses(folder));
-    }
-    rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
-    folder.begin(); // from here on it may vote
-    RaftMember raft =
-        closing.add(
-            "Raft engine",
-            platform.startMember(
-                parts.raft(RaftSettings.of(id, folder.map(), folder.layout().raft())),
-                parts.state(state),
-                rpc,
-                onFailure));
-    network.catchUpBy(raft);
-    tasks.leadBy(() -> raft.isLeader() ? raft.term() : TaskRunner.NOT_LEADING);
-    oldCopies.logRead(raft.logEndAtStart());
-    guard.begin(Math.max(appliedAtStart, raft.logEndAtStart()), DiskServices.progress(state, raft));
-
-    // Services.
+  private ServerCore newCore(Storage storage, ServerPools pools, PeerRpc rpc, RaftMember raft) {
     ReportBoard board = new ReportBoard(Scheduler.current()::nanos);
     FileStore filesystem = platform.filesystem(settings.data());
     DiskWatch disk =
         new DiskWatch(
-            filesystem, BlockSpace.reserveBytes(filesystem), new ServerRoom(state, store, raft));
+            filesystem,
+            BlockSpace.reserveBytes(filesystem),
+            new ServerRoom(storage.state(), storage.store(), raft));
     MaintenanceService maintenance = new MaintenanceService(raft, pools.maintenance());
-    ServerCore core =
-        new ServerCore(
-            settings,
-            parts,
-            folder,
-            disk,
-            server.damage(),
-            state,
-            raft,
-            peers,
-            rpc,
-            board,
-            pools,
-            maintenance,
-            tasks,
-            server.metrics(),
-            server.routes());
-    MetadataServices metadata = MetadataServices.of(core);
-    VerifyService verify = metadata.verify();
-    SystemCommands commands = metadata.commands();
-    Upgrades upgrades =
-        new Upgrades(
-            new Upgrades.Parts(
-                raft, state, board, commands, ServerWiring::wallClock, peers::announced),
-            folder.layout().upgrade());
-    MemberServices members =
-        new MemberServices(
-            new MemberServices.Parts(
-                folder,
-                raft,
-                state,
-                commands,
-                keys,
-                peers,
-                rpc,
-                board,
-                standing,
-                parts.logNotes(LogNotes.PERIOD)));
-    BlockServices blockServices = new BlockServices(core, blocks);
-    DiskServices disks = new DiskServices(core, blocks);
-    RepairServices repairs = new RepairServices(core, blocks, blockServices, commands);
-
-    RebuildServices rebuilds = new RebuildServices(core, store, commands);
-    UpkeepServices upkeep =
-        new UpkeepServices(core, blocks, metadata, blockServices, rebuilds.scrub());
-    Exchange exchange =
-        new ServerExchange(
-            state,
-            peers,
-            members,
-            board,
-            upgrades,
-            verify,
-            repairs.repair(),
-            metadata.leases(),
-            folder,
-            onFailure);
-    ClusterService cluster =
-        new ClusterService(id, new MoveGuard(peers, rpc::greet), raft, board, exchange);
-
-    // Background tasks.
-    Program program = new Program(server.levelHighest(), ProductVersion.number());
-    OwnReport own =
-        new OwnReport(
-            id, blocks, store, state, blockServices.reclaimer(), disk, repairs::storeReport);
-    AccessChange.AddServer key = OwnKey.of(folder, settings.address());
-    Supplier<ServerReport> report =
-        () ->
-            parts
-                .report(own.get())
-                .withProgram(program, verify.lastSum())
-                .withSession(settings.session().toMillis())
-                .withKey(key)
-                .withPlace(settings.here());
-    Reporter reporter =
-        new Reporter(
-            new Reporter.Parts(raft, peers::address, peers::strayed, report, board, exchange, rpc));
-    TaskLane chores = closing.add("chores", tasks.lane("distfs-chores"));
-    TaskLane looks = closing.add("disk checks", tasks.lane("distfs-disk"));
-    looks.repeat(
-        TaskSpec.onEveryServer("disk-space", LOOK_PERIOD),
-        () -> {
-          if (disk.look() || reporter.isOverdue()) {
-            reporter.run();
-          }
-        });
-    looks.repeat(TaskSpec.onLeader("cluster-space", LOOK_PERIOD), () -> metadata.lookAtRoom(id));
-    TaskLane room = closing.add("room", tasks.lane("distfs-room")); // a round may take minutes
-    room.repeat(TaskSpec.onEveryServer("free-space", REPORT_PERIOD), disk::makeRoom);
-    room.repeat(TaskSpec.onEveryServer("flush", REPORT_PERIOD), store::flushInPause);
-    chores.repeat(TaskSpec.onEveryServer("report", REPORT_PERIOD), reporter::run);
-    metadata.schedule(closing, tasks, chores);
-    chores.repeat(TaskSpec.onLeader("upgrade", REPORT_PERIOD), upgrades::tick);
-    members.schedule(chores);
-    NetworkChecks.schedule(core, network, closing);
-    blockServices.schedule(closing, chores);
-    upkeep.schedule(closing, chores);
-    upkeep.stores().schedule(closing, looks);
-    rebuilds.schedule(closing, chores);
-    repairs.schedule(closing);
-    disks.schedule(closing);
-    new TrashServices(core, metadata).schedule(closing);
-
-    MonitoringServices monitoring =
-        new MonitoringServices(core, blocks, cluster, metadata, upkeep::isScrubOverdue);
-    monitoring.schedule(closing);
-    maintenance.addActivities(tasks::activities);
-    closing.add("tasks", tasks::stop); // before any of the lanes is closed
-
-    // Requests.
-    Routes routes = new Routes(members.relay());
-    members.register(routes);
-    maintenance.register(routes);
-    metadata.register(routes);
-    monitoring.register(routes);
-    blockServices.register(routes);
-    upkeep.register(routes);
-    rebuilds.register(routes);
-    repairs.register(routes);
-    disks.register(routes);
-    routes.handle(AdminRpcs.UPGRADE, upgrades::upgrade);
-    routes.handle(ClusterRpcs.CLUSTER, (_, call) -> cluster.cluster(call));
-    routes.handle(ClusterRpcs.SERVER_REPORT, cluster::report);
-    routes.serve(MonitoringRpcs.SERVER_LOAD, _ -> rpcMetrics.load());
-    BackupService backups = new BackupService(folder, state);
-    room.repeat(
-        TaskSpec.onEveryServer("checkpoints", Duration.ofMinutes(1)), backups::deleteAbandoned);
-    routes.serve(AdminRpcs.BACKUP, pools.maintenance(), _ -> backups.checkpoint());
-    EndorsementServices.start(core, members.access(), network.key(), chores, routes);
-
-    // From here on requests come in.
-    serveAdmin(folder.layout(), identity, routes.socketHandlers());
-    // Last: the simulation takes this call to mean that the member can be reached.
-    routes.handleRaw(MessageKind.RAFT, raft.requests());
-    ReadOnlyThrottle throttle = new ReadOnlyThrottle(Scheduler.current()::nanos);
-    Map<MessageKind, RequestHandler> handlers =
-        routes.networkHandlers(rpcMetrics::measured, throttle::limit);
-    String admin = exchange.local().adminSocket();
-    Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
-    closing
-        .add("transport", receive(reception, listening))
-        .measureWith(rpcMetrics); // to be closed first
-    return new Wired(self, raft, blocks, board, reporter, state, upkeep.stores().fences());
+    return new ServerCore(
+        settings,
+        parts,
+        storage.folder(),
+        disk,
+        server.damage(),
+        storage.state(),
+        raft,
+        storage.peers(),
+        rpc,
+        board,
+        pools,
+        maintenance,
+        storage.tasks(),
+        server.metrics(),
+        server.routes());
   }
 
   /** Where the original would respond, if this data directory were a copy. */
