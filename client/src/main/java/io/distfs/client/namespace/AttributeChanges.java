@@ -7,6 +7,7 @@ import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.rules.inode.Effect;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -134,7 +135,9 @@ public final class AttributeChanges {
       try {
         xattr(inode, new Mutation.RemoveXattr(inode, CAPABILITY, Credentials.ROOT));
       } catch (FsException e) {
-        if (!MetadataClient.isRefusal(e)) {
+        // The close barrier reports a closed file that found no space only once.
+        boolean lacksSpace = e.errno() == Errno.ENOSPC || e.errno() == Errno.EDQUOT;
+        if (lacksSpace || !MetadataClient.isRefusal(e)) {
           throw e;
         }
         LOG.debug("capabilities are gone, or go with the written bytes: {}", e.getMessage());

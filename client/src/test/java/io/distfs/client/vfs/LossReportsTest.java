@@ -1,6 +1,7 @@
 package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.clock.ClientClock;
@@ -13,6 +14,7 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
@@ -33,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -167,6 +170,21 @@ class LossReportsTest {
           .as("second call")
           .isEqualTo(expected.endsWith("*") ? expected.replace("*", "") : "-");
     }
+  }
+
+  /** The barrier reports a failed upload to one change only, which must not ignore it. */
+  @Test
+  void writeThatRemovesACapabilityReportsTheLossOfAClosedFile() {
+    vfs.setXattr(
+        other.inode(),
+        ByteString.of("security.capability"),
+        ByteString.of("x"),
+        0,
+        Credentials.ROOT);
+    cause(Loss.REFUSED_AFTER_CLOSE);
+
+    assertThatThrownBy(() -> vfs.dropCapability(other.inode()))
+        .hasMessageContainingAll("ENOSPC", "closed before this change");
   }
 
   private void cause(Loss loss) {
