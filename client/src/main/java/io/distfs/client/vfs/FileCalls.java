@@ -99,9 +99,14 @@ final class FileCalls {
     OpenHandle from = sound(source);
     OpenHandle to = sound(target);
     to.requireChangeable();
+    Runnable check =
+        () -> {
+          locks.requireNotLost(from.locking());
+          locks.requireNotLost(to.locking());
+        };
     long count =
         files.copyRange(
-            from.descriptor(), sourceOffset, to.descriptor(), targetOffset, length, lockCheck(to));
+            from.descriptor(), sourceOffset, to.descriptor(), targetOffset, length, check);
     if (count > 0) {
       wasRead(from);
     }
