@@ -56,7 +56,8 @@ public final class CopyService {
       bytes.add(order.block().length());
       call.reply(Empty.MESSAGE);
     } catch (RuntimeException | InternalError e) {
-      call.fail(e); // not thrown, because a failed copy is paced too
+      // Not thrown, because a failed copy is paced too.
+      call.fail("block " + order.block().block(), e);
     }
     long took = Scheduler.current().nanos() - begun;
     Scheduler.current()

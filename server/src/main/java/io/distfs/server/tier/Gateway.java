@@ -180,7 +180,7 @@ public final class Gateway {
       }
       switch (Futures.cause(Objects.requireNonNull(error))) {
         case TimeoutException _, RejectedExecutionException _ -> call.fail(Errno.EBUSY, obstacle);
-        default -> call.fail(error);
+        default -> call.fail("moved block " + range.block(), error);
       }
     }
   }

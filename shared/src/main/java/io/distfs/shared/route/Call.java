@@ -43,6 +43,11 @@ public record Call<R>(Rpc<?, R> rpc, Request request, Responder responder) {
     ErrorResponses.send(rpc.kind(), responder, error);
   }
 
+  /** The same, and names the subject of the request if the failure is logged. */
+  public void fail(String subject, Throwable error) {
+    ErrorResponses.send(rpc.kind() + " of " + subject, responder, error);
+  }
+
   public void fail(Errno errno, String message) {
     responder.fail(errno, message);
   }

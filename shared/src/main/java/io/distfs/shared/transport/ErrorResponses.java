@@ -40,6 +40,11 @@ public final class ErrorResponses {
 
   /** Responds with a failure, which may be that of a future. */
   public static void send(MessageKind kind, Responder responder, Throwable error) {
+    send(kind.name(), responder, error);
+  }
+
+  /** The same, with a description of the request for the log. */
+  public static void send(String request, Responder responder, Throwable error) {
     Throwable cause = Futures.cause(error);
     switch (cause) {
       case NotLeaderException elsewhere -> responder.redirect(elsewhere.leader());
@@ -47,10 +52,12 @@ public final class ErrorResponses {
       case RejectedExecutionException _ ->
           responder.fail(Errno.EAGAIN, "too many requests are waiting; try again");
       // How the JVM reports an I/O error under a mapping.
-      case InternalError fault ->
-          responder.fail(Errno.EIO, "the device failed: " + fault.getMessage());
+      case InternalError fault -> {
+        LOG.error("{} failed on a mapped file", request, fault);
+        responder.fail(Errno.EIO, "the device failed: " + fault.getMessage());
+      }
       default -> {
-        LOG.error("{} failed unexpectedly", kind, error);
+        LOG.error("{} failed unexpectedly", request, error);
         responder.fail(Errno.EIO, "the server failed on this request: " + cause);
       }
     }
