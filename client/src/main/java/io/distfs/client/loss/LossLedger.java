@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * loss                                file error   mount error   fence   unsaved list
  * data refused while the file is open    yes           -           -     if unreported
- * data refused after close(1)            yes          yes          -         yes
+ * data refused after close               yes          yes          -         yes
  * queued change rejected                 yes          yes         yes        yes
  * session ended                          yes          yes         yes        yes
  * daemon died with a dirty mark          yes          yes         yes        yes
