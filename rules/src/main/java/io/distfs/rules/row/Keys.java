@@ -18,6 +18,7 @@ import java.util.UUID;
  * <p>A segment's key holds its <em>last</em> byte, not its first: a forward scan from (inode, x)
  * then begins with the very segment that covers x, if one does.
  */
+@SuppressWarnings("MutablePublicArray") // They stay in this module, and each entry reads several.
 public final class Keys {
   /** Below every key. */
   public static final byte[] FIRST = {};
