@@ -53,8 +53,11 @@ public abstract class FeatureLevel {
   /** Disks record the progress of the metadata, and the further rules of version 0.3.0. */
   public static final int RESILIENCE = 15;
 
+  /** The rules of version 0.4.0, for many clients and large filesystems. */
+  public static final int SCALE = 16;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = RESILIENCE;
+  public static final int HIGHEST = SCALE;
 
   protected FeatureLevel() {}
 }
