@@ -3,6 +3,8 @@ package io.distfs.server.store;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Table;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -12,11 +14,16 @@ import org.rocksdb.Snapshot;
 
 /** A walk over a range of one table. Confined to one thread. */
 final class RocksCursor implements MetaReader.Cursor {
+  /** Small tables that tasks read in every round, which belong in the cache. */
+  private static final Set<Table> POLLED =
+      EnumSet.of(Table.META, Table.SESSION, Table.SNAPSHOT, Table.LOCK, Table.LOCK_COUNT);
+
   private final Generation generation;
   private final Slice end;
   private final ReadOptions options;
   private final RocksIterator iterator;
   private final byte[] from;
+  private final @Nullable BackgroundReads background = BackgroundReads.current();
   private boolean started;
 
   /** Takes over one use of the generation. */
@@ -32,6 +39,10 @@ final class RocksCursor implements MetaReader.Cursor {
       options.setPrefixSameAsStart(true);
     } else {
       options.setTotalOrderSeek(true);
+    }
+    // Scans of neighbouring inodes share their blocks, and would each read and decompress them.
+    if (background != null && !range.withinPrefix() && !POLLED.contains(table)) {
+      options.setFillCache(false);
     }
     this.iterator = generation.database().newIterator(generation.readHandle(table), options);
   }
@@ -66,9 +77,13 @@ final class RocksCursor implements MetaReader.Cursor {
       iterator.next();
     } else {
       iterator.seek(from);
-      started = true;
     }
-    if (iterator.isValid()) {
+    boolean hasRow = iterator.isValid();
+    if (background != null && (hasRow || !started)) {
+      background.countRow();
+    }
+    started = true;
+    if (hasRow) {
       return true;
     }
     try {

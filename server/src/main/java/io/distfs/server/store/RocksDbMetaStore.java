@@ -80,6 +80,7 @@ public final class RocksDbMetaStore implements DurableMetaStore {
 
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
+    BackgroundReads.countLookup();
     Generation generation = acquire();
     try {
       return generation.database().get(generation.readHandle(table), key);
@@ -205,6 +206,10 @@ public final class RocksDbMetaStore implements DurableMetaStore {
     } finally {
       generation.release();
     }
+  }
+
+  long cachedBytes() throws RocksDBException {
+    return current.database().getLongProperty("rocksdb.block-cache-usage");
   }
 
   @Override

@@ -26,6 +26,7 @@ final class RocksSnapshot implements MetaStore.Snapshot {
 
   @Override
   public byte @Nullable [] get(Table table, byte[] key) {
+    BackgroundReads.countLookup();
     try {
       return generation.database().get(generation.readHandle(table), options, key);
     } catch (RocksDBException e) {

@@ -1,5 +1,6 @@
 package io.distfs.server.task;
 
+import io.distfs.server.store.BackgroundReads;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
@@ -35,6 +36,7 @@ final class ScheduledTask {
   private final BooleanSupplier isLaneClosed;
   private final AtomicLong steps = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
+  private final BackgroundReads reads = new BackgroundReads();
 
   private long resumeNanos;
   private boolean wasProblem;
@@ -67,6 +69,7 @@ final class ScheduledTask {
         roundBeganNanos = runner.nanos();
         isInRound = true;
         runner.setCurrent(this);
+        reads.begin();
         do {
           step();
         } while (last instanceof Step.Progress && !isCancelled());
@@ -76,6 +79,7 @@ final class ScheduledTask {
     } finally {
       isInRound = false;
       runner.setCurrent(null);
+      reads.end();
     }
   }
 
@@ -237,6 +241,10 @@ final class ScheduledTask {
 
   long failures() {
     return failures.get();
+  }
+
+  long rowsRead() {
+    return reads.rows();
   }
 
   int blockedItems() {

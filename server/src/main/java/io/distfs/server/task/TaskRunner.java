@@ -130,6 +130,11 @@ public final class TaskRunner implements Cancellation {
         "Steps of a task that ended with an unexpected error.",
         label,
         each(ScheduledTask::failures));
+    metrics.totals(
+        "task_rows_read_total",
+        "Metadata rows that a task has read.",
+        label,
+        each(ScheduledTask::rowsRead));
     metrics.gauges(
         "task_blocked_items", "Items that a task skips.", label, each(ScheduledTask::blockedItems));
     metrics.gauges(

@@ -33,6 +33,11 @@ public final class ManualTask {
     task.round();
   }
 
+  /** From a store on disk. */
+  public long rowsRead() {
+    return task.rowsRead();
+  }
+
   /** The findings of an otherwise healthy cluster. */
   public List<HealthCheck> findings() {
     ServerId self = new ServerId(1);
