@@ -76,6 +76,7 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.Trash _,
           Mutation.Heal _,
           Mutation.Pack _,
+          Mutation.SaveWalk _,
           Mutation.Storage _,
           Mutation.GrantRepack _,
           Mutation.Repack _,

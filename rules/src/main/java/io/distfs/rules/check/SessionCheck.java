@@ -21,6 +21,7 @@ import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashTable;
+import io.distfs.rules.row.WalkRecord;
 import io.distfs.rules.row.Written;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.BlockId;
@@ -294,6 +295,10 @@ final class SessionCheck {
       case Keys.META_REPACK_GRANT_TAG, Keys.META_MOVE_GRANT_TAG -> {
         Keys.checkLength(key, 1);
         checkRepackGrant(RepackGrant.decode(value));
+      }
+      case Keys.META_WALK_TAG -> {
+        Keys.checkLength(key, 2);
+        WalkRecord _ = WalkRecord.decode(value);
       }
       case Keys.META_NONCE_TAG -> nonce(key, value);
       case Keys.META_ACCESS_TAG, Keys.META_TOKEN_TAG, Keys.META_KEY_TAG -> {} // see AccessCheck

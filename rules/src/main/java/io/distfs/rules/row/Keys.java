@@ -60,6 +60,8 @@ public final class Keys {
   public static final byte[] META_LINK_INDEX = {META_LINK_INDEX_TAG};
   public static final int META_MOVE_GRANT_TAG = 41;
   public static final byte[] META_MOVE_GRANT = {META_MOVE_GRANT_TAG};
+  public static final int META_WALK_TAG = 60;
+
   public static final int META_SAVINGS_TAG = 20;
   public static final int META_NONCE_TAG = 6;
 

@@ -85,6 +85,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Repack.class);
       kinds.remove(Mutation.Storage.class);
       kinds.remove(Mutation.Pack.class);
+      kinds.remove(Mutation.SaveWalk.class); // see WalkRuleTest
       assertThat(SUCCEEDED.keySet())
           .as("successes by kind: %s", SUCCEEDED)
           .containsExactlyInAnyOrderElementsOf(kinds);

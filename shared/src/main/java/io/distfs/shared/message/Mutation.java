@@ -638,6 +638,13 @@ public sealed interface Mutation {
   record CountUsage() implements Mutation {}
 
   /**
+   * Stores how far a walk is, for the next leader. None.
+   *
+   * @param state the position of the pass, or its result if it is complete; opaque to the rules
+   */
+  record SaveWalk(Walk walk, boolean complete, ByteString state) implements Mutation {}
+
+  /**
    * As the only part of a {@link Together}: touches those that are unchanged, and no more. None.
    */
   record Claim(List<InodeVersion> inodes) implements Mutation {
