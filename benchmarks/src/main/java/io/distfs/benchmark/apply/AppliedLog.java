@@ -2,6 +2,7 @@ package io.distfs.benchmark.apply;
 
 import io.distfs.rules.apply.Genesis;
 import io.distfs.rules.apply.Namespace;
+import io.distfs.rules.row.Level;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -41,19 +42,29 @@ final class AppliedLog {
   private long sequence;
   private long nextInode;
   private long inodesEnd;
+  private long nextBlock;
+  private List<Long> writtenBehind = List.of();
   private long nanos;
 
   AppliedLog(RocksDbMetaStore store) {
+    this(store, threeServers(), Level.FIRST);
+  }
+
+  AppliedLog(RocksDbMetaStore store, ClusterMap map, int level) {
+    Genesis.format(store, map, level);
+    namespace = new Namespace(store);
+    Result opened = system(new Mutation.OpenSession(new UUID(0, 1), ByteString.EMPTY));
+    session = ((Result.SessionOpened) opened).session();
+  }
+
+  private static ClusterMap threeServers() {
     HostPort address = new HostPort("127.0.0.1", HostPort.DEFAULT_PORT);
     List<ServerInfo> servers =
         SERVERS.stream()
             .map(id -> new ServerInfo(id, new UUID(7, id.value()), address, 100, "host" + id))
             .toList();
     ClusterId cluster = new ClusterId(new UUID(1, 2));
-    Genesis.format(store, new ClusterMap(cluster, 1, BORN, servers.size(), servers));
-    namespace = new Namespace(store);
-    Result opened = system(new Mutation.OpenSession(new UUID(0, 1), ByteString.EMPTY));
-    session = ((Result.SessionOpened) opened).session();
+    return new ClusterMap(cluster, 1, BORN, servers.size(), servers);
   }
 
   /** Processor time all entries so far took. */
@@ -70,6 +81,27 @@ final class AppliedLog {
       inodesEnd = nextInode + granted.count();
     }
     return new InodeId(nextInode++);
+  }
+
+  /** The first of so many new block IDs. Closes the earlier grants. */
+  long blocks(long count) {
+    if (count > 0) {
+      Mutation grant = new Mutation.GrantBlocks(Math.toIntExact(count), nextBlock);
+      nextBlock = ((Result.Granted) apply(List.of(grant)).getFirst()).first() + count;
+    }
+    return nextBlock - count;
+  }
+
+  /** One command for all, as a mount with write leases sends them: only one outcome is stored. */
+  void writeBehind(List<Mutation> mutations) {
+    if (mutations.isEmpty()) {
+      return;
+    }
+    Timestamp now = time();
+    var parts = mutations.stream().map(each -> new Mutation.Together.Part(now, each)).toList();
+    Result result = apply(List.of(new Mutation.Together(parts, true, writtenBehind))).getFirst();
+    writtenBehind = List.of(sequence);
+    requireSuccess(mutations, ((Result.Parts) result).outcomes());
   }
 
   /** One entry of the session's commands. */
@@ -90,18 +122,23 @@ final class AppliedLog {
 
   private List<Result> entry(List<Command> commands) {
     index++;
-    long second = BORN.seconds() + 1 + index / ENTRIES_PER_SECOND;
-    int nano = (int) (index % ENTRIES_PER_SECOND) * NANOS_PER_ENTRY;
     long begin = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    List<Outcome> outcomes = namespace.apply(index, new Timestamp(second, nano), commands);
+    List<Outcome> outcomes = namespace.apply(index, time(), commands);
     nanos += ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begin;
-    List<Result> results = new ArrayList<>(outcomes.size());
+    requireSuccess(commands, outcomes);
+    return outcomes.stream().map(Outcome::result).toList();
+  }
+
+  private Timestamp time() {
+    long second = BORN.seconds() + 1 + index / ENTRIES_PER_SECOND;
+    return new Timestamp(second, (int) (index % ENTRIES_PER_SECOND) * NANOS_PER_ENTRY);
+  }
+
+  private static void requireSuccess(List<?> commands, List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
       if (outcomes.get(i).errno() != Errno.OK) {
         throw new IllegalStateException(commands.get(i) + " ended with " + outcomes.get(i));
       }
-      results.add(outcomes.get(i).result());
     }
-    return results;
   }
 }

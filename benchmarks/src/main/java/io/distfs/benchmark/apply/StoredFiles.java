@@ -13,7 +13,6 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,11 +29,14 @@ public final class StoredFiles {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final AppliedLog log;
-  private long nextBlock;
 
   /** In an empty store. */
   public StoredFiles(RocksDbMetaStore store) {
-    this.log = new AppliedLog(store);
+    this(new AppliedLog(store));
+  }
+
+  StoredFiles(AppliedLog log) {
+    this.log = log;
   }
 
   /** Adds files of at most 1 GiB each. */
@@ -58,7 +60,7 @@ public final class StoredFiles {
     }
   }
 
-  private Mutation create(InodeId parent, InodeId inode, FileType type) {
+  Mutation create(InodeId parent, InodeId inode, FileType type) {
     FileName name = FileName.of(HexFormat.of().toHexDigits(random.nextLong()));
     return new Mutation.MakeNode(
         parent, name, inode, type.modeBits() | 0755, 0, ByteString.EMPTY, Credentials.ROOT, true);
@@ -72,10 +74,7 @@ public final class StoredFiles {
   }
 
   private Mutation inBlocks(InodeId file, int bytes, int count) {
-    long first =
-        ((Result.Granted) log.apply(List.of(new Mutation.GrantBlocks(count, nextBlock))).getFirst())
-            .first();
-    nextBlock = first + count;
+    long first = log.blocks(count);
     List<Segment> extents = new ArrayList<>();
     List<BlockInfo> blocks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -90,7 +89,7 @@ public final class StoredFiles {
     return new Mutation.WriteData(file, extents, blocks, time());
   }
 
-  private Timestamp time() {
+  Timestamp time() {
     return new Timestamp(
         random.nextInt(1_600_000_000, 1_700_000_000), random.nextInt(1_000_000_000));
   }

@@ -1,22 +1,31 @@
 package io.distfs.benchmark.command;
 
+import io.distfs.benchmark.aged.AgedDirectory;
+import io.distfs.benchmark.aged.AgedServer;
+import io.distfs.benchmark.aged.TaskRounds;
+import io.distfs.benchmark.apply.AgedFiles;
 import io.distfs.benchmark.apply.StoredFiles;
 import io.distfs.benchmark.cluster.LocalCluster;
 import io.distfs.client.DistfsFilesystem;
+import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.file.DirectoryTree;
+import io.distfs.shared.message.VerifyReport;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code sizing-bench}: the figures of {@code docs/operations/sizing.md}. */
 @Command(
@@ -121,6 +130,109 @@ public final class SizingBench {
         DirectoryTree.delete(directory);
       }
     }
+  }
+
+  @Command(
+      description = {
+        "Write the data directory of a server in long use, for 'tasks'.",
+        "Its block files are sparse: distfs-server would allocate 4 KiB for each block."
+      })
+  void age(
+      @Parameters(paramLabel = "DIRECTORY", description = "Empty or absent.") Path directory,
+      @Option(
+              names = "--files",
+              paramLabel = "N",
+              defaultValue = "200000",
+              description = "Live files (default: ${DEFAULT-VALUE}).")
+          long files,
+      @Option(
+              names = "--blocks",
+              paramLabel = "N",
+              defaultValue = "250000",
+              description = "Their blocks (default: ${DEFAULT-VALUE}).")
+          long blocks,
+      @Option(
+              names = "--snapshots",
+              paramLabel = "N",
+              defaultValue = "200",
+              description = "Snapshots of the root directory (default: ${DEFAULT-VALUE}).")
+          int snapshots,
+      @Option(
+              names = "--port",
+              paramLabel = "PORT",
+              defaultValue = "17401",
+              description = "The server's loopback port (default: ${DEFAULT-VALUE}).")
+          int port)
+      throws IOException, InterruptedException {
+    AgedDirectory.write(
+        directory, new HostPort("127.0.0.1", port), new AgedFiles.Size(files, blocks, snapshots));
+    System.out.printf(
+        "generated in %.0f s of CPU: %.0f MiB of metadata%n",
+        cpuSeconds(), diskBytes(new FolderLayout(directory).meta()) / MIB);
+    long began = System.nanoTime();
+    try (AgedServer server = new AgedServer(directory)) {
+      server.awaitReady();
+      System.out.printf("first start, which scans all slots: %.1f s%n", secondsSince(began));
+    }
+  }
+
+  @Command(description = "Start time, memory and rows read per task of a server in long use.")
+  int tasks(
+      @Parameters(paramLabel = "DIRECTORY", description = "Written by 'age'; reusable.")
+          Path directory,
+      @Option(
+              names = "--seconds",
+              paramLabel = "N",
+              defaultValue = "600",
+              description = "Longest wait for the tasks (default: ${DEFAULT-VALUE}).")
+          int seconds,
+      @Option(names = "--verify", description = "Also verify the metadata.") boolean verifies)
+      throws IOException, InterruptedException {
+    long resident = residentBytes();
+    long began = System.nanoTime();
+    try (AgedServer server = new AgedServer(directory)) {
+      server.awaitReady();
+      System.out.printf("start: %.1f s; %s%n", secondsSince(began), resources(resident));
+      System.out.println("after the start: " + TaskRounds.watch(server, Map.of(), seconds));
+      System.out.println(resources(resident));
+      Map<String, Long> before = server.rowsRead();
+      server.overwrite();
+      System.out.println("after one overwrite: " + TaskRounds.watch(server, before, seconds));
+      System.out.println(resources(resident));
+      return !verifies || isSound(server) ? 0 : 1;
+    }
+  }
+
+  private static boolean isSound(AgedServer server) {
+    long began = System.nanoTime();
+    double cpu = cpuSeconds();
+    VerifyReport report = server.verify();
+    System.out.printf(
+        "verify of %,d inodes and %,d blocks: %.1f s, %.1f s of CPU, %,d rows read; problems: %s%n",
+        report.inodes(),
+        report.blocks(),
+        secondsSince(began),
+        cpuSeconds() - cpu,
+        server.rowsRead().get("verify"),
+        report.problems());
+    return report.problems().isEmpty();
+  }
+
+  private static String resources(long residentBefore) throws IOException {
+    System.gc();
+    return "%.0f MiB of heap, %.0f MiB outside it; %.0f s of CPU so far"
+        .formatted(
+            ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB,
+            (residentBytes() - residentBefore) / MIB,
+            cpuSeconds());
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  private static double cpuSeconds() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
   }
 
   private static String underLoad(LocalCluster cluster, int files) {

@@ -48,7 +48,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Platform} of the product. Stateless. */
-final class SystemPlatform implements Platform {
+public class SystemPlatform implements Platform {
   @Override
   public PeerRpc connectFrom(
       Identity identity, ServerTrust trust, @Nullable String from, @Nullable ClientTls tls) {

@@ -55,6 +55,7 @@ public final class MappedDirectory implements BlockFileDirectory {
 
   private final PageTables pageTables = new PageTables(PageTables.TABLES_MAX);
   private final Set<Integer> sealed = ConcurrentHashMap.newKeySet();
+  private volatile boolean fillsHoles = true;
 
   private MappedDirectory(
       Path directory,
@@ -95,6 +96,12 @@ public final class MappedDirectory implements BlockFileDirectory {
       taken.close();
       throw e;
     }
+  }
+
+  /** Opens sparse files as they are, at the risk of SIGBUS on a full disk. For benchmarks only. */
+  public MappedDirectory leavingHoles() {
+    fillsHoles = false;
+    return this;
   }
 
   private static FileRecord read(Path record) {
@@ -238,7 +245,9 @@ public final class MappedDirectory implements BlockFileDirectory {
   public BlockFileMedium open(int number) {
     Path file = path(number, "blk");
     try {
-      Preallocation.complete(file);
+      if (fillsHoles) {
+        Preallocation.complete(file);
+      }
     } catch (FsException e) {
       // Not for good: there may be more room, or permission, at the next start.
       LOG.error("{}: read-only, it is not fully allocated: {}", file, e.getMessage());
