@@ -57,6 +57,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <aircompressor.version>3.17</aircompressor.version>
+    <roaringbitmap.version>1.8.0</roaringbitmap.version>
     <!-- Its erasure coder is no public API: ErasureCoderTest has the shards that must not change. -->
     <hadoop.version>3.5.0</hadoop.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -338,6 +339,11 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.roaringbitmap</groupId>
+        <artifactId>RoaringBitmap</artifactId>
+        <version>${roaringbitmap.version}</version>
       </dependency>
       <dependency>
         <groupId>io.airlift</groupId>

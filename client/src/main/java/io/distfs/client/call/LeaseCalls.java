@@ -7,6 +7,7 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,12 @@ public interface LeaseCalls {
 
   /** Gives leases back. Over when it is sent: a leader that has not heard it asks again. */
   CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline);
+
+  /** Asks for the recall of leases that are no longer used. Optional. */
+  default CompletableFuture<Void> reportEvicted(
+      HostPort to, LeasesEvicted message, Duration deadline) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** Waits until others have given leases back; the answer comes late. */
   CompletableFuture<Void> awaitLease(HostPort to, AwaitLease message, Duration deadline);

@@ -18,6 +18,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
@@ -111,6 +112,12 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   public CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline) {
     var done = RpcClient.Outgoing.of(MetadataRpcs.RECALLED.encodeRequest(message));
     return rpc.post(to, Lane.CONTROL, MetadataRpcs.RECALLED.kind(), done, deadline);
+  }
+
+  @Override
+  public CompletableFuture<Void> reportEvicted(
+      HostPort to, LeasesEvicted message, Duration deadline) {
+    return rpc.question(to, MetadataRpcs.LEASES_EVICTED, message, deadline).thenAccept(_ -> {});
   }
 
   @Override

@@ -30,6 +30,10 @@ final class FileEvents {
     return open.all().stream().map(OpenInode::inode).toList();
   }
 
+  boolean isInUse(InodeId inode) {
+    return open.find(inode) != null;
+  }
+
   void changedAhead(Attributes after, AttributeChange change) {
     OpenInode file = open.find(after.inode());
     if (file != null) {

@@ -79,6 +79,11 @@ public final class Files {
     return events.inUse();
   }
 
+  /** Internal: whether a file is among those {@link #inUse}. */
+  public boolean isInUse(InodeId inode) {
+    return events.isInUse(inode);
+  }
+
   /** This client has removed a file: who finds no space waits for it to be deleted. */
   public void removed() {
     components.space().freed();

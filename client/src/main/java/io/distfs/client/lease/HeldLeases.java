@@ -9,12 +9,15 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +45,6 @@ public final class HeldLeases implements Validity {
   /** Filling the table takes this many epochs, and an eviction frees the room for one. */
   private static final int EPOCHS = 8;
 
-  private static final int PLACES = 1 << 14;
-
   /** So long a front end may believe by itself what it was told under a lease, or a bit more. */
   static final long FRONT_END_NANOS = 600_000_000L;
 
@@ -55,7 +56,7 @@ public final class HeldLeases implements Validity {
 
   private final Map<InodeId, ReadLease> leases = new ConcurrentHashMap<>();
 
-  /** Beyond it the least recently used are dropped; the leader learns that when it recalls them. */
+  /** Beyond it the least recently used are evicted. */
   private final long leasesMax;
 
   @GuardedBy("lock")
@@ -76,11 +77,12 @@ public final class HeldLeases implements Validity {
     }
   }
 
-  /**
-   * When leases were last given up, by the inodes' hash: questions from before it tell nothing.
-   * Inodes that share a place are asked for once more than they need.
-   */
-  private final AtomicLongArray givenUpNanos = new AtomicLongArray(PLACES);
+  @GuardedBy("lock")
+  private final ReleaseTimes released;
+
+  /** Evicted leases that the leader still counts. */
+  @GuardedBy("lock")
+  private final Queue<InodeId> evicted = new ArrayDeque<>();
 
   /** What there is while the servers speak of leases; null if they do not. */
   private volatile @Nullable Term term;
@@ -116,9 +118,7 @@ public final class HeldLeases implements Validity {
     this.leasesMax = leasesMax;
     this.clock = clock;
     this.otherwise = otherwise;
-    for (int i = 0; i < PLACES; i++) {
-      givenUpNanos.set(i, clock.nanos());
-    }
+    this.released = new ReleaseTimes(clock.nanos());
   }
 
   @Override
@@ -309,7 +309,7 @@ public final class HeldLeases implements Validity {
       for (Lease lease : given) {
         InodeId inode = lease.inode();
         ReadLease before = leases.get(inode);
-        long since = before == null ? givenUpNanos.get(place(inode)) : before.sinceNanos;
+        long since = before == null ? released.nanos(inode) : before.sinceNanos;
         if (lease.kind() != Lease.Kind.NAME
             && now != null
             && generation.equals(now.generation)
@@ -352,7 +352,7 @@ public final class HeldLeases implements Validity {
 
   @GuardedBy("lock")
   private void giveUp(InodeId inode) {
-    givenUpNanos.set(place(inode), clock.nanos());
+    released.note(inode, clock.nanos());
     leases.remove(inode);
   }
 
@@ -376,12 +376,38 @@ public final class HeldLeases implements Validity {
         }
         if (epoch - lease.getValue().usedEpoch >= age) {
           giveUp(lease.getKey());
+          queueEvicted(lease.getKey());
         }
       }
     }
   }
 
-  private static int place(InodeId inode) {
-    return (int) ((inode.value() * 0x9E3779B97F4A7C15L) >>> 50) & (PLACES - 1);
+  /** Queues an eviction for its report. If the queue is full, the leader keeps the lease. */
+  void queueEvicted(InodeId inode) {
+    lock.lock();
+    try {
+      if (evicted.size() < leasesMax) {
+        evicted.add(inode);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Removes the oldest evictions from the queue, and returns those not granted again since. */
+  List<InodeId> takeEvicted(int countMax) {
+    lock.lock();
+    try {
+      List<InodeId> taken = new ArrayList<>();
+      while (taken.size() < countMax && !evicted.isEmpty()) {
+        InodeId inode = evicted.remove();
+        if (!leases.containsKey(inode)) {
+          taken.add(inode);
+        }
+      }
+      return taken;
+    } finally {
+      lock.unlock();
+    }
   }
 }

@@ -115,6 +115,11 @@ public final class LeaseKeeper {
 
     /** Returns, in a moment, when those are done who are just using the lease of an inode. */
     void awaitUsers(InodeId inode);
+
+    /** Whether a file is open, so that {@link #forget} would discard cached content. */
+    default boolean isOpen(InodeId inode) {
+      return false;
+    }
   }
 
   /** What this client has changed, and the servers may not have heard of. Thread-safe. */

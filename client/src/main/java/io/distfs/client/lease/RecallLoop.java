@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class RecallLoop {
 
   private final LeaseKeeper.Parts parts;
   private final Turns turns;
+  private final EvictionReporter evictions;
 
   /** Numbers of those that are being carried out: the leader repeats what takes long. */
   private final Set<Long> begun = ConcurrentHashMap.newKeySet();
@@ -50,6 +52,8 @@ final class RecallLoop {
   RecallLoop(LeaseKeeper.Parts parts) {
     this.parts = parts;
     this.turns = new Turns(parts.writes(), parts.clock());
+    this.evictions =
+        new EvictionReporter(parts.held(), parts.writes(), parts.frontEnd()::isOpen, parts.clock());
   }
 
   void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {
@@ -65,6 +69,13 @@ final class RecallLoop {
     }
     for (int missing = WAITS - now.waits.getAndSet(WAITS); missing > 0; missing--) {
       await(now);
+    }
+    if (begun.size() < AwaitRecall.RECALLS_MAX / 2) { // otherwise the last batch is not done
+      evictions.report(
+          inodes ->
+              parts
+                  .calls()
+                  .reportEvicted(leader, new LeasesEvicted(session, inodes), ANSWER_LIMIT));
     }
   }
 

@@ -72,9 +72,9 @@ public final class WriteLeases {
   @GuardedBy("lock")
   private final long[] settledNanos = new long[PLACES];
 
-  /** When leases were last taken back, by the inodes' hash: answers from before it bring none. */
+  /** When leases were last taken back: answers from before it bring none. */
   @GuardedBy("lock")
-  private final long[] stoppedNanos = new long[PLACES];
+  private final ReleaseTimes recalled;
 
   @GuardedBy("lock")
   private int dirtyChanges;
@@ -122,7 +122,7 @@ public final class WriteLeases {
     this.reads = reads;
     this.clock = clock;
     this.burstUntilNanos = clock.nanos();
-    Arrays.fill(stoppedNanos, clock.nanos());
+    this.recalled = new ReleaseTimes(clock.nanos());
     Arrays.fill(settledNanos, clock.nanos());
   }
 
@@ -383,7 +383,7 @@ public final class WriteLeases {
         InodeId inode = lease.inode();
         if (lease.kind() == Lease.Kind.WRITE
             && (waited.has(inode) || isUnchanged.test(inode))
-            && askedNanos - stoppedNanos[place(inode)] >= 0
+            && askedNanos - recalled.nanos(inode) >= 0
             && isKnown(inode, askedNanos)) {
           long namedNanos = TimeUnit.MILLISECONDS.toNanos(lease.namedMillis());
           held.put(inode, new Held(inode, sequence, clock.nanos(), namedNanos));
@@ -415,7 +415,7 @@ public final class WriteLeases {
     try {
       List<Held> stopped = new ArrayList<>();
       for (InodeId inode : inodes) {
-        stoppedNanos[place(inode)] = clock.nanos();
+        recalled.note(inode, clock.nanos());
         Held known = held.get(inode);
         if (known != null) {
           known.state = known.state == State.HELD ? State.STOPPED : known.state;

@@ -164,6 +164,7 @@ final class ClientAssembly {
     InvalidationQueue invalidations = new InvalidationQueue(cache);
     DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);
     late.frontEnd.openFiles = files::inUse;
+    late.frontEnd.isOpen = files::isInUse;
     OpenFolders folders = new OpenFolders(behind.ledger());
     late.wired = new Wired(cache, files, folders, locks, invalidations, outcomes);
     LeaseKeeper keeper =

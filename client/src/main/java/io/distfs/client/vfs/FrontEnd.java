@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -24,6 +25,7 @@ final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   volatile InvalidationListener invalidations = (_, _) -> {};
   volatile NamelessReferences references = (_, _) -> Set.of();
   volatile Supplier<List<InodeId>> openFiles = List::of;
+  volatile Predicate<InodeId> isOpen = _ -> false;
   volatile Runnable takeLeases = () -> {};
 
   /** From now on this one is spoken to. */
@@ -57,6 +59,11 @@ final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   @Override
   public void awaitUsers(InodeId inode) {
     invalidations.beforeRecall(inode);
+  }
+
+  @Override
+  public boolean isOpen(InodeId inode) {
+    return isOpen.test(inode);
   }
 
   @Override

@@ -170,6 +170,30 @@ class HeldLeasesTest {
   }
 
   @Test
+  void batchOfRecallsVoidsNoGrantOfOtherInodes() {
+    held.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);
+    long asked = clock.nanos();
+    clock.advance(Duration.ofMillis(1));
+    LongStream.range(0, 4096).mapToObj(InodeId::new).forEach(held::drop);
+
+    assertThat(grantAll(100_000, 102_000, asked)).isEqualTo(2000);
+    assertThat(grantAll(0, 4096, asked)).isZero();
+    LongStream.range(200_000, 210_000).mapToObj(InodeId::new).forEach(held::drop);
+    assertThat(grantAll(0, 4096, asked)).as("once their times are no longer exact").isZero();
+  }
+
+  /** Returns how many of the leases were accepted. */
+  private long grantAll(long from, long to, long askedNanos) {
+    List<InodeId> inodes = LongStream.range(from, to).mapToObj(InodeId::new).toList();
+    held.answered(
+        FIRST,
+        inodes.stream().map(inode -> new Lease(inode, Lease.Kind.READ)).toList(),
+        inodes,
+        askedNanos);
+    return inodes.stream().filter(inode -> held.holds(inode, askedNanos)).count();
+  }
+
+  @Test
   void fullTableDropsTheLeastRecentlyUsed() {
     HeldLeases small = new HeldLeases(clock, (_, _) -> false, 800);
     small.heard(SESSION, FIRST, clock.nanos(), clock.bootNanos() + BELIEVED);

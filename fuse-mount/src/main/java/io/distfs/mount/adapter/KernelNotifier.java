@@ -7,10 +7,12 @@ import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -45,6 +47,9 @@ final class KernelNotifier implements AutoCloseable {
   private final CachedFiles files;
   private final ExecutorService threads;
   private final RecalledPages pages = new RecalledPages(this::dropSoon);
+
+  /** Lets {@link #close} wait for the notifications that recalls send on their own threads. */
+  private final ReadWriteLock sending = Scheduler.current().newReadWriteLock();
 
   KernelNotifier(KernelCache kernel, ToldNames told, CachedFiles files, ExecutorService threads) {
     this.kernel = kernel;
@@ -93,6 +98,26 @@ final class KernelNotifier implements AutoCloseable {
             dropSoon(inode, pagesToo ? 0 : ATTRIBUTES_ONLY, TO_THE_END),
             INVALIDATION_MAX,
             "invalidating inode " + inode);
+  }
+
+  /**
+   * As {@link #drop} for the attributes of an inode that is not open. Such recalls come by the
+   * thousand and wait for no page, so they save the switch to another thread.
+   */
+  void dropAttributesOfClosed(InodeId inode) {
+    boolean mayBeArriving;
+    sending.readLock().lock();
+    try {
+      mayBeArriving =
+          !threads.isShutdown()
+              && !invalidate(inode, ATTRIBUTES_ONLY, TO_THE_END, () -> {})
+              && told.isFresh(inode);
+    } finally {
+      sending.readLock().unlock();
+    }
+    if (mayBeArriving) {
+      drop(inode, false);
+    }
   }
 
   /** As {@link #dropPages} for a request, which must not fail or hang because of it. */
@@ -225,6 +250,11 @@ final class KernelNotifier implements AutoCloseable {
   /** After the unmount: returns when the kernel is told nothing any more. */
   @Override
   public void close() {
-    threads.close();
+    sending.writeLock().lock();
+    try {
+      threads.close();
+    } finally {
+      sending.writeLock().unlock();
+    }
   }
 }

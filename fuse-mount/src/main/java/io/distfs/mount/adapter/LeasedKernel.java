@@ -70,7 +70,8 @@ final class LeasedKernel {
     CachedFile file = files.find(inode);
     if (file == null) {
       // The pages are unreachable until the next open, which compares the content version.
-      return invalidateAttributes(inode);
+      kernel.dropAttributesOfClosed(inode);
+      return told.waitNanos(inode);
     }
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));

@@ -30,6 +30,7 @@ import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
@@ -117,6 +118,7 @@ public final class LeaseService {
     routes.handle(MetadataRpcs.AWAIT_RECALL, this::awaitRecall);
     routes.handle(MetadataRpcs.FLUSH_MOUNTS, (_, call) -> flushMounts(call));
     routes.handle(MetadataRpcs.RECALLED, this::recalled);
+    routes.handle(MetadataRpcs.LEASES_EVICTED, this::evicted);
     routes.handle(MetadataRpcs.AWAIT_LEASE, this::awaitLease);
   }
 
@@ -255,6 +257,23 @@ public final class LeaseService {
                   });
       call.reply(Empty.MESSAGE);
       if (wasAwaited != null && wasAwaited) {
+        desk.lookSoon();
+      }
+    }
+  }
+
+  /** {@code LEASES_EVICTED}. */
+  private void evicted(LeasesEvicted report, Call<Empty> call) {
+    sessions.requireOwner(call.request(), report.session());
+    if (isServed(call.responder())) {
+      Boolean isTaken =
+          desk.leases()
+              .with(
+                  table -> table.evicted(report.session(), report.inodes(), nanoClock.getAsLong()));
+      if (isTaken != null && !isTaken) {
+        call.fail(Errno.EAGAIN, "too many lease recalls are open; try again");
+      } else {
+        call.reply(Empty.MESSAGE);
         desk.lookSoon();
       }
     }

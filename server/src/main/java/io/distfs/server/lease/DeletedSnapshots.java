@@ -1,7 +1,9 @@
 package io.distfs.server.lease;
 
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import java.util.BitSet;
+import java.util.function.BiConsumer;
 
 /**
  * Finds the leases within deleted snapshots, a window at a time: after a backup a mount holds
@@ -13,31 +15,20 @@ final class DeletedSnapshots {
   static final int WINDOW = 2048;
 
   private final BitSet slots = new BitSet();
-  private int found;
 
   void add(long snapshot) {
     slots.set(SnapshotIds.slot(snapshot));
   }
 
-  /** Passes on the next window; forgets the snapshots once no such lease is left. */
-  void sweep(LeaseHolders holders, LeaseHolders.Pair recall) {
-    if (slots.isEmpty()) {
-      return;
-    }
-    found = 0;
-    int _ =
-        holders.forSome(
-            0,
-            Integer.MAX_VALUE,
-            (inode, holder) -> {
-              if (SnapshotIds.isVirtual(inode)
-                  && slots.get(SnapshotIds.slot(inode))
-                  && found++ < WINDOW) {
-                recall.accept(inode, holder);
-              }
-            });
-    if (found == 0) {
-      slots.clear();
+  /** Passes on the next window; forgets a snapshot once it has no lease left. */
+  void sweep(LeaseHolders holders, BiConsumer<InodeId, LeaseHolders.Holder> recall) {
+    int left = WINDOW;
+    for (int slot = slots.nextSetBit(0); slot >= 0 && left > 0; slot = slots.nextSetBit(slot + 1)) {
+      InodeId first = SnapshotIds.of(slot, new InodeId(0));
+      InodeId last = SnapshotIds.of(slot, new InodeId(SnapshotIds.INODE_MAX));
+      int found = holders.forFirst(first, last, left, recall);
+      slots.set(slot, found > 0);
+      left -= found;
     }
   }
 }

@@ -8,11 +8,11 @@ final class LeaseSession {
   final boolean isReadOnly;
   final Recalls recalls = new Recalls();
 
-  /** By which its leases are noted; another one after they have lapsed. */
-  int holder;
+  /** Its read leases. */
+  final LeaseHolders.Holder holder = new LeaseHolders.Holder(this);
 
   /** As {@link #holder} for its content leases, which cover a file's bytes but no attributes. */
-  int contentHolder;
+  final LeaseHolders.Holder contentHolder = new LeaseHolders.Holder(this);
 
   boolean takesContentLeases;
 

@@ -32,16 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe; no clock, no I/O.
  */
 public final class LeaseTable {
-  /**
-   * Greatest number of leases; beyond it the next in turn are recalled. They take 48 bytes each at
-   * most, of 18% of the heap. The cap bounds the pause in which a session's end rebuilds the table.
-   */
-  static final int LEASES_MAX =
-      (int) Math.min(16_000_000, Runtime.getRuntime().maxMemory() / 100 * 18 / 48);
-
-  /** Of so many places of the table the leases are recalled at a time when there are too many. */
-  private static final int SWEPT_PLACES = 8192;
-
   /** Who was told that nobody has leases any more has so long to send the change. */
   private static final long WANTED_NANOS = 2_000_000_000L;
 
@@ -58,14 +48,12 @@ public final class LeaseTable {
 
   private final long term;
   private final LeaseTimes times;
-  private final int leasesMax;
   private final long beganNanos;
 
   /** Took leases from a leader before, and have not said that they forgot them. */
   private final Set<SessionId> unconfirmed;
 
   private final Map<SessionId, LeaseSession> sessions = new HashMap<>();
-  private final Map<Integer, LeaseSession> byHolder = new HashMap<>();
   private final LeaseHolders holders = new LeaseHolders();
   private final RecentChanges recent;
   private final UnderWay underWay = new UnderWay();
@@ -76,6 +64,7 @@ public final class LeaseTable {
   private final Blockers blockers = new Blockers();
   private final Outbox outbox;
   private final Revocations revocations;
+  private final LeaseBudget budget;
 
   /** Who is about to change an inode: nobody else gets a lease of it for a while. */
   private final Wishes wishes = new Wishes(WANTED_NANOS);
@@ -89,9 +78,6 @@ public final class LeaseTable {
   /** Writers that a request has waited for since {@link #takeContended}. */
   private final Set<SessionId> contended = new HashSet<>();
 
-  private int lastHolder;
-  private int swept;
-
   /**
    * What a leader knows when it begins: nothing.
    *
@@ -100,7 +86,7 @@ public final class LeaseTable {
    */
   public LeaseTable(
       long term, long index, Collection<SessionId> before, LeaseTimes times, long nowNanos) {
-    this(term, index, before, times, nowNanos, LEASES_MAX);
+    this(term, index, before, times, nowNanos, LeaseBudget.Limits.OF_HEAP);
   }
 
   LeaseTable(
@@ -109,15 +95,15 @@ public final class LeaseTable {
       Collection<SessionId> before,
       LeaseTimes times,
       long nowNanos,
-      int leasesMax) {
+      LeaseBudget.Limits limits) {
     this.term = term;
     this.times = times;
     this.recent = new RecentChanges(index);
     this.unconfirmed = new HashSet<>(before);
     this.beganNanos = nowNanos;
-    this.leasesMax = leasesMax;
     this.outbox = new Outbox(term);
     this.revocations = new Revocations(sessions, writers, outbox);
+    this.budget = new LeaseBudget(limits, sessions.values(), holders, outbox);
     this.writerHeardNanos = nowNanos;
   }
 
@@ -135,15 +121,13 @@ public final class LeaseTable {
   /** As {@link #heard(SessionId, Generation, long)}. Read-only sessions share half of the table. */
   public @Nullable Generation heard(
       SessionId id, Generation in, boolean isReadOnly, long nowNanos) {
-    LeaseSession session = sessions.computeIfAbsent(id, _ -> begin(id, isReadOnly, nowNanos));
+    LeaseSession session =
+        sessions.computeIfAbsent(id, _ -> new LeaseSession(id, isReadOnly, nowNanos));
     if (session.recalls.owedNanos(nowNanos) > times.lapseNanos()) {
       return null;
     }
     session.heardNanos = nowNanos;
-    if (session.silent) {
-      session.silent = false;
-      register(session);
-    }
+    session.silent = false;
     Generation now = generation(id);
     if (in.equals(now)) {
       unconfirmed.remove(id);
@@ -257,20 +241,6 @@ public final class LeaseTable {
         && told.inodes().stream().allMatch(inode -> underWay.isAlone(told.session(), inode));
   }
 
-  private LeaseSession begin(SessionId id, boolean isReadOnly, long nowNanos) {
-    LeaseSession session = new LeaseSession(id, isReadOnly, nowNanos);
-    register(session);
-    return session;
-  }
-
-  private void register(LeaseSession session) {
-    int sign = session.isReadOnly ? -1 : 1;
-    session.holder = sign * ++lastHolder;
-    session.contentHolder = sign * ++lastHolder;
-    byHolder.put(session.holder, session);
-    byHolder.put(session.contentHolder, session);
-  }
-
   /** In which leases given to the session now count. */
   public Generation generation(SessionId id) {
     LeaseSession session = sessions.get(id);
@@ -309,7 +279,7 @@ public final class LeaseTable {
   /** The sessions with any lease of an inode. */
   public List<SessionId> holdersOf(InodeId inode) {
     Set<SessionId> found = new TreeSet<>();
-    holders.forEach(inode, holder -> found.add(Objects.requireNonNull(byHolder.get(holder)).id));
+    holders.forEach(inode, holder -> found.add(holder.session.id));
     SessionId writer = writers.other(SessionId.SYSTEM, inode);
     if (writer != null) {
       found.add(writer);
@@ -351,18 +321,16 @@ public final class LeaseTable {
       }
       outbox.tick(session, nowNanos);
     }
-    deletedSnapshots.sweep(holders, dropping(nowNanos));
+    deletedSnapshots.sweep(
+        holders,
+        (inode, holder) -> outbox.recall(holder.session, inode, AwaitRecall.Kind.DROP, nowNanos));
     revocations.recall(nowNanos);
     underWay.tick(nowNanos);
     believed.tick(nowNanos);
     wishes.tick(nowNanos);
     askers.tick(nowNanos);
     blockers.tick(nowNanos);
-    if (holders.size() > leasesMax / 8 * 7) {
-      swept = holders.forSome(swept, SWEPT_PLACES, dropping(nowNanos));
-    } else if (holders.readOnlySize() > leasesMax / 2 - leasesMax / 16) {
-      swept = holders.forSome(swept, SWEPT_PLACES, droppingReadOnly(nowNanos));
-    }
+    budget.tick(nowNanos);
     return lapsed;
   }
 
@@ -371,29 +339,15 @@ public final class LeaseTable {
     deletedSnapshots.add(snapshot);
   }
 
-  private LeaseHolders.Pair dropping(long nowNanos) {
-    return (inode, holder) ->
-        outbox.recall(byHolder.get(holder), inode, AwaitRecall.Kind.DROP, nowNanos);
-  }
-
-  private LeaseHolders.Pair droppingReadOnly(long nowNanos) {
-    LeaseHolders.Pair dropping = dropping(nowNanos);
-    return (inode, holder) -> {
-      if (holder < 0) {
-        dropping.accept(inode, holder);
-      }
-    };
-  }
-
-  private boolean hasRoomFor(LeaseSession session) {
-    return holders.size() < leasesMax
-        && (!session.isReadOnly || holders.readOnlySize() < leasesMax / 2);
+  /** Recalls leases that a session no longer uses; false if it has to report them again later. */
+  public boolean evicted(SessionId id, List<InodeId> inodes, long nowNanos) {
+    LeaseSession session = sessions.get(id);
+    return session == null || budget.evicted(session, inodes, nowNanos);
   }
 
   private void dropAll(LeaseSession session) {
-    byHolder.remove(session.holder);
-    byHolder.remove(session.contentHolder);
-    holders.retain(byHolder::containsKey);
+    holders.removeAll(session.holder);
+    holders.removeAll(session.contentHolder);
     outbox.cancel(session);
   }
 
@@ -406,7 +360,7 @@ public final class LeaseTable {
     List<Lease> leases = new ArrayList<>(told.inodes().size());
     for (InodeId inode : told.inodes()) {
       askers.fulfil(inode, session.id);
-      if (!isOvertaken(session, inode, told.index()) && hasRoomFor(session)) {
+      if (!isOvertaken(session, inode, told.index()) && budget.hasRoomFor(session)) {
         holders.add(inode, session.holder);
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
@@ -514,9 +468,11 @@ public final class LeaseTable {
     holders.forEach(
         inode,
         holder -> {
-          LeaseSession session = Objects.requireNonNull(byHolder.get(holder));
+          LeaseSession session = holder.session;
           if (!session.id.equals(by)
-              && (changesContent || holder == session.holder || session.recalls.isAsked(inode))) {
+              && (changesContent
+                  || holder.equals(session.holder)
+                  || session.recalls.isAsked(inode))) {
             found.add(session);
           }
         });
@@ -649,11 +605,11 @@ public final class LeaseTable {
 
   /** Leases that sessions hold now. */
   public int leaseCount() {
-    return holders.size();
+    return Math.clamp(holders.total().leases, 0, Integer.MAX_VALUE);
   }
 
-  /** Recalls in this term. */
+  /** Recalls in this term, except those of evicted leases. */
   public long recallCount() {
-    return outbox.count();
+    return outbox.count() - budget.evictionCount();
   }
 }

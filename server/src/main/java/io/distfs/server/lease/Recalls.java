@@ -40,6 +40,10 @@ final class Recalls {
     return byInode.containsKey(inode);
   }
 
+  int size() {
+    return byInode.size();
+  }
+
   boolean isEmpty() {
     return byInode.isEmpty();
   }

@@ -30,7 +30,11 @@ class LeaseTableTest {
   private static final List<Wanted> CHANGED = List.of(new Wanted(INODE, false));
   private static final List<InodeId> CONTENT = List.of(INODE);
 
-  private final LeaseTable table = new LeaseTable(TERM, 100, List.of(), TIMES, 0, 8);
+  private final LeaseTable table = new LeaseTable(TERM, 100, List.of(), TIMES, 0, leases(8));
+
+  private static LeaseBudget.Limits leases(int count) {
+    return new LeaseBudget.Limits(count, Long.MAX_VALUE);
+  }
 
   private List<Lease> look(long now) {
     return table.look(new Told(READER, List.of(INODE), 100), now);
@@ -75,7 +79,7 @@ class LeaseTableTest {
 
   @Test
   void readOnlyLeasesAreRecalledWhenTheirShareRunsOut() {
-    LeaseTable large = new LeaseTable(TERM, 100, List.of(), TIMES, 0, 32);
+    LeaseTable large = new LeaseTable(TERM, 100, List.of(), TIMES, 0, leases(32));
     large.heard(READER, Generation.NONE, true, 0);
     large.heard(WRITER, Generation.NONE, 0);
     large.look(new Told(WRITER, List.of(INODE), 100), 0);
@@ -133,7 +137,7 @@ class LeaseTableTest {
     table.heard(READER, Generation.NONE, 3 * SECOND);
     assertThat(table.awaited(3 * SECOND)).containsOnlyKeys(READER);
 
-    LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0, 8);
+    LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0, leases(8));
     next.heard(WRITER, Generation.NONE, 3 * SECOND);
     assertThat(next.awaited(3 * SECOND)).containsOnlyKeys(READER);
   }

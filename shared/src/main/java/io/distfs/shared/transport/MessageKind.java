@@ -74,6 +74,8 @@ public enum MessageKind {
   AWAIT_LEASE(37, Senders.MOUNTS, ReadOnly.DENY, Throttle.NONE, Route.LEADER),
   /** The leader has all mounts commit what they have acknowledged, and names those that do not. */
   FLUSH_MOUNTS(39, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.FLUSHES, Route.LEADER),
+  /** A session asks the leader to recall leases that it no longer uses. */
+  LEASES_EVICTED(40, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.NONE, Route.LEADER),
   /** A mount tells the leader of its load. */
   MOUNT_REPORT(80, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.QUERIES, Route.DIRECT),
   /** Asks the leader for sessions, locks and leases, without recalling any. */

@@ -10,6 +10,7 @@ import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
@@ -87,6 +88,12 @@ public final class MetadataRpcs {
       new Rpc<>(
           MessageKind.RECALLED,
           new WireCodec<>(RecallCodec::encodeDone, RecallCodec::decodeDone),
+          WireCodec.EMPTY);
+
+  public static final Rpc<LeasesEvicted, Empty> LEASES_EVICTED =
+      new Rpc<>(
+          MessageKind.LEASES_EVICTED,
+          new WireCodec<>(RecallCodec::encodeEvicted, RecallCodec::decodeEvicted),
           WireCodec.EMPTY);
 
   public static final Rpc<AwaitLease, Empty> AWAIT_LEASE =

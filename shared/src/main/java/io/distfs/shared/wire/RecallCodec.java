@@ -1,7 +1,9 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Recalled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -139,6 +141,29 @@ public final class RecallCodec {
   private static Recalled.Done readDone(WireReader reader) {
     return new Recalled.Done(
         reader.u63("number of the recall"), reader.u31("named milliseconds", Integer.MAX_VALUE));
+  }
+
+  /** A report of evicted leases as a message. */
+  public static ByteBuffer encodeEvicted(LeasesEvicted report) {
+    return Decoding.encode(
+        report,
+        (writer, value) -> {
+          IdCodec.write(writer, value.session());
+          writer.count16("inodes", value.inodes().size(), AwaitRecall.RECALLS_MAX);
+          value.inodes().forEach(inode -> IdCodec.write(writer, inode));
+        });
+  }
+
+  /** Reads a report of evicted leases. EBADMSG. */
+  public static LeasesEvicted decodeEvicted(ByteBuffer bytes) {
+    return Decoding.decode(
+        "evicted leases",
+        bytes,
+        reader -> {
+          SessionId session = IdCodec.readSession(reader);
+          int count = reader.count16("inodes", AwaitRecall.RECALLS_MAX, Long.BYTES);
+          return new LeasesEvicted(session, Decoding.readAll(reader, count, IdCodec::readInode));
+        });
   }
 
   /** A wait for the leases of others as a message. */

@@ -7,6 +7,7 @@ import static io.distfs.shared.wire.Values.FILE_ID;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitLease;
@@ -18,6 +19,7 @@ import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
@@ -143,6 +145,11 @@ final class LeaseSamples {
                     new Recalled.Done(0x7_0000_0002L, 0, true))),
             RecallCodec::encodeDone,
             RecallCodec::decodeDone),
+        new Sample<>(
+            "lease/evicted",
+            new LeasesEvicted(new SessionId(6), List.of(new InodeId(34), new InodeId(65_536))),
+            RecallCodec::encodeEvicted,
+            RecallCodec::decodeEvicted),
         new Sample<>(
             "lease/unflushed",
             List.of(new AwaitedMount(new SessionId(6), ByteString.of("a:/m"), 10_000)),

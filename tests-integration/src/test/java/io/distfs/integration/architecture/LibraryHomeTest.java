@@ -21,6 +21,7 @@ class LibraryHomeTest {
   private static final String AWS_SDK = "software.amazon..";
   private static final String CODECS = "io.airlift.compress..";
   private static final String CODER = "org.apache.hadoop.io.erasurecode..";
+  private static final String BITMAPS = "org.roaringbitmap..";
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] JNR = {"jnr..", "com.kenai.jffi..", "ru.serce.jnrfuse.."};
   private static final String PROMETHEUS = "io.prometheus..";
@@ -107,6 +108,8 @@ class LibraryHomeTest {
 
   @ArchTest static final ArchRule theCoderLivesInCoding = home("io.distfs.server.coding..", CODER);
 
+  @ArchTest static final ArchRule bitmapsLiveInLease = home("io.distfs.server.lease..", BITMAPS);
+
   @ArchTest static final ArchRule jnrLivesInItsAdapter = home("io.distfs.mount.jnr..", JNR);
 
   @ArchTest
@@ -144,6 +147,7 @@ class LibraryHomeTest {
                       JACKSON,
                       CODECS,
                       CODER,
+                      BITMAPS,
                       PROMETHEUS,
                       PICOCLI,
                       PROTOBUF,

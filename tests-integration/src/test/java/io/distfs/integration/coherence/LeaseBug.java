@@ -75,7 +75,7 @@ public enum LeaseBug {
       case SNAPSHOT -> List.of(edit("server/lease/RecentChanges", "others <= index", "true"));
       case FLIGHT -> List.of(edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
       case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode);", ";"));
-      case OVERTAKE -> List.of(edit(reads, "givenUpNanos.set(place(inode), clock.nanos());", ""));
+      case OVERTAKE -> List.of(edit(reads, "released.note(inode, clock.nanos());", ""));
       case OWN ->
           List.of(
               edit(

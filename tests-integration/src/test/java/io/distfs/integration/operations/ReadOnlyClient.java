@@ -26,6 +26,7 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
@@ -168,6 +169,8 @@ public final class ReadOnlyClient {
                 new LeasedQuery(other, Generation.NONE, new Query.StatFilesystem())),
             MessageKind.AWAIT_RECALL,
             RecallCodec.encodeAwait(new AwaitRecall(other)),
+            MessageKind.LEASES_EVICTED,
+            RecallCodec.encodeEvicted(new LeasesEvicted(other, List.of())),
             MessageKind.RECALLED,
             RecallCodec.encodeDone(new Recalled(other, List.of())),
             MessageKind.AWAIT_LOCK,
