@@ -69,6 +69,9 @@ public final class LeaseKeeper {
   @GuardedBy("lock")
   private long nextNanos;
 
+  @GuardedBy("lock")
+  private @Nullable HostPort lastLeader;
+
   private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
   private volatile boolean wanted;
 
@@ -228,7 +231,7 @@ public final class LeaseKeeper {
     if (session == null || leader == null || session.isResuming()) {
       return;
     }
-    if (isDue()) {
+    if (!metadata.keepAlives().isAwaited(session, leader) && isDue(leader)) {
       keepAlive(leader, session);
     }
     // An inherited session may owe a response before the leader accepts its first keep-alive.
@@ -237,11 +240,13 @@ public final class LeaseKeeper {
     }
   }
 
-  private boolean isDue() {
+  /** At once for a new leader, which admits no change before it has heard every session. */
+  private boolean isDue(HostPort leader) {
     lock.lock();
     try {
       long now = clock.nanos();
-      boolean isDue = now - nextNanos >= 0;
+      boolean isDue = now - nextNanos >= 0 || !leader.equals(lastLeader);
+      lastLeader = leader;
       if (isDue) {
         nextNanos = now + EACH_NANOS;
       }
@@ -269,8 +274,9 @@ public final class LeaseKeeper {
     var message =
         new LeasedKeepAlive(session, held.entered(session), clean, leader.equals(offeringLeader));
     CompletableFuture<LeasedKeepAlive.Reply> _ =
-        calls
-            .keepAlive(leader, message, ALIVE_LIMIT)
+        metadata
+            .keepAlives()
+            .send(calls, of, leader, message)
             .whenComplete(
                 (reply, thrown) -> {
                   offeringLeader = thrown == null && reply.offersContentLeases() ? leader : null;

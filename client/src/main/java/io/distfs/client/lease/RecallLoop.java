@@ -92,7 +92,10 @@ final class RecallLoop {
     var _ =
         parts
             .calls()
-            .awaitRecall(on.leader, new AwaitRecall(on.session), AWAIT_LIMIT)
+            .awaitRecall(
+                on.leader,
+                new AwaitRecall(on.session),
+                parts.metadata().timeout(on.leader, AWAIT_LIMIT))
             .whenComplete(
                 (reply, thrown) -> {
                   if (thrown != null) {

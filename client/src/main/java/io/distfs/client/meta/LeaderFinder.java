@@ -1,5 +1,6 @@
 package io.distfs.client.meta;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
@@ -13,13 +14,15 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.ServerStatus;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,11 +39,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A server that says it leads itself is believed before servers that name another one: a
  * follower may still name a leader that died.
+ *
+ * <p>All waiting threads share one series of rounds, paced by {@link SearchPace}. Rounds overlap,
+ * so that a server that hangs does not delay the probes of the others. They share the one probe
+ * that may be in flight to each server, whose response counts even after they have ended.
  */
 final class LeaderFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFinder.class);
   private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
-  private static final Duration ROUND_PAUSE = Duration.ofMillis(50);
+  private static final String NO_RESPONSE = "no response within " + ASK_LIMIT.toMillis() + " ms";
+
+  /** A probe or keep-alive is given up only after this time; as long as TCP waits. */
+  static final Duration RESPONSE_LIMIT = Duration.ofSeconds(10);
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ServerCalls calls;
@@ -56,7 +66,7 @@ final class LeaderFinder {
   private volatile @Nullable HostPort leader;
   private volatile @Nullable ClusterMap map;
   private volatile @Nullable HostPort lastLost;
-  private volatile String lastFailure = "not asked yet";
+  private volatile String lastFailure = NO_RESPONSE;
 
   /**
    * As a leader last listed them. Votes may have moved since, so this only decides how long calls
@@ -67,19 +77,38 @@ final class LeaderFinder {
   /** What a server said that is of another cluster now, made of this one: none will lead again. */
   private volatile @Nullable String successor;
 
-  /** What the servers say when each is asked once. */
-  private record Round(
-      CompletableFuture<Optional<HostPort>> found,
-      Queue<ServerId> named,
-      Set<ServerId> answered,
-      Queue<String> successors) {
-    Round() {
-      this(
-          new CompletableFuture<>(),
-          new ConcurrentLinkedQueue<>(),
-          ConcurrentHashMap.newKeySet(),
-          new ConcurrentLinkedQueue<>());
-    }
+  private final ResponseTime responseTime = new ResponseTime();
+
+  /** The probes in flight. */
+  private final Map<HostPort, CompletableFuture<ClusterState>> probes = new ConcurrentHashMap<>();
+
+  /** As a leader last told; 0 before that. */
+  private volatile int level;
+
+  private volatile int sessions;
+
+  /** How often a leader was found. What was asked before the last time is outdated. */
+  private final AtomicLong finds = new AtomicLong();
+
+  @GuardedBy("lock")
+  private @Nullable Attempt attempt;
+
+  /**
+   * The latest round of the waiting threads.
+   *
+   * @param number of the rounds in vain before it
+   * @param paused completes when the next one is due, or a leader is known
+   */
+  private record Attempt(int number, Round round, CompletableFuture<Void> paused) {}
+
+  /** What the servers say within {@link #ASK_LIMIT} when each is asked once. */
+  private final class Round {
+    final long findsBefore = finds.get();
+    final Queue<ServerId> named = new ConcurrentLinkedQueue<>();
+    final Set<ServerId> answered = ConcurrentHashMap.newKeySet();
+    final Queue<String> successors = new ConcurrentLinkedQueue<>();
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+    final CompletableFuture<Void> settled = over.thenRun(() -> settle(this));
   }
 
   LeaderFinder(ServerCalls calls, List<HostPort> seeds, Outage outage) {
@@ -110,7 +139,8 @@ final class LeaderFinder {
         if (isOutage() && outage.mayAsk()) {
           long began = outage.nanos();
           calls.resetBackoff(); // else the transport would repeat a refusal from before the call
-          if (askAll() == null) {
+          askAll();
+          if (leader == null) {
             outage.askedInVainSince(began);
           }
         }
@@ -166,10 +196,15 @@ final class LeaderFinder {
   HostPort await(Deadline silence, Deadline busy, Deadline deadline) {
     long answersBefore = answers.get();
     boolean isBusy = false;
+    Round first = null;
     while (true) {
       HostPort known = leader;
       if (known == null) {
-        known = askAll();
+        Attempt current = search();
+        first = first == null ? current.round : first;
+        CallTrace.expect(WaitReason.LEADER);
+        Waiting.until(current.paused);
+        known = leader;
       }
       if (known != null) {
         return known;
@@ -180,7 +215,7 @@ final class LeaderFinder {
       isBusy |= seeds.stream().anyMatch(calls::acceptsConnections);
       Deadline unanswered = isBusy || isConnecting ? busy : silence;
       Deadline end = answered ? deadline : unanswered;
-      if (end.passed()) {
+      if (end.passed() && first != null && first.settled.isDone()) {
         throw new FsException(
             Errno.ETIMEDOUT,
             (answered ? "servers responded, but no leader was found: " : "")
@@ -189,8 +224,64 @@ final class LeaderFinder {
                 + " leads or knows the leader: "
                 + lastFailure);
       }
-      CallTrace.expect(WaitReason.LEADER);
-      Waiting.pause(end.leftAtMost(ROUND_PAUSE));
+    }
+  }
+
+  /** Begins a round if one is due. */
+  private Attempt search() {
+    Attempt next;
+    lock.lock();
+    try {
+      Attempt last = attempt;
+      if (last != null && !last.paused.isDone()) {
+        return last;
+      }
+      int number = last == null || last.round.findsBefore != finds.get() ? 0 : last.number + 1;
+      Duration pause = SearchPace.pause(number, sessions, Scheduler.current().random());
+      next =
+          new Attempt(
+              number,
+              new Round(),
+              Scheduler.current().completeOnTimeout(new CompletableFuture<>(), null, pause));
+      attempt = next;
+    } finally {
+      lock.unlock();
+    }
+    begin(next.round);
+    return next;
+  }
+
+  /** The feature level, or a lower one. */
+  int level() {
+    return level;
+  }
+
+  /** See {@link ResponseTime#timeout}. */
+  Duration timeout(HostPort server, Duration usual) {
+    return responseTime.timeout(server, usual);
+  }
+
+  /** That server has renewed the session, which only a leader does. Ends a search. */
+  void renewedBy(HostPort server, long sentNanos, KeepAlive.Reply reply) {
+    if (reply.sessions() > 0) {
+      sessions = reply.sessions();
+    }
+    if (leader == null) {
+      found(server, finds.get());
+    }
+    if (server.equals(leader)) {
+      responseTime.responded(server, sentNanos);
+    }
+  }
+
+  /** A request has failed. If the leader is merely busy, a search would add to its load. */
+  void failed(HostPort server, RuntimeException failure) {
+    if (failure instanceof NotLeaderException notLeader) {
+      redirected(server, notLeader.leader());
+    } else if (!(failure instanceof FsException busy
+        && busy.errno() == Errno.EAGAIN
+        && responseTime.hasJustResponded(server))) {
+      lost(server);
     }
   }
 
@@ -213,6 +304,10 @@ final class LeaderFinder {
 
   /** Asks for the cluster map again. */
   void refresh() {
+    HostPort known = leader;
+    if (known != null && probes.containsKey(known)) {
+      askAll(); // that probe's response may be older than the caller's need
+    }
     askAll();
   }
 
@@ -221,6 +316,9 @@ final class LeaderFinder {
     try {
       if (leader == null || leader.equals(from)) {
         leader = to;
+        if (to != null) {
+          endPause();
+        }
       }
     } finally {
       lock.unlock();
@@ -233,45 +331,71 @@ final class LeaderFinder {
     return info == null ? null : info.address();
   }
 
-  private @Nullable HostPort askAll() {
+  @GuardedBy("lock")
+  private void endPause() {
+    if (attempt != null) {
+      attempt.paused.complete(null);
+    }
+  }
+
+  /** One round, whether due or not. */
+  private void askAll() {
     Round round = new Round();
+    begin(round);
+    CallTrace.expect(WaitReason.LEADER);
+    Waiting.until(round.settled);
+  }
+
+  private void begin(Round round) {
+    var _ = Scheduler.current().completeOnTimeout(round.over, null, ASK_LIMIT);
     List<CompletableFuture<?>> asked = new ArrayList<>();
     for (HostPort server : everyone()) {
-      asked.add(
-          calls
-              .cluster(server, ASK_LIMIT)
-              .handle(
-                  (state, thrown) -> {
-                    heard(state, thrown, round);
-                    return null;
-                  }));
+      asked.add(probe(server).whenComplete((state, thrown) -> count(state, thrown, round)));
     }
-    CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
-    CompletableFuture<Void> _ =
-        all.whenComplete(
-            (_, _) ->
-                round
-                    .found()
-                    .complete(
-                        Optional.ofNullable(round.named().peek())
-                            .map(this::address)
-                            .map(this::unlessLost)));
-    HostPort found = null;
-    try {
-      CallTrace.expect(WaitReason.LEADER);
-      found = Waiting.on(round.found(), ASK_LIMIT.multipliedBy(2), "cluster state").orElse(null);
-    } catch (FsException late) {
-      lastFailure = Reasons.of(late);
+    var _ =
+        CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+            .whenComplete((_, _) -> round.over.complete(null));
+  }
+
+  /** The probe in flight to that server, or a new one. */
+  private CompletableFuture<ClusterState> probe(HostPort server) {
+    CompletableFuture<HostPort> start = new CompletableFuture<>();
+    long findsBefore = finds.get();
+    long sent = ResponseTime.now();
+    CompletableFuture<ClusterState> probe =
+        start
+            .thenCompose(to -> calls.cluster(to, RESPONSE_LIMIT))
+            .whenComplete(
+                (state, thrown) -> {
+                  probes.remove(server);
+                  if (thrown == null) {
+                    heard(state, findsBefore, sent);
+                  } else {
+                    lastFailure = Reasons.of(Waiting.failure(thrown));
+                  }
+                });
+    CompletableFuture<ClusterState> inFlight = probes.putIfAbsent(server, probe);
+    if (inFlight != null) {
+      return inFlight;
     }
-    boolean canElect = isMajority(round.answered());
-    String recovered = round.successors().peek();
-    if (canElect) {
-      successor = null; // a majority of this cluster goes on without a recovered server
-    } else if (found == null && recovered != null) {
-      replaced(recovered);
+    start.complete(server);
+    return probe;
+  }
+
+  private static void count(@Nullable ClusterState state, @Nullable Throwable thrown, Round round) {
+    if (state != null) {
+      round.answered.add(state.answering());
+      ServerId leads = state.leader();
+      if (state.answering().equals(leads)) {
+        round.over.complete(null);
+      } else if (leads != null) {
+        round.named.add(leads);
+      }
+    } else if (thrown != null
+        && Waiting.failure(thrown) instanceof FsException known
+        && known.errno() == Errno.ESTALE) {
+      round.successors.add(String.valueOf(known.detail()));
     }
-    settle(found, canElect);
-    return found;
   }
 
   private boolean isMajority(Set<ServerId> answered) {
@@ -284,31 +408,26 @@ final class LeaderFinder {
     return 2 * voters.stream().filter(answered::contains).count() > voters.size();
   }
 
-  private void heard(@Nullable ClusterState state, @Nullable Throwable thrown, Round round) {
-    if (state == null) {
-      RuntimeException failure = thrown == null ? null : Waiting.failure(thrown);
-      lastFailure = Reasons.of(failure);
-      if (failure instanceof FsException known && known.errno() == Errno.ESTALE) {
-        round.successors().add(String.valueOf(known.detail()));
-      }
-      return;
-    }
+  private void heard(ClusterState state, long findsBefore, long sentNanos) {
     long _ = answers.incrementAndGet();
-    boolean _ = round.answered().add(state.answering());
+
     learn(state.map());
     ServerId leads = state.leader();
     if (leads == null) {
       lastFailure = "server " + state.answering() + " knows no leader";
     } else if (leads.equals(state.answering())) {
-      lastLost = null;
+      level = state.local().level();
       nonVoters =
           state.local().servers().stream()
               .filter(each -> !each.voter())
               .map(ServerStatus::server)
               .toList();
-      round.found().complete(Optional.ofNullable(address(leads)));
-    } else {
-      round.named().add(leads);
+      HostPort address = address(leads);
+      if (address != null) {
+        lastLost = null;
+        responseTime.responded(address, sentNanos);
+        found(address, findsBefore);
+      }
     }
   }
 
@@ -319,15 +438,43 @@ final class LeaderFinder {
     successor = how + ": unmount, and mount again";
   }
 
-  private void settle(@Nullable HostPort found, boolean canElect) {
+  /** Concludes a round in which no server has claimed to lead. */
+  private void settle(Round round) {
     lock.lock();
     try {
-      if (found == null) {
-        outage.missed(canElect);
-      } else {
-        leader = found;
+      if (round.findsBefore != finds.get()) {
+        return;
+      }
+      ServerId named = round.named.peek();
+      HostPort address = named == null ? null : unlessLost(address(named));
+      if (address != null) {
+        found(address, round.findsBefore);
+        return;
+      }
+      boolean canElect = isMajority(round.answered);
+      String recovered = round.successors.peek();
+      if (canElect) {
+        successor = null; // a majority of this cluster goes on without a recovered server
+      } else if (recovered != null) {
+        replaced(recovered);
+      }
+      outage.missed(canElect);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The late response of a deposed leader does not displace one that was found meanwhile. */
+  private void found(HostPort server, long findsBefore) {
+    lock.lock();
+    try {
+      if (leader == null || findsBefore == finds.get()) {
+        finds.incrementAndGet();
+        leader = server;
         successor = null; // the lost servers are back, and go on without that one
         outage.found();
+        lastFailure = NO_RESPONSE;
+        endPause();
       }
     } finally {
       lock.unlock();

@@ -70,10 +70,11 @@ public final class LockWaiter {
     if (leader == null) {
       return AwaitLock.Verdict.WAITING;
     }
+    Duration limit = leaders.timeout(leader, ATTEMPT_LIMIT);
     CallTrace.expect(new HeldLock(wish.session(), wish.lock()));
     try {
       return Waiting.interruptiblyOn(
-          calls.awaitLock(leader, wish, ATTEMPT_LIMIT), ATTEMPT_LIMIT.plusSeconds(1), "lock");
+          calls.awaitLock(leader, wish, limit), limit.plusSeconds(1), "lock");
     } catch (NotLeaderException e) {
       leaders.redirected(leader, e.leader());
     } catch (FsException e) {
@@ -83,7 +84,7 @@ public final class LockWaiter {
       if (!Retry.isWorthwhile(e.errno())) {
         throw e;
       }
-      leaders.lost(leader);
+      leaders.failed(leader, e);
     }
     Waiting.pause(PAUSE);
     return AwaitLock.Verdict.WAITING;

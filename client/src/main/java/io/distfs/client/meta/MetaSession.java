@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -63,6 +64,7 @@ public final class MetaSession {
   private final AtomicInteger failuresInRow = new AtomicInteger();
   private final AtomicReference<@Nullable FsException> ended = new AtomicReference<>();
   private final AtomicInteger lockedFiles = new AtomicInteger();
+  private final AtomicBoolean madeUnnamed = new AtomicBoolean();
   private volatile boolean leased;
   private volatile boolean inherited;
   private volatile boolean resuming;
@@ -232,6 +234,16 @@ public final class MetaSession {
   /** See {@link MutationPipeline#freeze}. */
   long freeze() {
     return pipeline.freeze();
+  }
+
+  /** Whether a successor may own the session by now. */
+  boolean isFrozen() {
+    return pipeline.isFrozen();
+  }
+
+  /** Whether it has made an unnamed file since the last call; the servers hold that unasked. */
+  boolean takeMadeUnnamed() {
+    return madeUnnamed.getAndSet(false);
   }
 
   void thaw() {
@@ -491,7 +503,7 @@ public final class MetaSession {
         new Command(id, sending.entry().sequence, sending.lowestOpen(), sending.mutation());
     CompletableFuture<Outcome> asked;
     try {
-      asked = calls.mutate(to, command, ATTEMPT_LIMIT);
+      asked = calls.mutate(to, command, leaders.timeout(to, ATTEMPT_LIMIT));
     } catch (FsException | NotLeaderException e) {
       failed(sending, to, e);
       return;
@@ -533,6 +545,9 @@ public final class MetaSession {
       }
       default -> {
         failuresInRow.set(0);
+        if (sending.mutation() instanceof Mutation.MakeUnnamed) {
+          madeUnnamed.set(true);
+        }
         contents.carriedOut(sending.mutation(), outcome.result());
         if (pipeline.resolve(sending.entry()) && !sending.entry().outcome.complete(outcome)) {
           doubts.about(sending.mutation(), false); // past its deadline, and known only now
@@ -557,7 +572,7 @@ public final class MetaSession {
       }
     } else {
       LOG.debug("session {} mutation {}: {}", id, sending.entry().sequence, failure.getMessage());
-      leaders.lost(to);
+      leaders.failed(to, failure);
     }
     recover(sending.generation());
   }

@@ -139,8 +139,13 @@ public final class MetadataClient implements AutoCloseable {
               }
 
               @Override
+              public long orphanPosition(MetaSession session) {
+                return orphans.position(session);
+              }
+
+              @Override
               public void heard(MetaSession session, KeepAlive.Reply reply) {
-                orphans.heard(session, reply.orphanSequence());
+                orphans.heard(session, reply);
                 if (reply.clusterEpoch() > map().epoch()) {
                   background.execute(leaders::refresh);
                 }
@@ -278,6 +283,16 @@ public final class MetadataClient implements AutoCloseable {
   /** The leader last heard of, or null. */
   public @Nullable HostPort leader() {
     return leaders.known();
+  }
+
+  /** Internal. */
+  public KeepAliveSender keepAlives() {
+    return keeper.sender();
+  }
+
+  /** Internal: the timeout for a request, which is longer than usual while the leader is slow. */
+  public Duration timeout(HostPort leader, Duration usual) {
+    return leaders.timeout(leader, usual);
   }
 
   /** A call to that leader has failed: maybe another one leads. */

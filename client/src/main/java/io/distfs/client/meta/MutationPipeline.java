@@ -379,6 +379,15 @@ final class MutationPipeline {
     }
   }
 
+  boolean isFrozen() {
+    lock.lock();
+    try {
+      return frozen;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   void thaw() {
     lock.lock();
     try {

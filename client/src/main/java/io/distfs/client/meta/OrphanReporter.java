@@ -3,10 +3,13 @@ package io.distfs.client.meta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.OrphanPage;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
@@ -34,6 +37,10 @@ import org.slf4j.LoggerFactory;
  * sees it, or the open is told by the server that the inode has no name any more and is refused:
  * never is an inode freed under an open that succeeded. One that is only referred to, and opened
  * later, has to be {@linkplain #keeps kept}.
+ *
+ * <p>From feature level 16 the replies to keep-alives bring the new orphans. If none is held here,
+ * the client commits nothing, and only advances the {@linkplain #position position} that its
+ * keep-alives carry.
  */
 final class OrphanReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReporter.class);
@@ -62,6 +69,29 @@ final class OrphanReporter {
 
   @GuardedBy("lock")
   private boolean wanted;
+
+  /** Follows {@link #reportedUpTo} once all that is held up to there is committed. */
+  @GuardedBy("lock")
+  private long position = KeepAlive.NO_POSITION;
+
+  /** How far the last submitted report went. */
+  @GuardedBy("lock")
+  private long submittedUpTo;
+
+  /** The number of the last submitted report; 0 once it has succeeded. */
+  @GuardedBy("lock")
+  private long uncommitted;
+
+  /** How many reports were submitted. */
+  @GuardedBy("lock")
+  private long reports;
+
+  /** Of the last reply to a keep-alive. */
+  @GuardedBy("lock")
+  private @Nullable OrphanPage page;
+
+  @GuardedBy("lock")
+  private long newest;
 
   @GuardedBy("lock")
   private long wantedSince;
@@ -95,11 +125,21 @@ final class OrphanReporter {
   /** The session was another process's. */
   void inherit(MetaSession from) {
     isInherited = true;
-    heard(from, 0);
+    heard(from, new KeepAlive.Reply(0, 0, 0));
   }
 
-  /** The server speaks of orphans up to this number. */
-  void heard(MetaSession from, long orphanSequence) {
+  /** See {@link KeepAlive#orphanPosition}. */
+  long position(MetaSession of) {
+    lock.lock();
+    try {
+      return session == of ? position : KeepAlive.NO_POSITION;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The leader has replied to a keep-alive. */
+  void heard(MetaSession from, KeepAlive.Reply reply) {
     lock.lock();
     try {
       boolean begins = session != from;
@@ -107,12 +147,18 @@ final class OrphanReporter {
         replaced = session != null;
         // From the first orphan on: this may be heard late, when files are open already.
         reportedUpTo = 0;
+        position = KeepAlive.NO_POSITION;
+        submittedUpTo = 0;
         heldReported = Set.of();
         session = from;
         want();
       }
-      pace.heard(orphanSequence, clock.nanos());
-      if (orphanSequence > reportedUpTo) {
+      page = reply.orphans();
+      newest = reply.orphanSequence();
+      pace.heard(newest, clock.nanos());
+      if (page != null && (from.takeMadeUnnamed() || page.reported() > submittedUpTo)) {
+        want(); // only a commit releases what the servers hold unasked
+      } else if (newest > reportedUpTo) {
         wantInTime();
       }
     } finally {
@@ -208,6 +254,7 @@ final class OrphanReporter {
   /** Starts a report when one is due. The session is the one that lives, if any. */
   void tick(@Nullable MetaSession alive) {
     boolean isDirty = alive != null && alive.dirty().count() > 0;
+    Runnable task = this::report;
     lock.lock();
     try {
       if (isDirty) {
@@ -216,11 +263,21 @@ final class OrphanReporter {
       if (!wanted || running || !pace.isDue(wantedSince, reportedUpTo, clock.nanos())) {
         return;
       }
+      OrphanPage next = page;
+      if (next != null && alive != null && alive == session && pace.allowsPosition(reportedUpTo)) {
+        if (uncommitted != 0 || next.after() != reportedUpTo || newest <= reportedUpTo) {
+          wanted = newest > reportedUpTo;
+          return; // the next keep-alive brings the page that is needed
+        }
+        Set<InodeId> before = heldReported;
+        boolean isComplete = next.upTo() >= newest;
+        task = () -> pass(alive, before, next, isComplete);
+      }
       begin();
     } finally {
       lock.unlock();
     }
-    background.execute(this::report);
+    background.execute(task);
   }
 
   @GuardedBy("lock")
@@ -243,6 +300,60 @@ final class OrphanReporter {
       wanted = true;
       wantedSince = clock.nanos();
     }
+  }
+
+  /** Advances the position if that leaves the held set as it is; otherwise a report follows. */
+  private void pass(MetaSession passing, Set<InodeId> before, OrphanPage next, boolean isComplete) {
+    boolean done = false;
+    try {
+      Found rest = isComplete ? new Found(Set.of(), next.upTo()) : query(next.upTo(), true);
+      if (rest.held.isEmpty()
+          && held(next.inodes(), true).isEmpty()
+          && held(before, true).equals(before)) {
+        Waiting.until(passing.dirty().push()); // a closed orphan may still have dirty changes
+        // After a take-over, only the successor knows what is open.
+        done = !passing.isFrozen() && advance(passing, next.after(), rest.upTo);
+      }
+    } catch (FsException e) {
+      LOG.debug("orphans not examined, a report follows: {}", e.getMessage());
+    } finally {
+      finish(done);
+    }
+  }
+
+  private boolean advance(MetaSession passing, long from, long upTo) {
+    lock.lock();
+    try {
+      if (session != passing || reportedUpTo != from) {
+        return false;
+      }
+      reportedUpTo = upTo;
+      position = upTo;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The orphans of a range that are held here, and its end. */
+  private record Found(Set<InodeId> held, long upTo) {}
+
+  private Found query(long from, boolean asksReferences) {
+    Set<InodeId> held = new HashSet<>();
+    long upTo = from;
+    int count;
+    do {
+      if (!(queries.apply(new Query.OrphansAfter(upTo, PAGE)) instanceof Answer.Orphans some)) {
+        throw new FsException(Errno.EPROTO, "unexpected response to a query for orphans");
+      }
+      if (isInherited) {
+        some.inodes().forEach(this::removed);
+      }
+      held.addAll(held(some.inodes(), asksReferences));
+      count = some.inodes().size();
+      upTo = Math.max(upTo, some.upTo());
+    } while (count == PAGE);
+    return new Found(held, upTo);
   }
 
   private void report() {
@@ -276,19 +387,9 @@ final class OrphanReporter {
   private boolean report(
       MetaSession reporting, Set<InodeId> before, long from, boolean asksReferences) {
     Set<InodeId> held = held(before, true);
-    long upTo = from;
-    int count;
-    do {
-      if (!(queries.apply(new Query.OrphansAfter(upTo, PAGE)) instanceof Answer.Orphans page)) {
-        return false;
-      }
-      if (isInherited) {
-        page.inodes().forEach(this::removed);
-      }
-      held.addAll(held(page.inodes(), asksReferences));
-      count = page.inodes().size();
-      upTo = Math.max(upTo, page.upTo());
-    } while (count == PAGE);
+    Found found = query(from, asksReferences);
+    held.addAll(found.held);
+    long upTo = found.upTo;
     isInherited = false;
     if (held.size() > Mutation.HELD_MAX) {
       boolean _ = held.retainAll(held(held, false)); // what is open comes first
@@ -297,6 +398,7 @@ final class OrphanReporter {
       LOG.warn(
           "{} unlinked files are open, more than a report holds; freeing of space is" + " delayed",
           held.size());
+      withdrawPosition();
       return true;
     }
     if (!setHeld(reporting, held)) {
@@ -312,10 +414,14 @@ final class OrphanReporter {
         reporting.submit(new Mutation.ReportHeld(upTo, List.copyOf(told)));
     // A release between the check and here has not seen the new set.
     boolean isReleased = held(told, true).size() < told.size();
+    long number;
     lock.lock();
     try {
+      number = ++reports;
       if (session == reporting) {
         reportedUpTo = upTo;
+        submittedUpTo = upTo;
+        uncommitted = number;
         if (isReleased) {
           want();
         }
@@ -325,9 +431,11 @@ final class OrphanReporter {
     }
     CompletableFuture<Outcome> _ =
         sent.whenComplete(
-            (_, thrown) -> {
+            (outcome, thrown) -> {
               LOG.debug("reported {} held orphans", told.size(), thrown);
-              if (thrown != null) {
+              if (thrown == null && outcome.errno() == Errno.OK) {
+                committed(reporting, number, upTo);
+              } else {
                 reportAgain(reporting, from);
               }
             });
@@ -360,6 +468,28 @@ final class OrphanReporter {
       }
       heldReported = held;
       return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** No page comes without a position, so each reply causes a report until one succeeds. */
+  private void withdrawPosition() {
+    lock.lock();
+    try {
+      position = KeepAlive.NO_POSITION;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void committed(MetaSession reported, long number, long upTo) {
+    lock.lock();
+    try {
+      if (session == reported && number == uncommitted) {
+        uncommitted = 0;
+        position = upTo;
+      }
     } finally {
       lock.unlock();
     }

@@ -22,6 +22,10 @@ final class Questions {
   private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
 
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
+
+  /** Longer than a leader keeps a query queued, so that it serves none that was given up. */
+  private static final Duration REPEAT_LIMIT = Duration.ofSeconds(6);
+
   private static final int BACKOFF_MILLIS_FIRST = 10;
   private static final int BACKOFF_MILLIS_MAX = 200;
 
@@ -41,12 +45,15 @@ final class Questions {
   Answer ask(Query query) {
     Deadline end = Deadline.in(clock, deadline);
     int backoffMillis = BACKOFF_MILLIS_FIRST;
+    HostPort slow = null;
     while (true) {
       HostPort leader = leaders.await(end);
       CallTrace.expect(WaitReason.QUERY);
       FsException failure;
       try {
-        Duration limit = end.leftAtMost(ATTEMPT_LIMIT);
+        Duration limit =
+            end.leftAtMost(
+                leaders.timeout(leader, leader.equals(slow) ? REPEAT_LIMIT : ATTEMPT_LIMIT));
         // A large response outlasts the attempt's limit as long as it keeps arriving.
         Answer answer =
             Waiting.on(
@@ -64,7 +71,8 @@ final class Questions {
         if (!Retry.isWorthwhile(e.errno())) {
           throw e;
         }
-        leaders.lost(leader);
+        leaders.failed(leader, e);
+        slow = e.errno() == Errno.ETIMEDOUT ? leader : slow;
         failure = e;
       }
       if (end.passed()) {

@@ -40,6 +40,14 @@ final class ReportPace {
     isPressing = true;
   }
 
+  /**
+   * Whether a position will do in place of a commit. A client that alone removes files commits:
+   * that frees them a keep-alive sooner.
+   */
+  boolean allowsPosition(long reported) {
+    return !isPressing && (own <= reported || pressing > reported);
+  }
+
   /** A report begins. */
   void begin() {
     isPressing = false;

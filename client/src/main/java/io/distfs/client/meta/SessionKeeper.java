@@ -14,13 +14,13 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.OrphanPage;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +44,7 @@ final class SessionKeeper {
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
   private static final long RETRY_NANOS = 500_000_000L;
+  private static final long POSITION_NANOS = 1_000_000_000L;
   private static final int SESSION_MILLIS_ASSUMED = 20_000;
 
   /** Without an attempt for so long, though one was due: the process stood still. */
@@ -56,6 +57,7 @@ final class SessionKeeper {
   private final ByteString clientName;
   private final Listener listener;
   private final StateJournal journal;
+  private final KeepAliveSender sender;
   private final ReentrantLock opening = Scheduler.current().newLock();
 
   /**
@@ -83,6 +85,14 @@ final class SessionKeeper {
   @GuardedBy("lock")
   private long lastSent;
 
+  /** Whether the last reply brought orphans, so that the leader awaits a new position. */
+  @GuardedBy("lock")
+  private boolean owesPosition;
+
+  /** When the keep-alive was sent whose reply the listener last heard of. */
+  @GuardedBy("lock")
+  private long toldNanos;
+
   /** When the first keep-alive after {@link #aliveSince} was due. */
   @GuardedBy("lock")
   private long awaitedSince;
@@ -108,6 +118,9 @@ final class SessionKeeper {
 
     /** The server's answer to a keep-alive. */
     void heard(MetaSession session, KeepAlive.Reply reply);
+
+    /** See {@link KeepAlive#orphanPosition}. */
+    long orphanPosition(MetaSession session);
   }
 
   SessionKeeper(
@@ -122,6 +135,11 @@ final class SessionKeeper {
     this.clock = parts.clock();
     this.clientName = clientName;
     this.listener = listener;
+    this.sender = new KeepAliveSender(parts, listener::orphanPosition, this::renewed);
+  }
+
+  KeepAliveSender sender() {
+    return sender;
   }
 
   /** The live session, opened if need be; blocks then. */
@@ -186,6 +204,7 @@ final class SessionKeeper {
    * replaces one that was lost.
    */
   void tick() {
+    sender.tick();
     MetaSession session;
     boolean due;
     boolean over;
@@ -208,8 +227,9 @@ final class SessionKeeper {
         askedLateUntil = now + ATTEMPT_LIMIT.toNanos();
       }
       asking = askedLate && now - askedLateUntil < 0;
+      long period = owesPosition ? Math.min(tenth, POSITION_NANOS) : tenth;
       due =
-          (session == null || now - aliveSince >= tenth || leaders.known() == null)
+          (session == null || now - aliveSince >= period || leaders.known() == null)
               && now - lastSent >= Math.min(tenth, RETRY_NANOS);
       if (due) {
         lastSent = now;
@@ -320,7 +340,7 @@ final class SessionKeeper {
       }
       long sent = clock.nanos();
       try {
-        Duration limit = deadline.leftAtMost(ATTEMPT_LIMIT);
+        Duration limit = deadline.leftAtMost(leaders.timeout(leader, ATTEMPT_LIMIT));
         Outcome outcome =
             Waiting.on(calls.mutate(leader, command, limit), limit.multipliedBy(2), "open session");
         nonce = Scheduler.current().randomUuid();
@@ -335,7 +355,7 @@ final class SessionKeeper {
         if (!Retry.isWorthwhile(e.errno()) || deadline.passed()) {
           throw e;
         }
-        leaders.lost(leader);
+        leaders.failed(leader, e);
       }
       Waiting.pause(RETRY_PAUSE);
     }
@@ -346,6 +366,7 @@ final class SessionKeeper {
     MetaSession session = install(opened, sentNanos);
     LOG.info("session {} opened", session.id());
     session.prefetchIds();
+    sender.restart();
     keepAlive(session);
     return session;
   }
@@ -419,6 +440,7 @@ final class SessionKeeper {
       recorded = opened;
       aliveSince = sentNanos;
       awaitedSince = sentNanos;
+      toldNanos = 0;
       askedLate = false;
     } finally {
       lock.unlock();
@@ -444,21 +466,21 @@ final class SessionKeeper {
   }
 
   private void keepAlive(MetaSession session, HostPort leader) {
-    long sent = clock.nanos();
-    CompletableFuture<KeepAlive.Reply> _ =
-        calls
-            .keepAlive(leader, new KeepAlive(session.id()), ATTEMPT_LIMIT)
-            .whenComplete(
-                (reply, thrown) -> {
-                  if (thrown == null) {
-                    renewed(session, reply, sent);
-                  } else {
-                    notRenewed(session, leader, Waiting.failure(thrown));
-                  }
-                });
+    if (sender.needsPlain(session, leader)) {
+      var _ =
+          sender
+              .send(session, leader)
+              .whenComplete(
+                  (_, thrown) -> {
+                    if (thrown != null) {
+                      notRenewed(session, leader, Waiting.failure(thrown));
+                    }
+                  });
+    }
   }
 
-  private void renewed(MetaSession session, KeepAlive.Reply reply, long sentNanos) {
+  private void renewed(
+      MetaSession session, KeepAlive.Reply reply, long sentNanos, boolean hasLeases) {
     lock.lock();
     try {
       if (current != session) {
@@ -469,6 +491,15 @@ final class SessionKeeper {
         askedLate = false;
       }
       sessionMillis = Math.max(1, reply.sessionMillis());
+      OrphanPage page = reply.orphans();
+      owesPosition = page != null && page.after() < reply.orphanSequence();
+      if (hasLeases
+          && page == null
+          && toldNanos != 0
+          && sentNanos - toldNanos < sessionMillis * 100_000L) {
+        return; // without a page, each reply can cost a query and a commit
+      }
+      toldNanos = sentNanos;
     } finally {
       lock.unlock();
     }
@@ -478,9 +509,7 @@ final class SessionKeeper {
   private void notRenewed(MetaSession session, HostPort leader, RuntimeException failure) {
     if (failure instanceof NotLeaderException notLeader) {
       leaders.redirected(leader, notLeader.leader());
-    } else if (failure instanceof FsException gone && gone.errno() == Errno.ESTALE) {
-      lose(session, "the server does not know it");
-    } else {
+    } else if (session.alive()) {
       LOG.debug("keep-alive of session {} failed: {}", session.id(), failure.getMessage());
       leaders.lost(leader);
     }

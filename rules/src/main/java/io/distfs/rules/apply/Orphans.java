@@ -7,6 +7,7 @@ import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.NumberCodec;
+import io.distfs.rules.row.OrphanFloor;
 import io.distfs.rules.row.OrphanRecord;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.SessionState;
@@ -100,6 +101,14 @@ final class Orphans {
       }
     }
     transition.setSession(session.reported(wish.orphanSequence()));
+    return new Result.None();
+  }
+
+  static Result raiseFloor(Transition transition, Mutation.RaiseOrphanFloor wish) {
+    Refusal.when(wish.orphanSequence() > transition.counters().orphanSequence, Errno.EINVAL);
+    if (wish.orphanSequence() > OrphanFloor.read(transition.transaction())) {
+      OrphanFloor.write(transition.transaction(), wish.orphanSequence());
+    }
     return new Result.None();
   }
 

@@ -60,6 +60,7 @@ final class Rules {
       case Mutation.GrantInodes wish -> GrantRule.grantInodes(transition, wish);
       case Mutation.GrantBlocks wish -> GrantRule.grantBlocks(transition, wish);
       case Mutation.ReportHeld wish -> Orphans.reportHeld(transition, wish);
+      case Mutation.RaiseOrphanFloor wish -> Orphans.raiseFloor(transition, wish);
       case Mutation.CollectOrphans wish -> Orphans.collect(transition, wish);
       case Mutation.ReclaimDone wish -> ReclaimRule.done(transition, wish);
       case Mutation.SetLock wish -> LockRule.set(transition, wish);

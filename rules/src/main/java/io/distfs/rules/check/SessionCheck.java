@@ -280,6 +280,13 @@ final class SessionCheck {
         ServerStates _ = ServerStates.decode(value);
       }
       case Keys.META_TRASH_TAG -> Keys.checkLength(key, 1);
+      case Keys.META_ORPHAN_FLOOR_TAG -> {
+        Keys.checkLength(key, 1);
+        if (NumberCodec.decode(value) > inspection.counters().orphanSequence) {
+          inspection.problem(
+              "the orphan floor " + NumberCodec.decode(value) + " is above the newest orphan");
+        }
+      }
       case Keys.META_LOG_ENDS_TAG -> {
         Keys.checkLength(key, 1);
         LogEnds _ = LogEnds.decode(value);

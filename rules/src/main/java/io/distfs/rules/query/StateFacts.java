@@ -10,6 +10,7 @@ import io.distfs.rules.row.LockCounts;
 import io.distfs.rules.row.LogEnds;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.OrphanRecord;
 import io.distfs.rules.row.Reclaim;
 import io.distfs.rules.row.ReclaimCodec;
 import io.distfs.rules.row.ReclaimTable;
@@ -114,6 +115,23 @@ public final class StateFacts {
    */
   public long orphansReportedByAll() {
     return SessionState.orphansReportedByAll(records.reader(), orphanSequence());
+  }
+
+  /** The orphans with greater sequences, in order. */
+  public List<OrphanRecord> orphansAfter(long sequence, int countMax) {
+    List<OrphanRecord> orphans = new ArrayList<>();
+    try (MetaReader.Cursor cursor =
+        records.reader().scan(Table.ORPHAN, Keys.of(sequence + 1), Keys.END)) {
+      while (orphans.size() < countMax && cursor.next()) {
+        orphans.add(OrphanRecord.decode(Keys.numberAt(cursor.key(), 0), cursor.value()));
+      }
+    }
+    return orphans;
+  }
+
+  /** The row of a live session, or null. */
+  public @Nullable SessionState sessionState(SessionId session) {
+    return records.session(session);
   }
 
   /** Whether a server has yet to delete a block that is no longer referenced. */

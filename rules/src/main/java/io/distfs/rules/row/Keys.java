@@ -48,6 +48,8 @@ public final class Keys {
   public static final byte[] META_SERVER_STATES = {META_SERVER_STATES_TAG};
   public static final int META_TRASH_TAG = 18;
   static final byte[] META_TRASH = {META_TRASH_TAG};
+  public static final int META_ORPHAN_FLOOR_TAG = 19;
+  static final byte[] META_ORPHAN_FLOOR = {META_ORPHAN_FLOOR_TAG};
   public static final int META_REPACK_GRANT_TAG = 40;
   public static final byte[] META_REPACK_GRANT = {META_REPACK_GRANT_TAG};
   public static final int META_RECLAIM_TAG = 5;

@@ -86,12 +86,16 @@ public record SessionState(
    * @param newest sequence of the newest orphan
    */
   public static long orphansReportedByAll(MetaReader reader, long newest) {
+    long floor = OrphanFloor.read(reader);
+    if (floor >= newest) {
+      return newest;
+    }
     long lowest = newest;
     for (SessionState state : all(reader)) {
       if (state.staleSince() == null) {
         lowest = Math.min(lowest, state.orphansReported());
       }
     }
-    return lowest;
+    return Math.max(floor, lowest);
   }
 }

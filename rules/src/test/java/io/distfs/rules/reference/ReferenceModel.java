@@ -213,6 +213,7 @@ public final class ReferenceModel {
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.RaiseOrphanFloor _,
           Mutation.Delegation _,
           Mutation.OpenBoundSession _,
           Mutation.ReadOnly _,

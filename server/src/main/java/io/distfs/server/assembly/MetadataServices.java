@@ -21,6 +21,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.session.OrphanPositions;
 import io.distfs.server.session.ReadOnlySessions;
 import io.distfs.server.session.SessionExpiry;
 import io.distfs.server.session.SessionService;
@@ -54,6 +55,7 @@ public final class MetadataServices {
   private final Batcher batcher;
   private final LeaseDesk desk;
   private final SessionExpiry expiry;
+  private final OrphanPositions positions;
   private final SpaceAdmission space;
   private final SessionService sessions;
   private final MutationService mutations;
@@ -81,8 +83,11 @@ public final class MetadataServices {
     batcher = new Batcher(context.raft(), context.clock(), nanoClock);
     desk = new LeaseDesk(context, batcher, watch::isStale);
     commands = new SystemCommands(batcher, desk);
-    sessions = new SessionService(context, watch, readOnly);
-    expiry = new SessionExpiry(context, watch, desk.leases(), commands, readOnly);
+    positions = new OrphanPositions(context, commands);
+    sessions = new SessionService(context, watch, readOnly, positions);
+    expiry =
+        new SessionExpiry(
+            context, new SessionExpiry.Parts(watch, desk.leases(), commands, readOnly, positions));
     space =
         new SpaceAdmission(
             new SpaceAdmission.Parts(
@@ -194,6 +199,9 @@ public final class MetadataServices {
   /** One round. Sessions come first: the end of one delays the collection of orphans. */
   public void runDuties() {
     expiry.run(space::isShort);
+    if (expiry.allowsCollection()) {
+      positions.run();
+    }
     duties.run();
   }
 

@@ -127,7 +127,8 @@ public final class LeaseService {
     sessions.requireOwner(call.request(), sign.session());
     if (isServed(call.responder())) {
       Renewal renewal = new Renewal(sign, call.request().isReadOnly());
-      sessions.afterBarrier((snapshot, _) -> keep(renewal, snapshot, call), call.responder());
+      sessions.enterKeepAlive(
+          sign.session(), (snapshot, _) -> keep(renewal, snapshot, call), call.responder());
     }
   }
 
@@ -136,7 +137,8 @@ public final class LeaseService {
       Renewal renewal, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
     LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
-    KeepAlive.Reply alive = sessions.renew(sign.session(), facts);
+    KeepAlive.Reply alive =
+        sessions.renew(new KeepAlive(sign.session(), sign.orphanPosition()), facts);
     Room room =
         new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
     if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot

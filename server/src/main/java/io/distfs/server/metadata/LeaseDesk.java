@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,8 @@ public final class LeaseDesk {
 
   /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
   private final AtomicInteger reasons = new AtomicInteger();
+
+  private volatile List<AwaitedMount> awaited = List.of();
 
   /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
   public LeaseDesk(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
@@ -100,8 +103,15 @@ public final class LeaseDesk {
     return unflushed.thenApply(sessions -> describe(sessions, late()));
   }
 
-  /** Mounts that others may have to wait for; none unless this server leads. */
+  /**
+   * Mounts that others may have to wait for; none unless this server leads. As of the last tick,
+   * because every probe for the leader asks, on an event loop.
+   */
   public List<AwaitedMount> awaited() {
+    return awaited;
+  }
+
+  private List<AwaitedMount> findAwaited() {
     Map<SessionId, Long> late = late();
     return describe(late.keySet().stream().filter(isStale.negate()).toList(), late);
   }
@@ -119,17 +129,18 @@ public final class LeaseDesk {
       return List.of();
     }
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      return new StateFacts(snapshot)
-          .sessions().stream()
-              .filter(one -> sessions.contains(one.session()))
-              .limit(AwaitedMount.COUNT_MAX)
-              .map(
-                  one ->
-                      new AwaitedMount(
-                          one.session(),
-                          one.client(),
-                          TimeUnit.NANOSECONDS.toMillis(lateNanos.getOrDefault(one.session(), 0L))))
-              .toList();
+      StateFacts facts = new StateFacts(snapshot);
+      return sessions.stream()
+          .sorted()
+          .flatMap(session -> Stream.ofNullable(facts.session(session)))
+          .limit(AwaitedMount.COUNT_MAX)
+          .map(
+              one ->
+                  new AwaitedMount(
+                      one.session(),
+                      one.client(),
+                      TimeUnit.NANOSECONDS.toMillis(lateNanos.getOrDefault(one.session(), 0L))))
+          .toList();
     }
   }
 
@@ -154,6 +165,7 @@ public final class LeaseDesk {
   /** It leads no more: all who wait here are to ask the next leader. */
   public void ended() {
     leases.become(null);
+    awaited = List.of();
     line.redirectAll();
     questions.redirectAll();
     lookSoon(); // those at the gate find no table, and are redirected
@@ -254,6 +266,7 @@ public final class LeaseDesk {
     line.endPeriods(now);
     delegations.tick();
     lookSoon();
+    awaited = findAwaited();
   }
 
   /** Has one more round looked at those who wait, on another thread. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Finds the live read-only sessions that keep space from being freed: they do not report on new
@@ -18,10 +19,15 @@ final class OrphanDeadlines {
   /** In session timeouts. A mount that merely pauses becomes stale long before. */
   static final int TIMEOUTS = 3;
 
+  private final ToLongFunction<SessionId> positions;
   private volatile Map<SessionId, Debt> debts = Map.of();
 
   /** Since then a session owes a report up to this orphan. Smaller steps do not count. */
   private record Debt(long orphanSequence, long sinceNanos) {}
+
+  OrphanDeadlines(ToLongFunction<SessionId> positions) {
+    this.positions = positions;
+  }
 
   /** One round; returns the sessions whose time is up. */
   List<SessionId> overdue(
@@ -34,12 +40,13 @@ final class OrphanDeadlines {
     Map<SessionId, Debt> open = new HashMap<>();
     List<SessionId> overdue = new ArrayList<>();
     for (ReadOnlySession each : sessions) {
+      long passed = Math.max(each.orphansReported(), positions.applyAsLong(each.session()));
       boolean holdsSpace = isSpaceShort && each.holdsOrphans(state);
-      if (each.isStale() || (each.orphansReported() >= newest && !holdsSpace)) {
+      if (each.isStale() || (passed >= newest && !holdsSpace)) {
         continue;
       }
       Debt debt = debts.get(each.session());
-      if (debt == null || (each.orphansReported() >= debt.orphanSequence && !holdsSpace)) {
+      if (debt == null || (passed >= debt.orphanSequence && !holdsSpace)) {
         debt = new Debt(newest, nowNanos);
       }
       open.put(each.session(), debt);

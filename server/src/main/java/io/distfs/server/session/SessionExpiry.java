@@ -63,26 +63,30 @@ public final class SessionExpiry {
   private final Leases leases;
   private final SystemCommands commands;
   private final ReadOnlySessions readOnly;
-  private final OrphanDeadlines deadlines = new OrphanDeadlines();
+  private final OrphanDeadlines deadlines;
   private final AtomicInteger undecided = new AtomicInteger();
   private volatile long leadsSinceNanos;
   private volatile long expiredNanos;
 
-  public SessionExpiry(
-      MetadataContext context,
+  /** What it works with. */
+  public record Parts(
       SessionWatch watch,
       Leases leases,
       SystemCommands commands,
-      ReadOnlySessions readOnly) {
-    this.readOnly = readOnly;
+      ReadOnlySessions readOnly,
+      OrphanPositions positions) {}
+
+  public SessionExpiry(MetadataContext context, Parts parts) {
+    this.readOnly = parts.readOnly();
+    this.deadlines = new OrphanDeadlines(parts.positions()::of);
     this.isLeader = context.raft()::isLeader;
     this.state = context.state();
     this.nanoClock = context.nanoClock();
     this.clock = context.clock();
     this.configuredTimeoutNanos = context.session().toNanos();
-    this.watch = watch;
-    this.leases = leases;
-    this.commands = commands;
+    this.watch = parts.watch();
+    this.leases = parts.leases();
+    this.commands = parts.commands();
     this.leadsSinceNanos = nanoClock.getAsLong();
     this.expiredNanos = leadsSinceNanos;
   }

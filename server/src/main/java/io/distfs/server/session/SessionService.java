@@ -1,6 +1,7 @@
 package io.distfs.server.session;
 
 import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
@@ -22,12 +23,18 @@ public final class SessionService {
   private final SessionWatch watch;
   private final ReadOnlySessions readOnly;
   private final SessionOwners owners;
+  private final OrphanPositions positions;
   private final ReadGate keepAlives;
   private final LongSupplier nanoClock;
   private final int sessionMillis;
 
   /** A service over these parts, which stay the caller's. */
-  public SessionService(MetadataContext context, SessionWatch watch, ReadOnlySessions readOnly) {
+  public SessionService(
+      MetadataContext context,
+      SessionWatch watch,
+      ReadOnlySessions readOnly,
+      OrphanPositions positions) {
+    this.positions = positions;
     this.watch = watch;
     this.readOnly = readOnly;
     this.owners = new SessionOwners(context);
@@ -43,8 +50,10 @@ public final class SessionService {
   public void keepAlive(KeepAlive message, Call<KeepAlive.Reply> call) {
     SessionId session = message.session();
     owners.require(call.request(), session);
-    keepAlives.enter(
-        (snapshot, _) -> call.reply(renew(session, new StateFacts(snapshot))), call.responder());
+    enterKeepAlive(
+        session,
+        (snapshot, _) -> call.reply(renew(message, new StateFacts(snapshot))),
+        call.responder());
   }
 
   /**
@@ -52,18 +61,29 @@ public final class SessionService {
    *
    * @throws FsException ESTALE if it is over, EAGAIN if it is being given up
    */
-  public KeepAlive.Reply renew(SessionId session, StateFacts facts) {
-    if (!facts.hasSession(session)) {
+  public KeepAlive.Reply renew(KeepAlive message, StateFacts facts) {
+    SessionId session = message.session();
+    SessionState row = facts.sessionState(session);
+    if (row == null) {
       throw new FsException(Errno.ESTALE, "session " + session + " has ended or expired");
     }
     if (!watch.heard(session, nanoClock.getAsLong())) {
       throw new FsException(Errno.EAGAIN, "session " + session + " is being expired");
     }
     SessionTerm agreed = facts.sessionTerm();
+    boolean hasPosition = message.orphanPosition() != KeepAlive.NO_POSITION;
     return new KeepAlive.Reply(
         facts.orphanSequence(),
         facts.clusterMap().epoch(),
-        agreed == null ? sessionMillis : Math.toIntExact(agreed.millis()));
+        agreed == null ? sessionMillis : Math.toIntExact(agreed.millis()),
+        hasPosition ? Math.toIntExact(facts.sessionCount()) : 0,
+        hasPosition ? positions.exchange(row, message.orphanPosition(), facts) : null);
+  }
+
+  /** As {@link #afterBarrier}. The keep-alive counts at once: a busy leader may drop the read. */
+  public void enterKeepAlive(SessionId session, ReadGate.Read read, Responder responder) {
+    watch.heardIfKnown(session, nanoClock.getAsLong());
+    keepAlives.enter(read, responder);
   }
 
   /** Runs a read behind the read barrier of keep-alives, where queries cannot delay it. */

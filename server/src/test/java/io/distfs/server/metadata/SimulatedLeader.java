@@ -98,6 +98,10 @@ public final class SimulatedLeader implements AutoCloseable {
     return outcome.resultNow();
   }
 
+  LeaseDesk desk() {
+    return metadata.leases();
+  }
+
   public StateFacts facts() {
     return new StateFacts(store);
   }

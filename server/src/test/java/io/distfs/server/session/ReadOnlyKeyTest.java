@@ -20,6 +20,7 @@ import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
@@ -123,6 +124,17 @@ final class ReadOnlyKeyTest {
     pass(EVICTED_SECONDS, () -> {});
 
     assertThat(leader.facts().hasSession(reader.id)).isFalse();
+    assertThat(leader.facts().inodes()).isEqualTo(1);
+  }
+
+  @Test
+  void positionCountsAsAReport() {
+    unlink();
+    pass(
+        EVICTED_SECONDS,
+        () -> reader.keepAlive(new LeasedKeepAlive(reader.id, Generation.NONE, 0, false, 1)));
+
+    assertThat(leader.facts().hasSession(reader.id)).isTrue();
     assertThat(leader.facts().inodes()).isEqualTo(1);
   }
 

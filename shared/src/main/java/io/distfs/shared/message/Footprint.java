@@ -202,6 +202,7 @@ public record Footprint(
       case Mutation.Access access -> noInodes(kindOf(access.change()));
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
+      case Mutation.RaiseOrphanFloor _ -> noInodes(MutationKind.ORPHAN_FLOOR);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
       case Mutation.ResumeSession _ -> noInodes(MutationKind.RESUME_SESSION);
       case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);

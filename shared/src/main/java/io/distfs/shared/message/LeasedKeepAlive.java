@@ -13,9 +13,20 @@ import org.jspecify.annotations.Nullable;
  *     its kernel
  * @param clean neither a write lease nor anything dirty is left of its commands up to this sequence
  * @param takesContentLeases accepts the offer of an earlier reply; older leaders respond EBADMSG
+ * @param orphanPosition as in {@link KeepAlive}; any leader that offers content leases tolerates it
  */
 public record LeasedKeepAlive(
-    SessionId session, Generation generation, long clean, boolean takesContentLeases) {
+    SessionId session,
+    Generation generation,
+    long clean,
+    boolean takesContentLeases,
+    long orphanPosition) {
+  /** Without an orphan position. */
+  public LeasedKeepAlive(
+      SessionId session, Generation generation, long clean, boolean takesContentLeases) {
+    this(session, generation, clean, takesContentLeases, KeepAlive.NO_POSITION);
+  }
+
   /** In the form that every leader reads. */
   public LeasedKeepAlive(SessionId session, Generation generation, long clean) {
     this(session, generation, clean, false);

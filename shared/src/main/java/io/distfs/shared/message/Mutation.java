@@ -403,6 +403,12 @@ public sealed interface Mutation {
   record CollectOrphans(int segmentsMax) implements Mutation {}
 
   /**
+   * Stands for a {@link ReportHeld} of every session that is not stale, up to this orphan and with
+   * an unchanged set. The leader sends the lowest of their positions. None.
+   */
+  record RaiseOrphanFloor(long orphanSequence) implements Mutation {}
+
+  /**
    * A server says that it has deleted all its blocks queued for deletion up to this sequence; by
    * the leader on its behalf. Outcome None.
    */

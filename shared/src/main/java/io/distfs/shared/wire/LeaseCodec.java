@@ -51,7 +51,9 @@ public final class LeaseCodec {
           IdCodec.write(writer, value.session());
           write(writer, value.generation());
           writer.u63("clean up to", value.clean());
-          contentLeaseFields(value.takesContentLeases()).writeLast(writer);
+          KeepAliveCodec.withPosition(
+                  contentLeaseFields(value.takesContentLeases()), value.orphanPosition())
+              .writeLast(writer);
         });
   }
 
@@ -64,12 +66,18 @@ public final class LeaseCodec {
     return Decoding.decode(
         "keep-alive with leases",
         bytes,
-        reader ->
-            new LeasedKeepAlive(
-                IdCodec.readSession(reader),
-                readGeneration(reader),
-                reader.u63("clean up to"),
-                TaggedFields.readLast(reader).has(CONTENT_LEASES)));
+        reader -> {
+          SessionId session = IdCodec.readSession(reader);
+          Generation generation = readGeneration(reader);
+          long clean = reader.u63("clean up to");
+          TaggedFields fields = TaggedFields.readLast(reader);
+          return new LeasedKeepAlive(
+              session,
+              generation,
+              clean,
+              fields.has(CONTENT_LEASES),
+              KeepAliveCodec.position(fields));
+        });
   }
 
   /** The reply to a sign of life as a message. */
@@ -95,7 +103,7 @@ public final class LeaseCodec {
                   fields.put(tag, _ -> {});
                 }
               });
-          fields.writeLast(writer);
+          KeepAliveCodec.replyFields(fields, value.alive()).writeLast(writer);
         });
   }
 
@@ -116,7 +124,7 @@ public final class LeaseCodec {
     TaggedFields fields = TaggedFields.readLast(reader);
     Timestamp time = fields.get("time", TIME, TimestampCodec::read);
     return new LeasedKeepAlive.Reply(
-        alive,
+        KeepAliveCodec.withFields(alive, fields),
         generation,
         believedMillis,
         hasRoom,

@@ -20,6 +20,7 @@ import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.LeasesEvicted;
+import io.distfs.shared.message.OrphanPage;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
@@ -55,6 +56,26 @@ final class LeaseSamples {
                 8000,
                 true,
                 new Timestamp(0x6955b900, 5)),
+            LeaseCodec::encodeKept,
+            LeaseCodec::decodeKept),
+        new Sample<>(
+            "lease/keep-alive-with-position",
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14),
+            LeaseCodec::encodeKeepAlive,
+            LeaseCodec::decodeKeepAlive),
+        new Sample<>(
+            "lease/keep-alive-reply-with-orphans",
+            new LeasedKeepAlive.Reply(
+                new KeepAlive.Reply(
+                    17,
+                    4,
+                    30_000,
+                    200,
+                    new OrphanPage(14, 17, 9, List.of(new OrphanPage.Run(new InodeId(0x22), 3)))),
+                GENERATION,
+                8000,
+                true,
+                null),
             LeaseCodec::encodeKept,
             LeaseCodec::decodeKept),
         new Sample<>(

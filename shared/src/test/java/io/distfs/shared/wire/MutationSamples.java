@@ -262,6 +262,7 @@ public final class MutationSamples {
         "surrender-delegation",
         new Mutation.Delegation(
             new DelegationChange.Surrender(delegated, 7, new SessionId(6), true)));
+    all.put("raise-orphan-floor", new Mutation.RaiseOrphanFloor(17));
     all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",

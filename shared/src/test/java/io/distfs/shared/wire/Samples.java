@@ -11,6 +11,7 @@ import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLock;
@@ -26,6 +27,7 @@ import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.LostCopies;
+import io.distfs.shared.message.OrphanPage;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ReportReply;
@@ -245,6 +247,21 @@ final class Samples {
         new Sample<>(
             "session/keep-alive-reply",
             new KeepAlive.Reply(17, 4, 30_000),
+            KeepAliveCodec::encodeReply,
+            KeepAliveCodec::decodeReply),
+        new Sample<>(
+            "session/keep-alive-with-position",
+            new KeepAlive(new SessionId(5), 14),
+            KeepAliveCodec::encode,
+            KeepAliveCodec::decode),
+        new Sample<>(
+            "session/keep-alive-reply-with-orphans",
+            new KeepAlive.Reply(
+                17,
+                4,
+                30_000,
+                200,
+                new OrphanPage(14, 17, 9, List.of(new OrphanPage.Run(new InodeId(0x22), 3)))),
             KeepAliveCodec::encodeReply,
             KeepAliveCodec::decodeReply),
         new Sample<>("cluster/map", MAP, ClusterCodec::encodeMap, ClusterCodec::decodeMap),

@@ -1,0 +1,35 @@
+package io.distfs.client.meta;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * The pause between two rounds of probes for the leader. It grows with the number of sessions, so
+ * that a server gets a few hundred probes a second from all clients together, and a few mounts
+ * still notice an election within 30 ms. Stateless.
+ */
+final class SearchPace {
+  private static final long MILLIS_MIN = 30;
+  private static final long MILLIS_MAX = 1000;
+  private static final long MILLIS_PER_SESSION = 5;
+  private static final int DOUBLINGS_MAX = 6;
+  private static final int ROUNDS_PER_MILLI = 4;
+
+  private SearchPace() {}
+
+  /**
+   * Between half and all of a backoff that doubles up to its cap.
+   *
+   * @param rounds in vain so far. They slowly raise the cap too, for clients that have never
+   *     learned the number of sessions
+   */
+  static Duration pause(int rounds, int sessions, RandomGenerator random) {
+    long cap =
+        Math.clamp(
+            Math.max(rounds / ROUNDS_PER_MILLI, sessions * MILLIS_PER_SESSION),
+            MILLIS_MIN,
+            MILLIS_MAX);
+    long millis = Math.min(cap, MILLIS_MIN << Math.min(rounds, DOUBLINGS_MAX));
+    return Duration.ofMillis(random.nextLong(millis / 2, millis + 1));
+  }
+}
