@@ -97,6 +97,11 @@ enum Action {
   UPGRADE_DAEMON(Kind.SUCCESSION, 1),
   KILL_DAEMON(Kind.SUCCESSION, 1),
 
+  // On many further clients; only in the scenarios of CrowdMaker.
+  HOLD_REMOVED(Kind.CROWD, 1),
+  PAUSE_CROWD(Kind.CROWD, 1),
+  SLOW_LEADER(Kind.CROWD, 1),
+
   // To a server; the actor 0 is whichever leads.
   KILL_SERVER(Kind.SERVER_FAULT, 4),
   CUT_POWER(Kind.SERVER_FAULT, 3),
@@ -144,6 +149,7 @@ enum Action {
     ADMIN,
     STORAGE,
     SUCCESSION,
+    CROWD,
     MOVE_FAULT,
     SERVER_FAULT,
     DISK_FAULT,
@@ -154,7 +160,7 @@ enum Action {
     }
 
     boolean isFault() {
-      return !isCall() && !isCommand() && this != SUCCESSION;
+      return !isCall() && !isCommand() && this != SUCCESSION && this != CROWD;
     }
 
     boolean isCommand() {

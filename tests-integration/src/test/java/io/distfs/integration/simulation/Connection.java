@@ -17,6 +17,7 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -117,6 +118,9 @@ final class Connection {
   }
 
   private void handle(Request request, Responder responder) {
+    if (server.requestNanos > 0 && client.identity.role() != Identity.Role.SERVER) {
+      Cluster.sleep(Duration.ofNanos(server.requestNanos));
+    }
     RequestHandler handler = handlers.get(request.kind());
     if (handler == null) {
       responder.fail(Errno.EOPNOTSUPP, request.kind() + " is not served here");

@@ -82,7 +82,7 @@ final class Faults {
         && cluster.scenario.steps().stream().noneMatch(step -> step.action() == Action.LOSE_SERVER);
   }
 
-  private static void last(Step step) {
+  static void last(Step step) {
     Cluster.sleep(Duration.ofMillis(step.target()));
   }
 
@@ -193,7 +193,7 @@ final class Faults {
     others.stream().filter(_ -> isMutual).forEach(other -> other.cutFrom.remove(host));
   }
 
-  private static void delayMessages(Host host, Delay delay, Step step) {
+  static void delayMessages(Host host, Delay delay, Step step) {
     RunLog.note(() -> "late are " + delay);
     host.delays.add(delay);
     last(step);

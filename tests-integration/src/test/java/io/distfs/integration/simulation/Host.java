@@ -18,6 +18,9 @@ final class Host {
   /** What its messages take longer, at most. */
   long delayNanos;
 
+  /** For how long each request of a client occupies its event loop. */
+  long requestNanos;
+
   final List<Delay> delays = new ArrayList<>();
 
   /** Told of each request that it sends, and (true) of each response that it gets. */

@@ -27,6 +27,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             ofStorage().stream(),
             ofSuccession().stream(),
             ofPages().stream(),
+            ofOrphans().stream(),
             released().stream())
         .flatMap(Function.identity())
         .toList();
@@ -41,6 +42,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
       first = SuccessionMaker.SEED_FIRST;
     } else if (isAmong(ofPages())) {
       first = PageMaker.SEED_FIRST;
+    } else if (isAmong(ofOrphans())) {
+      first = CrowdMaker.SEED_FIRST;
     }
     return first + ".." + (first + 499);
   }
@@ -75,6 +78,26 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "LeasedKernel",
                     "kernel.dropPages(inode, 0, PageSet.END)",
                     "kernel.drop(inode, false)"))));
+  }
+
+  private static List<InjectedBug> ofOrphans() {
+    return List.of(
+        inSource(
+            "A_POSITION_PRECEDES_ITS_REPORT",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/meta/OrphanReporter",
+                    "uncommitted = number;",
+                    "uncommitted = number; position = upTo;"))),
+        inSource(
+            "THE_FLOOR_SKIPS_SESSIONS_WITHOUT_A_POSITION",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    "server/session/OrphanPositions",
+                    "getOrDefault(session, 0L)",
+                    "getOrDefault(session, Long.MAX_VALUE)"))));
   }
 
   private static SourceEdit inAdapter(String type, String text, String by) {

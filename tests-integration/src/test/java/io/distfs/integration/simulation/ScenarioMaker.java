@@ -61,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (CrowdMaker.takes(seed)) {
+      return CrowdMaker.of(seed, knobs);
+    }
     if (PageMaker.takes(seed)) {
       return PageMaker.of(seed, knobs);
     }

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ final class SimulatedRpc implements PeerRpc {
   private final Map<Target, Route> routes = new LinkedHashMap<>();
   private Company company = _ -> null;
   private boolean isClosed;
+
+  /** Changes the header of each request. */
+  BiFunction<MessageKind, ByteBuffer, ByteBuffer> rewrite = (_, header) -> header;
 
   /** The lane is that of the connection: express lanes share their base's. */
   private record Target(HostPort address, boolean isBulk) {}
@@ -68,7 +72,7 @@ final class SimulatedRpc implements PeerRpc {
     Call(Route route, MessageKind kind, Outgoing message, Duration deadline, boolean isPost) {
       this.route = route;
       this.kind = kind;
-      this.header = Connection.copy(message.header());
+      this.header = Connection.copy(rewrite.apply(kind, message.header()));
       this.bytes = Connection.take(message.payload());
       this.deadline = deadline;
       this.isPost = isPost;

@@ -74,11 +74,13 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
     workload.mount();
     CompletableFuture<Void> successions =
         Successions.start(cluster, workload, administrator.kernel);
+    CompletableFuture<Void> crowd = Crowd.start(cluster, workload, administrator.kernel);
     workload.start();
 
     Faults faults = new Faults(cluster, administrator.commands);
     List<CompletableFuture<Void>> actors = new ArrayList<>();
     actors.add(successions);
+    actors.add(crowd);
     for (Step step : scenario.steps()) {
       if (step.action().kind.isFault()) {
         actors.add(

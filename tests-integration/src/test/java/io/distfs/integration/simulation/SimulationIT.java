@@ -43,13 +43,14 @@ final class SimulationIT {
   @Test
   @Tag("core")
   void fixedSeedsAndStoredScenariosKeepAllInvariants() throws IOException {
-    List<String> seeds = List.of("1..50", "10001..10025", "12001..12025", "13001..13050");
+    List<String> seeds =
+        List.of("1..50", "10001..10025", "12001..12025", "13001..13050", "15001..15005");
     List<String> scenarios = storedScenarios().stream().map(file -> file + ":1").toList();
 
     assertPass(
         SHORT_MAX,
         Stream.concat(seeds.stream(), scenarios.stream()).toList(),
-        150 + scenarios.size());
+        155 + scenarios.size());
   }
 
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
@@ -137,5 +138,11 @@ final class SimulationIT {
   @Tag("full")
   void seeds13001To15000KeepAllInvariants() {
     assertPass(LONG_MAX, List.of("13001..15000"), 2000);
+  }
+
+  @Test
+  @Tag("full")
+  void seeds15001To16000KeepAllInvariants() {
+    assertPass(LONG_MAX, List.of("15001..16000"), 1000);
   }
 }

@@ -84,6 +84,7 @@ final class Troubles {
                     trouble.host.equals(client)
                         || trouble.action == Action.BLACKOUT
                         || trouble.action == Action.MUTE_SERVER
+                        || trouble.action == Action.SLOW_LEADER
                         || (trouble.takesAServerAway()
                             && (scenario.get(Knob.REPLICAS) < 3 || mayLackAShard())));
   }

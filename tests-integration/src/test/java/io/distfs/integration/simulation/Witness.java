@@ -15,7 +15,9 @@ import io.distfs.shared.message.Result;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -31,6 +33,7 @@ final class Witness {
   private final Map<SessionId, String> clients = new HashMap<>();
   private Consumer<String> onExpiry = _ -> {};
   private Consumer<Result> onResult = _ -> {};
+  private final List<Consumer<Command>> onCommand = new ArrayList<>();
 
   Witness(Simulator simulator, ClusterMap born, Coverage coverage) {
     this.simulator = simulator;
@@ -65,12 +68,13 @@ final class Witness {
     }
     coverage.add(command.mutation());
     onResult.accept(outcome.result());
+    onCommand.forEach(listener -> listener.accept(command));
     if (command.mutation() instanceof Mutation.OpenSession open
         && outcome.result() instanceof Result.SessionOpened opened) {
       clients.put(
           opened.session(), new String(open.client().toByteArray(), StandardCharsets.UTF_8));
     } else if (command.mutation() instanceof Mutation.ExpireSession(SessionId expired)) {
-      onExpiry.accept(clients.getOrDefault(expired, ""));
+      onExpiry.accept(clientOf(expired));
     }
   }
 
@@ -82,6 +86,16 @@ final class Witness {
   /** Tells the result of each command that succeeds. */
   void onResult(Consumer<Result> listener) {
     onResult = listener;
+  }
+
+  /** Tells each command that succeeds. */
+  void onCommand(Consumer<Command> listener) {
+    onCommand.add(listener);
+  }
+
+  /** The name of the client that has opened a session. */
+  String clientOf(SessionId session) {
+    return clients.getOrDefault(session, "");
   }
 
   MetaReader rows() {
