@@ -33,7 +33,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Segment maps, extended attributes, the block table and the reclaim queues. One run. */
@@ -42,6 +44,7 @@ final class ContentCheck {
 
   private final Inspection inspection;
   private final Records records;
+  private final MergeReader byInode;
   private final Containment containment;
   private final EncodingCheck encodings;
   private final LocationCheck locations;
@@ -57,21 +60,28 @@ final class ContentCheck {
     this.encodings = new EncodingCheck(inspection);
     this.locations = new LocationCheck(inspection);
     this.records = inspection.records();
+    this.byInode = new MergeReader(records.reader());
     this.containment = new Containment(records.reader());
   }
 
   void run() {
-    inspection.each(Table.INODE, this::inode);
-    for (Table table : new Table[] {Table.EXTENT, Table.INLINE, Table.RESERVED}) {
-      inspection.each(table, (key, _) -> segmentOwner(table, key));
+    try (byInode) {
+      inspection.each(Table.INODE, this::inode);
     }
-    inspection.each(Table.XATTR, (key, _) -> xattrOwner(key));
+    for (Table table : new Table[] {Table.EXTENT, Table.INLINE, Table.RESERVED}) {
+      checkOwners(table, (owners, key) -> segmentOwner(owners, table, key));
+    }
+    checkOwners(Table.XATTR, this::xattrOwner);
     inspection.each(Table.HISTORY, this::history);
     inspection.compare("reserved bytes", inspection.counters().reservedBytes, reservedBytes);
     inspection.compare("inline bytes", inspection.counters().inlineBytes, inlineBytes);
     Consumer<RowTally> extents = this::countReferences;
     long blocks =
-        inspection.eachNamed(Table.BLOCK, extents.andThen(encodings::countAliases), this::block);
+        inspection.eachNamed(
+            Table.BLOCK,
+            inspection.relations().references,
+            extents.andThen(encodings::countAliases),
+            this::block);
     encodings.finish(extents);
     locations.finish();
     inspection.compare("number of blocks", inspection.counters().blocks, blocks);
@@ -91,7 +101,7 @@ final class ContentCheck {
     long end = 0;
     long allocated = 0;
     long inline = 0;
-    try (SegmentScan scan = new SegmentScan(records.reader(), inode.id, 0, Long.MAX_VALUE)) {
+    try (SegmentScan scan = new SegmentScan(byInode, inode.id, 0, Long.MAX_VALUE)) {
       for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
         if (segment.offset() < end) {
           inspection.problem(
@@ -138,7 +148,7 @@ final class ContentCheck {
   private long checkReserved(String what, Inode inode) {
     long end = 0;
     long reserved = 0;
-    for (ByteRange range : ReservationTable.within(records.reader(), inode.id, 0, Long.MAX_VALUE)) {
+    for (ByteRange range : ReservationTable.within(byInode, inode.id, 0, Long.MAX_VALUE)) {
       reserved += range.length();
       if (range.offset() < end) {
         inspection.problem(what + " has space reserved twice at " + range.offset());
@@ -157,6 +167,9 @@ final class ContentCheck {
 
   /** The inode is null for an extent that no file shows, whose data cannot be missed. */
   private void checkExtent(@Nullable InodeId inode, String what, Extent extent) {
+    if (!inspection.relations().extentEnds.isSuspect(extent.block().value())) {
+      return;
+    }
     BlockRecord block = records.resolve(extent.block());
     if (block == null) {
       inspection.problem(what + " names block " + extent.block() + ", not in the table");
@@ -169,20 +182,13 @@ final class ContentCheck {
               + extent.block()
               + ", which has "
               + block.info().logicalLength());
-    } else if (inode != null
-        && !inode.equals(lastLost)
-        && !block.row().survivesOn(server -> !isGone(server))) {
+    } else if (inode != null && !inode.equals(lastLost) && inspection.isLost(block)) {
       lastLost = inode;
       if (inspection.hasRoom()) {
         inspection.problem(
             path(inode, what) + " has lost data: no server of the cluster has a copy of all of it");
       }
     }
-  }
-
-  /** One that is on its way back brings what it has. */
-  private boolean isGone(ServerId server) {
-    return inspection.cluster().server(server) == null && records.members().waiting(server) == null;
   }
 
   /** What people call the file. */
@@ -198,32 +204,44 @@ final class ContentCheck {
     return more > 0 ? "..." + path.substring(more) : path;
   }
 
-  private void segmentOwner(Table table, byte[] key) {
+  private void checkOwners(Table table, BiConsumer<Records, byte[]> check) {
+    try (MergeReader inodes = new MergeReader(records.reader())) {
+      Records owners = new Records(inodes);
+      inspection.each(table, (key, _) -> check.accept(owners, key));
+    }
+  }
+
+  private void segmentOwner(Records owners, Table table, byte[] key) {
     Keys.checkLength(key, 2 * Long.BYTES);
-    Inode inode = records.inode(new InodeId(Keys.numberAt(key, 0)));
+    Inode inode = owners.inode(new InodeId(Keys.numberAt(key, 0)));
     if (inode == null || !inode.isRegular()) {
       inspection.problem(table + " key " + Keys.hex(key) + " belongs to no regular file");
     }
   }
 
-  private void xattrOwner(byte[] key) {
+  private void xattrOwner(Records owners, byte[] key) {
     InodeId id = new InodeId(Keys.numberAt(key, 0));
-    if (records.inode(id) == null) {
+    if (owners.inode(id) == null) {
       inspection.problem("extended attribute of inode " + id + ", which does not exist");
     }
   }
 
   private void checkXattrs(Inode inode) {
     long[] bytes = new long[2];
-    inspection.each(
-        Table.XATTR,
-        Keys.of(inode.id),
-        Keys.after(inode.id),
-        (key, value) -> {
-          int name = Keys.tail(key).length;
-          bytes[0] += name + Xattrs.decodeValue(value).length();
-          bytes[1] += name + 1;
-        });
+    long rows =
+        inspection.each(
+            byInode,
+            Table.XATTR,
+            Keys.of(inode.id),
+            Keys.after(inode.id),
+            (key, value) -> {
+              int name = Keys.tail(key).length;
+              bytes[0] += name + Xattrs.decodeValue(value).length();
+              bytes[1] += name + 1;
+            });
+    if (rows == 0 && inode.xattrBytes == 0 && inode.xattrListBytes == 0) {
+      return;
+    }
     String what = "inode " + inode.id + "'s extended attribute ";
     inspection.compare(what + "bytes", inode.xattrBytes, bytes[0]);
     inspection.compare(what + "list bytes", inode.xattrListBytes, bytes[1]);
@@ -268,12 +286,13 @@ final class ContentCheck {
                 SegmentCodec.decodeExtent(Keys.numberAt(key, Long.BYTES), value).block().value()));
   }
 
-  private void block(byte[] key, byte[] value, int counted) {
+  private void block(byte[] key, byte[] value, LongUnaryOperator counter) {
     Keys.checkLength(key, Long.BYTES);
     BlockId id = new BlockId(Keys.numberAt(key, 0));
     BlockRecord block = BlockRecord.decode(id, value);
     encodings.block(block.info());
     locations.block(block);
+    long counted = counter.applyAsLong(block.references());
     String what = "block " + id;
     inspection.compare(what + "'s reference count", block.references(), counted);
     if (counted == 0 && !(block.info().location() instanceof Location.Shard)) {

@@ -22,24 +22,39 @@ final class DirectoryCheck {
 
   private final Inspection inspection;
   private final Records records;
+  private final Relations relations;
   private @Nullable Inode directory;
 
   DirectoryCheck(Inspection inspection) {
     this.inspection = inspection;
     this.records = inspection.records();
+    this.relations = inspection.relations();
   }
 
   void run() {
     inspection.each(Table.DENTRY, this::dentry);
-    inspection.each(Table.COOKIE, this::cookie);
+    if (relations.entries.hasSuspects()) {
+      inspection.each(Table.COOKIE, this::cookie);
+    }
     checkReachable();
   }
 
   private void dentry(byte[] key, byte[] value) {
     InodeId in = new InodeId(Keys.numberAt(key, 0));
     Dentry entry = DentryCodec.decodeDentry(DentryCodec.name(Keys.tail(key)), value);
-    String what = "entry '" + entry.name() + "' of directory " + in;
-    checkDirectory(what, in, entry);
+    checkDirectory(in, entry);
+    if (relations.names.isSuspect(entry.inode().value())
+        || relations.entries.isSuspect(in.value())) {
+      search(in, entry);
+    }
+  }
+
+  private static String describe(InodeId in, Dentry entry) {
+    return "entry '" + entry.name() + "' of directory " + in;
+  }
+
+  private void search(InodeId in, Dentry entry) {
+    String what = describe(in, entry);
     Inode child = records.inode(entry.inode());
     if (child == null) {
       inspection.problem(what + " names inode " + entry.inode() + ", which does not exist");
@@ -52,18 +67,22 @@ final class DirectoryCheck {
     }
   }
 
-  private void checkDirectory(String what, InodeId in, Dentry entry) {
+  private void checkDirectory(InodeId in, Dentry entry) {
     Inode holder = directory;
     if (holder == null || !holder.id.equals(in)) {
       holder = records.inode(in);
       directory = holder;
     }
     if (holder == null || !holder.isDirectory()) {
-      inspection.problem(what + " lies in what is no directory");
+      inspection.problem(describe(in, entry) + " lies in what is no directory");
     } else if (entry.cookie() < DirectoryEntry.FIRST_COOKIE
         || entry.cookie() >= holder.nextCookie) {
       inspection.problem(
-          what + " has cookie " + entry.cookie() + ", want 16 to " + (holder.nextCookie - 1));
+          describe(in, entry)
+              + " has cookie "
+              + entry.cookie()
+              + ", want 16 to "
+              + (holder.nextCookie - 1));
     }
   }
 
@@ -71,6 +90,9 @@ final class DirectoryCheck {
     Keys.checkLength(key, 2 * Long.BYTES);
     InodeId in = new InodeId(Keys.numberAt(key, 0));
     Dentry entry = DentryCodec.decodeCookie(Keys.numberAt(key, Long.BYTES), value);
+    if (!relations.entries.isSuspect(in.value())) {
+      return;
+    }
     Dentry byName = records.dentry(in, entry.name());
     if (!entry.equals(byName)) {
       inspection.problem(

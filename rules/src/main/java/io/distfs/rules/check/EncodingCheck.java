@@ -11,6 +11,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.Answer;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /** Verifies aliases, the deduplication table and the totals of saved space. One run. */
 final class EncodingCheck {
@@ -36,8 +37,10 @@ final class EncodingCheck {
     compressionBytes += block.logicalLength() - block.length();
     if (block.encoding().dedup()) {
       flagged++;
-      queued += table.isQueued(block) ? 1 : 0;
-      if (table.isQueued(block) == table.isIndexed(block)) {
+      boolean isQueued = table.isQueued(block);
+      queued += isQueued ? 1 : 0;
+      if (inspection.relations().dedupKeys.isSuspect(block.block().value())
+          && isQueued == table.isIndexed(block)) {
         inspection.problem(
             "block " + block.block() + " must be either queued or indexed for deduplication");
       }
@@ -51,7 +54,7 @@ final class EncodingCheck {
    */
   void finish(Consumer<RowTally> extents) {
     if (inspection.each(Table.ALIAS, (_, _) -> {}) > 0) { // spares a pass over all extents
-      inspection.eachNamed(Table.ALIAS, extents, this::alias);
+      inspection.eachNamed(Table.ALIAS, inspection.relations().references, extents, this::alias);
     }
     Answer.Savings kept = SavingsRow.read(inspection.records().reader());
     inspection.compare(
@@ -63,8 +66,9 @@ final class EncodingCheck {
     inspection.compare("blocks queued for deduplication", kept.dedupPendingBlocks(), queued);
   }
 
-  private void alias(byte[] key, byte[] value, int counted) {
+  private void alias(byte[] key, byte[] value, LongUnaryOperator counter) {
     Alias alias = decode(key, value);
+    long counted = counter.applyAsLong(alias.references());
     String what = "alias " + alias.block();
     inspection.compare(what + "'s reference count", alias.references(), counted);
     if (counted == 0 || inspection.records().block(alias.block()) != null) {

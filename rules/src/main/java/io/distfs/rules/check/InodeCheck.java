@@ -11,6 +11,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import java.util.function.LongUnaryOperator;
 
 /** Every inode's own fields against what the other tables say of it. One run, after the names. */
 final class InodeCheck {
@@ -18,15 +19,21 @@ final class InodeCheck {
 
   private final Inspection inspection;
   private final Records records;
+  private final MergeReader byInode;
 
   InodeCheck(Inspection inspection) {
     this.inspection = inspection;
     this.records = inspection.records();
+    this.byInode = new MergeReader(records.reader());
   }
 
   void run() {
-    long count = inspection.eachNamed(Table.INODE, this::countNames, this::inode);
-    inspection.compare("number of inodes", inspection.counters().inodes, count);
+    try (byInode) {
+      long count =
+          inspection.eachNamed(
+              Table.INODE, inspection.relations().names, this::countNames, this::inode);
+      inspection.compare("number of inodes", inspection.counters().inodes, count);
+    }
     if (records.inode(InodeId.ROOT) == null) {
       inspection.problem("there is no root directory");
     }
@@ -36,7 +43,7 @@ final class InodeCheck {
     inspection.each(Table.DENTRY, (_, value) -> tally.add(DentryCodec.inode(value).value()));
   }
 
-  private void inode(byte[] key, byte[] value, int names) {
+  private void inode(byte[] key, byte[] value, LongUnaryOperator counter) {
     Keys.checkLength(key, Long.BYTES);
     Inode inode = InodeCodec.decode(new InodeId(Keys.numberAt(key, 0)), value);
     if (inode.id.value() < 1 || inode.id.value() >= inspection.counters().nextInode) {
@@ -44,6 +51,7 @@ final class InodeCheck {
           "inode " + inode.id + " was never granted: next is " + inspection.counters().nextInode);
     }
     checkOrphan(inode);
+    long names = counter.applyAsLong(Relations.namesWanted(inode));
     if (inode.isDirectory()) {
       checkDirectory(inode, names);
     } else {
@@ -71,14 +79,14 @@ final class InodeCheck {
     }
   }
 
-  private void checkDirectory(Inode inode, int names) {
+  private void checkDirectory(Inode inode, long names) {
     String what = "directory " + inode.id + "'s ";
     boolean root = inode.id.equals(InodeId.ROOT);
-    int wantNames = root || inode.nlink == 0 ? 0 : 1;
-    inspection.compare(what + "number of names", wantNames, names);
+    inspection.compare(what + "number of names", Relations.namesWanted(inode), names);
     long[] subdirectories = new long[1];
     long entries =
         inspection.each(
+            byInode,
             Table.DENTRY,
             Keys.of(inode.id),
             Keys.after(inode.id),
@@ -94,7 +102,7 @@ final class InodeCheck {
     }
   }
 
-  private void checkFile(Inode inode, int names) {
+  private void checkFile(Inode inode, long names) {
     inspection.compare("inode " + inode.id + "'s link count", inode.nlink, names);
     if (inode.parentCookie != 0) {
       checkHint(inode);
@@ -113,6 +121,9 @@ final class InodeCheck {
   }
 
   private void checkHint(Inode inode) {
+    if (!inspection.relations().links.isSuspect(inode.parent)) {
+      return;
+    }
     Dentry entry = records.entryAt(new InodeId(inode.parent), inode.parentCookie);
     if (entry == null || !entry.inode().equals(inode.id)) {
       inspection.problem(

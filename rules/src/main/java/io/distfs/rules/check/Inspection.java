@@ -1,5 +1,6 @@
 package io.distfs.rules.check;
 
+import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.CorruptStateException;
 import io.distfs.rules.row.Counters;
 import io.distfs.rules.row.Keys;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One run of the verifier: the view it looks at, and what its parts have found and counted so far.
@@ -22,15 +24,26 @@ final class Inspection {
   private final Records records;
   private final Counters counters;
   private final ClusterMap cluster;
+  private final Relations relations;
   private final int talliedMax;
   private final List<String> problems = new ArrayList<>();
 
   /** Over a view, counting what names so many rows at once. */
-  Inspection(Records records, int talliedMax) {
+  Inspection(Records records, int talliedMax, int bucketsMax) {
     this.records = records;
     this.talliedMax = talliedMax;
     this.counters = records.counters();
     this.cluster = records.clusterMap();
+    this.relations = new Relations(records.reader(), counters, Math.max(1, bucketsMax));
+    if (bucketsMax == 0) {
+      relations.suspectAll();
+    } else {
+      relations.sum(this::isLost);
+    }
+  }
+
+  Relations relations() {
+    return relations;
   }
 
   Records records() {
@@ -48,6 +61,14 @@ final class Inspection {
   /** Whether there is such a server, or was. */
   boolean isKnown(ServerId server) {
     return cluster.server(server) != null || records.members().knows(server);
+  }
+
+  /** A server that is on its way back brings what it has. */
+  boolean isLost(BlockRecord block) {
+    return !block
+        .row()
+        .survivesOn(
+            server -> cluster.server(server) != null || records.members().waiting(server) != null);
   }
 
   List<String> problems() {
@@ -78,8 +99,12 @@ final class Inspection {
   }
 
   long each(Table table, byte[] from, byte[] to, Visitor visitor) {
+    return each(records.reader(), table, from, to, visitor);
+  }
+
+  long each(MetaReader reader, Table table, byte[] from, byte[] to, Visitor visitor) {
     long count = 0;
-    try (MetaReader.Cursor cursor = records.reader().scan(table, from, to)) {
+    try (MetaReader.Cursor cursor = reader.scan(table, from, to)) {
       while (cursor.next()) {
         count++;
         byte[] key = cursor.key();
@@ -97,20 +122,28 @@ final class Inspection {
    * As {@link #each(Table, Visitor)} for rows whose keys are one number, with how often each is
    * named.
    *
-   * @param names shows a tally all numbers that are named, again for every part of the table
+   * @param balance only its suspects are counted
+   * @param names shows a tally all numbers that are named, again for every part of the suspects
    */
-  long eachNamed(Table table, Consumer<RowTally> names, NamedVisitor visitor) {
+  long eachNamed(Table table, Balance balance, Consumer<RowTally> names, NamedVisitor visitor) {
+    if (!balance.hasSuspects()) {
+      return each(table, (key, value) -> visitor.visit(key, value, kept -> kept));
+    }
     long count = 0;
     byte[] from = Keys.FIRST;
-    while (!Arrays.equals(from, Keys.END)) {
-      RowTally tally = new RowTally(records.reader(), table, from, talliedMax);
+    // Suspects beyond one tally mean so many problems that the report is soon full.
+    while (!Arrays.equals(from, Keys.END) && hasRoom()) {
+      RowTally tally = new RowTally(records.reader(), table, from, talliedMax, balance);
       names.accept(tally);
       count +=
           each(
               table,
               from,
               tally.end(),
-              (key, value) -> visitor.visit(key, value, tally.of(Keys.numberAt(key, 0))));
+              (key, value) -> {
+                long id = Keys.numberAt(key, 0);
+                visitor.visit(key, value, kept -> balance.isSuspect(id) ? tally.of(id) : kept);
+              });
       from = tally.end();
     }
     return count;
@@ -121,8 +154,8 @@ final class Inspection {
     void visit(byte[] key, byte[] value);
   }
 
-  /** Looks at one entry that is named so many times. */
+  /** Looks at one entry; the function turns the count that it keeps into the true one. */
   interface NamedVisitor {
-    void visit(byte[] key, byte[] value, int names);
+    void visit(byte[] key, byte[] value, LongUnaryOperator counter);
   }
 }

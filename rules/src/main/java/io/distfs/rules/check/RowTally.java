@@ -6,8 +6,8 @@ import io.distfs.rules.row.Table;
 import java.util.Arrays;
 
 /**
- * How often each of the next rows of a table is named elsewhere. So many rows at a time: a server
- * may hold more inodes and blocks than its heap has room to count. Not thread-safe.
+ * How often each of the next suspect rows of a table is named elsewhere. So many rows at a time: a
+ * server may hold more inodes and blocks than its heap has room to count. Not thread-safe.
  */
 final class RowTally {
   /** 12 bytes each: 48 MiB. */
@@ -22,7 +22,7 @@ final class RowTally {
   private final byte[] end;
 
   /** For the rows from this key on, whose keys are one number each. */
-  RowTally(MetaReader reader, Table table, byte[] from, int rowsMax) {
+  RowTally(MetaReader reader, Table table, byte[] from, int rowsMax, Balance balance) {
     long[] found = new long[FIRST_CAPACITY];
     int rows = 0;
     byte[] next = Keys.END;
@@ -33,7 +33,7 @@ final class RowTally {
           next = key;
           break;
         }
-        if (key.length == Long.BYTES) {
+        if (key.length == Long.BYTES && balance.isSuspect(Keys.numberAt(key, 0))) {
           found = rows == found.length ? Arrays.copyOf(found, 2 * rows) : found;
           found[rows++] = Keys.numberAt(key, 0);
         }

@@ -19,6 +19,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.Table;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import java.util.ArrayDeque;
@@ -31,6 +32,7 @@ import java.util.Map;
 final class SnapshotCheck {
   private final Inspection inspection;
   private final MetaReader reader;
+  private final Relations relations;
   private final Containment containment;
   private final Map<Long, Long> pinnedBytes = new HashMap<>();
   private long formerEntries;
@@ -38,6 +40,7 @@ final class SnapshotCheck {
 
   SnapshotCheck(Inspection inspection) {
     this.inspection = inspection;
+    this.relations = inspection.relations();
     this.reader = inspection.records().reader();
     this.containment = new Containment(reader);
   }
@@ -48,7 +51,9 @@ final class SnapshotCheck {
         "number of history rows", pins, inspection.each(Table.HISTORY, this::history));
     inspection.each(Table.LINK, (key, _) -> link(key));
     inspection.compare("number of former links", formerLinks, formerEntries);
-    if (inspection.records().level() >= Level.DATA_SERVICES && LinkIndex.isComplete(reader)) {
+    if (inspection.records().level() >= Level.DATA_SERVICES
+        && LinkIndex.isComplete(reader)
+        && relations.links.hasSuspects()) {
       inspection.each(Table.COOKIE, this::entry);
     }
     List<SnapshotRecord> all = SnapshotTable.all(reader);
@@ -67,7 +72,8 @@ final class SnapshotCheck {
     Pin pin = Pin.decode(value);
     boolean isDeleted = SnapshotTable.existing(reader, number).isDeleted();
     pinnedBytes.merge(number, (long) pin.bytes(), Long::sum);
-    if (!pin.equals(Pin.of(historyKey, Pin.historyRow(reader, historyKey)))) {
+    if (isSuspect(historyKey)
+        && !pin.equals(Pin.of(historyKey, Pin.historyRow(reader, historyKey)))) {
       throw new CorruptStateException("the pin does not match its history row");
     }
     long last = HistoryKey.last(historyKey);
@@ -77,9 +83,17 @@ final class SnapshotCheck {
     }
   }
 
+  private boolean isSuspect(byte[] historyKey) {
+    return historyKey.length < Long.BYTES
+        || relations.history.isSuspect(Keys.numberAt(historyKey, 0));
+  }
+
   private void history(byte[] key, byte[] value) {
     if (HistoryKey.table(key) == Table.COOKIE) {
       formerEntries++;
+      if (!isSuspect(key)) {
+        return;
+      }
       byte[] link = reader.get(Table.LINK, HistoryKey.link(key, value));
       if (link == null || NumberCodec.decode(link) != Birth.of(value)) {
         throw new CorruptStateException("the former entry has no matching link");
@@ -107,6 +121,9 @@ final class SnapshotCheck {
   private void entry(byte[] key, byte[] value) {
     InodeId directory = new InodeId(Keys.numberAt(key, 0));
     long cookie = Keys.numberAt(key, Long.BYTES);
+    if (!relations.links.isSuspect(directory.value())) {
+      return;
+    }
     Inode inode = inspection.records().inode(DentryCodec.inode(value));
     if (inode != null
         && !Links.isPrimary(inode, directory, cookie)
@@ -132,21 +149,30 @@ final class SnapshotCheck {
       inspection.problem("temporary " + what + " has outlived session " + snapshot.taker());
     }
     if (SnapshotTable.newest(reader, snapshot.directory(), Long.MAX_VALUE) == number) {
-      walk(what, SnapshotIds.of(number, snapshot.directory()));
+      walk(what, number, SnapshotIds.of(number, snapshot.directory()));
     }
   }
 
   /** Walking every snapshot would take too long; each is walked while it is the newest. */
-  private void walk(String what, InodeId root) {
+  private void walk(String what, long number, InodeId root) {
     Records records = new Records(new SnapshotReader(reader, containment));
     Deque<InodeId> pending = new ArrayDeque<>(List.of(root));
     while (!pending.isEmpty()) {
       InodeId id = pending.pop();
+      InodeId live = SnapshotIds.live(id);
+      boolean isUnchanged = relations.isUnchanged(live.value(), number);
       long entries = 0;
       try (MetaReader.Cursor cursor =
           records.reader().scan(Table.DENTRY, Keys.of(id), Keys.after(id))) {
         for (; cursor.next(); entries++) {
-          InodeId target = DentryCodec.inode(cursor.value());
+          byte[] entry = cursor.value();
+          InodeId target = DentryCodec.inode(entry);
+          if (isUnchanged
+              && DentryCodec.type(entry) != FileType.DIRECTORY
+              && !relations.names.isSuspect(SnapshotIds.live(target).value())
+              && containment.contains(number, live)) {
+            continue;
+          }
           Inode child = records.inode(target);
           if (child == null || (child.isDirectory() && child.parent != id.value())) {
             inspection.problem(
@@ -158,8 +184,7 @@ final class SnapshotCheck {
       }
       Inode directory = records.inode(id);
       if (directory == null || directory.entries != entries) {
-        inspection.problem(
-            what + " does not have the entries that directory " + SnapshotIds.live(id) + " had");
+        inspection.problem(what + " does not have the entries that directory " + live + " had");
       }
     }
   }

@@ -96,7 +96,9 @@ final class UsageCheck {
   private void inode(Inode inode, UsageCount count) {
     UsageRow.accounts(inode)
         .forEach(account -> accounts.merge(account, count.charge(inode), UsageAmount::plus));
-    if (inode.isDirectory()) {
+    Relations relations = inspection.relations();
+    long id = inode.id.value();
+    if (inode.isDirectory() && (relations.usage.isSuspect(id) || relations.links.isSuspect(id))) {
       compare(SettingsOwner.of(inode.id), children(inode.id, count));
     }
   }

@@ -21,11 +21,16 @@ public final class Verifier {
   }
 
   static List<String> problems(MetaReader reader, int talliedMax) {
+    return problems(reader, talliedMax, Buckets.COUNT_MAX);
+  }
+
+  /** With 0 buckets every row is looked up, which must find the same. */
+  static List<String> problems(MetaReader reader, int talliedMax, int bucketsMax) {
     Records records = new Records(reader);
     try {
       records.level();
       records.applied();
-      Inspection inspection = new Inspection(records, talliedMax);
+      Inspection inspection = new Inspection(records, talliedMax, bucketsMax);
       new DirectoryCheck(inspection).run();
       new InodeCheck(inspection).run();
       new ContentCheck(inspection).run();
@@ -44,14 +49,29 @@ public final class Verifier {
 
   /** The problems, with the hash of the state and its size. */
   public static VerifyReport verify(MetaReader reader) {
-    List<String> problems = problems(reader);
+    return verify(reader, hash(reader));
+  }
+
+  /** Adds the problems to the result of {@link #hash}. */
+  public static VerifyReport verify(MetaReader reader, VerifyReport hashed) {
+    return new VerifyReport(
+        hashed.appliedIndex(),
+        hashed.stateHash(),
+        hashed.inodes(),
+        hashed.blocks(),
+        problems(reader));
+  }
+
+  /** Only the hash and the size, in one scan. */
+  public static VerifyReport hash(MetaReader reader) {
     long hash = StateHash.of(reader);
     StateFacts facts = new StateFacts(reader);
     try {
-      return new VerifyReport(facts.appliedIndex(), hash, facts.inodes(), facts.blocks(), problems);
+      return new VerifyReport(
+          facts.appliedIndex(), hash, facts.inodes(), facts.blocks(), List.of());
     } catch (CorruptStateException _) {
-      // Already among the problems; there are no numbers to give.
-      return new VerifyReport(0, hash, 0, 0, problems);
+      // It will be among the problems; there are no numbers to give.
+      return new VerifyReport(0, hash, 0, 0, List.of());
     }
   }
 }

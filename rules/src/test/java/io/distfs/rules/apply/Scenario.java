@@ -101,7 +101,7 @@ public final class Scenario {
   }
 
   /** One entry of several commands: of the session, or of the leader where only it may. */
-  List<Outcome> together(List<Mutation> mutations) {
+  public List<Outcome> together(List<Mutation> mutations) {
     List<Command> commands = new ArrayList<>();
     for (Mutation mutation : mutations) {
       if (Footprint.of(mutation).kind().sender() == MutationKind.Sender.LEADER) {

@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
  * Random mutations of a small tree with few names, dense in renames, hard links and snapshots. Many
  * are refused, some after they have changed rows.
  */
-final class SnapshotWorkload {
+public final class SnapshotWorkload {
   private static final List<String> NAMES = List.of("a", "aa", "b", "c");
   private static final int FILE_BYTES = 12;
 
@@ -52,7 +52,7 @@ final class SnapshotWorkload {
   private final Map<BlockId, String> blocks = new HashMap<>();
   private long lastRepacked;
 
-  SnapshotWorkload(Scenario scenario, RandomGenerator random) {
+  public SnapshotWorkload(Scenario scenario, RandomGenerator random) {
     this.scenario = scenario;
     this.state = scenario.store();
     this.random = random;
@@ -63,7 +63,7 @@ final class SnapshotWorkload {
     return Objects.requireNonNull(blocks.get(block));
   }
 
-  Mutation next() {
+  public Mutation next() {
     if (new DedupTable(state).pending() > 0 && random.nextInt(6) == 0) {
       return merge();
     }

@@ -231,6 +231,8 @@ class VerifierTest {
     corruption.plant.into(sample);
 
     assertThat(Verifier.problems(sample.scenario.store(), 2)).isEqualTo(sample.scenario.problems());
+    assertThat(Verifier.problems(sample.scenario.store(), 2, 0))
+        .isEqualTo(sample.scenario.problems());
   }
 
   @Test
