@@ -213,7 +213,7 @@ public final class SizingBench {
         report.blocks(),
         secondsSince(began),
         cpuSeconds() - cpu,
-        server.rowsRead().get("verify"),
+        server.rowsRead().get("state-check"),
         report.problems());
     return report.problems().isEmpty();
   }

@@ -145,6 +145,8 @@ public final class MetadataServices {
     core.state().onActivity(core.tasks()::wake);
     MetadataServices services = new MetadataServices(context, core.pools().verifier());
     services.inspect.exportTo(core.metrics());
+    services.verify.takeTurnsAs(core.id());
+    core.tasks().exportReads("state-check", services.verify.reads());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
     core.maintenance().addActivities(() -> inlineActivities(core.state()));
     core.maintenance().addActivities(new QuotaWarnings(core.state(), Scheduler.current()::nanos));

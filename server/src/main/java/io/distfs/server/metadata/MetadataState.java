@@ -56,7 +56,7 @@ public final class MetadataState implements ReplicatedState {
 
   private final DurableMetaStore store;
   private final int levelHighest;
-  private final StateChecks checks = new StateChecks();
+  private final StateChecks checks;
   private final ReentrantLock leading = Scheduler.current().newLock();
 
   @GuardedBy("leading")
@@ -93,6 +93,7 @@ public final class MetadataState implements ReplicatedState {
 
   private MetadataState(DurableMetaStore store, int levelHighest) {
     this.store = store;
+    this.checks = new StateChecks(store, StateCheck.Pace.USUAL);
     this.levelHighest = levelHighest;
     this.position = Position.of(new Namespace(store));
   }
@@ -325,7 +326,7 @@ public final class MetadataState implements ReplicatedState {
     }
     position = Position.at(namespace, index);
     if (commands.isEmpty()) {
-      checks.begin(index, store.snapshot());
+      checks.begin(index);
       return new Marked(index);
     }
     applied.forEach(listener -> listener.applied(commands, outcomes.list()));

@@ -1,17 +1,20 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.rules.check.Verifier;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.store.BackgroundReads;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.StateSum;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
+import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,44 +35,69 @@ final class StateChecks {
 
   /** By the entry's index. */
   @GuardedBy("lock")
-  private final TreeMap<Long, CompletableFuture<VerifyReport>> checks = new TreeMap<>();
+  private final TreeMap<Long, StateCheck> checks = new TreeMap<>();
 
   @GuardedBy("lock")
-  private @Nullable Check next;
+  private @Nullable StateCheck next;
 
   @GuardedBy("lock")
   private boolean running;
 
-  @GuardedBy("lock")
-  private long newest;
+  private final BackgroundReads reads = new BackgroundReads();
+  private final MetaStore store;
+  private final StateCheck.Pace pace;
+  private volatile Supplier<Duration> turn = () -> Duration.ZERO;
+  private volatile long markedNanos;
 
-  private volatile @Nullable StateSum last;
+  StateChecks(MetaStore store, StateCheck.Pace pace) {
+    this.store = store;
+    this.pace = pace;
+    this.markedNanos = pace.nanoClock().getAsLong();
+  }
 
-  private record Check(
-      long index, MetaStore.Snapshot snapshot, CompletableFuture<VerifyReport> report) {}
+  /** See {@link StateCheck#run}. */
+  void setTurn(Supplier<Duration> wait) {
+    turn = wait;
+  }
 
-  /** A marked entry was applied; the snapshot is as of that entry, and given up. */
-  void begin(long index, MetaStore.Snapshot snapshot) {
-    Check dropped;
+  BackgroundReads reads() {
+    return reads;
+  }
+
+  /** Since the last mark of any leader, or since this server started. */
+  Duration sinceMark() {
+    return Duration.ofNanos(pace.nanoClock().getAsLong() - markedNanos);
+  }
+
+  /** Checks the state as it is now, on the calling thread. */
+  VerifyReport verifyNow() {
+    StateCheck check = new StateCheck(0, store, pace);
+    check.hurry();
+    return run(check);
+  }
+
+  /** A marked entry was applied, and is the last one in the store. */
+  void begin(long index) {
+    StateCheck given = new StateCheck(index, store, pace);
+    markedNanos = pace.nanoClock().getAsLong();
+    StateCheck dropped;
     boolean starts;
     lock.lock();
     try {
-      Check given = new Check(index, snapshot, new CompletableFuture<>());
-      checks.put(index, given.report());
+      checks.values().forEach(StateCheck::supersede);
+      checks.put(index, given);
       if (checks.size() > KEPT_MAX) {
         var _ = checks.pollFirstEntry(); // long done: newer ones have run, or taken its place
       }
       dropped = next;
       next = given;
-      newest = index;
       starts = !running;
       running = true;
     } finally {
       lock.unlock();
     }
     if (dropped != null) {
-      dropped.snapshot().close();
-      giveUp(dropped.report(), dropped.index());
+      dropped.discard();
     }
     if (starts) {
       start();
@@ -82,33 +110,49 @@ final class StateChecks {
       Thread _ = Scheduler.current().start(ThreadKind.DAEMON, "distfs-state-check", this::runAll);
     } catch (OutOfMemoryError e) { // "unable to create native thread"
       LOG.warn("no thread to check the state now: {}", e.toString());
-      Check left = take();
+      StateCheck left = take();
       while (left != null) {
-        left.snapshot().close();
-        giveUp(left.report(), left.index());
+        left.discard();
         left = take();
       }
     }
   }
 
   private void runAll() {
-    for (Check check = take(); check != null; check = take()) {
-      try (MetaStore.Snapshot snapshot = check.snapshot()) {
-        VerifyReport report = Verifier.verify(snapshot);
+    for (StateCheck check = take(); check != null; check = take()) {
+      try {
+        VerifyReport report = run(check);
         report.problems().forEach(problem -> LOG.error("metadata verification found: {}", problem));
-        last = new StateSum(check.index(), report.stateHash());
         check.report().complete(report);
       } catch (RuntimeException | Error e) { // the top of this thread; the next check comes
-        LOG.error("the check of the state at entry {} failed", check.index(), e);
-        check.report().completeExceptionally(new FsException(Errno.EIO, "check failed: " + e, e));
+        check.report().completeExceptionally(logged(check.index(), e));
       }
     }
   }
 
-  private @Nullable Check take() {
+  private VerifyReport run(StateCheck check) {
+    reads.begin();
+    try {
+      return check.run(turn.get());
+    } finally {
+      reads.end();
+    }
+  }
+
+  private static FsException logged(long index, Throwable failure) {
+    if (failure instanceof FsException ended
+        && (ended.errno() == Errno.EAGAIN || ended.errno() == Errno.EHOSTDOWN)) {
+      LOG.info("the check of the state at entry {} yields to a newer one or to a stop", index);
+      return ended;
+    }
+    LOG.error("the check of the state at entry {} failed", index, failure);
+    return new FsException(Errno.EIO, "check failed: " + failure, failure);
+  }
+
+  private @Nullable StateCheck take() {
     lock.lock();
     try {
-      Check taken = next;
+      StateCheck taken = next;
       next = null;
       running = taken != null;
       return taken;
@@ -118,55 +162,41 @@ final class StateChecks {
   }
 
   /**
-   * The report of a check, when it is done; EAGAIN if there is none: the mark is yet to be applied
+   * Hurries a check, and returns its report; EAGAIN if there is none: the mark is yet to be applied
    * here, or its check was left out for a newer one, or is forgotten.
    */
   CompletableFuture<VerifyReport> at(long index) {
-    lock.lock();
-    try {
-      CompletableFuture<VerifyReport> report = checks.get(index);
-      if (report != null) {
-        return report;
-      }
-    } finally {
-      lock.unlock();
+    StateCheck check = newest(each -> each.index() == index);
+    if (check == null) {
+      return CompletableFuture.failedFuture(StateCheck.missing(index));
     }
-    CompletableFuture<VerifyReport> none = new CompletableFuture<>();
-    giveUp(none, index);
-    return none;
+    check.hurry();
+    return check.report();
   }
 
-  private static void giveUp(CompletableFuture<VerifyReport> report, long index) {
-    report.completeExceptionally(
-        new FsException(
-            Errno.EAGAIN, "this server has no check of its state as of entry " + index));
-  }
-
-  /** The mark whose check is under way, or 0. */
-  long underWay() {
-    lock.lock();
-    try {
-      CompletableFuture<VerifyReport> report = checks.get(newest);
-      return report == null || report.isDone() ? 0 : newest;
-    } finally {
-      lock.unlock();
-    }
+  /** The newest mark if a command waits for its check, or 0. A paced one may be hours old. */
+  long awaited() {
+    StateCheck check = newest(_ -> true);
+    return check != null && check.isHurried() && !check.report().isDone() ? check.index() : 0;
   }
 
   /** The last sum, or null. */
   @Nullable StateSum last() {
-    return last;
+    StateCheck check = newest(each -> each.sum() != null);
+    return check == null ? null : check.sum();
   }
 
   /** Whether this server's state was another as of that entry; not if it was not summed up. */
   boolean contradicts(StateSum other) {
+    StateCheck own = newest(each -> each.index() == other.index());
+    StateSum sum = own == null ? null : own.sum();
+    return sum != null && sum.hash() != other.hash();
+  }
+
+  private @Nullable StateCheck newest(Predicate<StateCheck> wanted) {
     lock.lock();
     try {
-      CompletableFuture<VerifyReport> own = checks.get(other.index());
-      return own != null
-          && own.isDone()
-          && !own.isCompletedExceptionally()
-          && own.join().stateHash() != other.hash();
+      return checks.descendingMap().values().stream().filter(wanted).findFirst().orElse(null);
     } finally {
       lock.unlock();
     }

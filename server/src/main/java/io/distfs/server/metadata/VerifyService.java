@@ -1,11 +1,12 @@
 package io.distfs.server.metadata;
 
-import io.distfs.rules.check.Verifier;
-import io.distfs.rules.row.MetaStore;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.store.BackgroundReads;
+import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.StateSum;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
@@ -17,7 +18,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,18 +40,30 @@ public final class VerifyService {
   private final MetadataState state;
   private final RaftEngine raft;
   private final Supplier<Timestamp> clock;
-  private final LongSupplier nanoClock;
   private final Executor pool;
-  private volatile long comparedNanos;
 
   /** Checks of the state as it is now run on the pool, which may reject. */
   public VerifyService(MetadataContext context, Executor pool) {
     this.state = context.state();
     this.raft = context.raft();
     this.clock = context.clock();
-    this.nanoClock = context.nanoClock();
     this.pool = pool;
-    this.comparedNanos = nanoClock.getAsLong();
+  }
+
+  /** Staggers the daily verification by this server's position in the cluster map. */
+  public void takeTurnsAs(ServerId self) {
+    state.checks().setTurn(() -> turn(state.clusterMap(), self));
+  }
+
+  /** The servers' daily verifications begin at even distances, within half of the period. */
+  static Duration turn(ClusterMap map, ServerId self) {
+    long before = map.servers().stream().filter(each -> each.id().value() < self.value()).count();
+    return PERIOD.multipliedBy(before).dividedBy(2L * map.servers().size());
+  }
+
+  /** What the checks have read. */
+  public BackgroundReads reads() {
+    return state.checks().reads();
   }
 
   /** {@code VERIFY}: any server answers for itself; only the leader marks an entry. */
@@ -59,37 +71,37 @@ public final class VerifyService {
     switch (question) {
       case VerifyQuestion.Now _ -> {
         try {
-          call.continueOn(pool, () -> answer(call));
+          call.continueOn(pool, () -> call.reply(state.checks().verifyNow()));
         } catch (RejectedExecutionException e) {
           call.fail(Errno.EAGAIN, QUEUED_MAX + " checks are waiting already; try again");
         }
       }
       case VerifyQuestion.Mark _ ->
           new Call<>(MonitoringRpcs.VERIFY_MARK, call.request(), call.responder())
-              .replyLater(mark().thenApply(OptionalLong::of));
+              .replyLater(mark().thenApply(this::hurried));
       case VerifyQuestion.At at -> call.replyLater(state.checks().at(at.index()));
     }
   }
 
-  /**
-   * Marks an entry, as of which every server checks its state; one that does so already will do.
-   */
+  /** Marks an entry, as of which every server checks its state; another command's will do. */
   private CompletableFuture<Long> mark() {
-    long underWay = state.checks().underWay();
-    if (underWay > 0 && raft.isLeader()) {
-      return CompletableFuture.completedFuture(underWay);
+    long awaited = state.checks().awaited();
+    if (awaited > 0 && raft.isLeader()) {
+      return CompletableFuture.completedFuture(awaited);
     }
     return raft.propose(BatchCodec.encode(new Batch(clock.get(), List.of())))
-        .thenApply(
-            result -> {
-              comparedNanos = nanoClock.getAsLong();
-              return ((Marked) result).index();
-            });
+        .thenApply(result -> ((Marked) result).index());
+  }
+
+  /** At once, so that concurrent commands share the mark. */
+  private OptionalLong hurried(long index) {
+    var _ = state.checks().at(index);
+    return OptionalLong.of(index);
   }
 
   /** On the leader: marks an entry if the last mark is a day old. */
   public void markDaily() {
-    if (nanoClock.getAsLong() - comparedNanos >= PERIOD.toNanos()) {
+    if (state.checks().sinceMark().compareTo(PERIOD) >= 0) {
       var _ =
           mark()
               .whenComplete(
@@ -118,12 +130,6 @@ public final class VerifyService {
           "this server's metadata differs from that of the others as of log entry "
               + majority.index()
               + ": replace this server (docs/operations/recovery.md)");
-    }
-  }
-
-  private void answer(Call<VerifyReport> call) {
-    try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      call.reply(Verifier.verify(snapshot));
     }
   }
 }

@@ -243,8 +243,8 @@ final class ScheduledTask {
     return failures.get();
   }
 
-  long rowsRead() {
-    return reads.rows();
+  BackgroundReads reads() {
+    return reads;
   }
 
   int blockedItems() {

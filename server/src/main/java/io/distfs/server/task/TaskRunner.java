@@ -1,10 +1,13 @@
 package io.distfs.server.task;
 
+import io.distfs.server.store.BackgroundReads;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -32,6 +35,7 @@ public final class TaskRunner implements Cancellation {
   private final LongSupplier nanoClock;
   private final List<ScheduledTask> tasks = new CopyOnWriteArrayList<>();
   private final List<TaskLane> lanes = new CopyOnWriteArrayList<>();
+  private final Map<String, BackgroundReads> reads = new ConcurrentHashMap<>();
 
   @SuppressWarnings("ThreadLocalUsage") // the threads are this runner's own, and end with it
   private final ThreadLocal<@Nullable ScheduledTask> current = new ThreadLocal<>();
@@ -97,6 +101,7 @@ public final class TaskRunner implements Cancellation {
     }
     ScheduledTask scheduled = new ScheduledTask(this, spec, task, isLaneClosed);
     tasks.add(scheduled);
+    exportReads(spec.name(), scheduled.reads());
     return scheduled;
   }
 
@@ -134,7 +139,7 @@ public final class TaskRunner implements Cancellation {
         "task_rows_read_total",
         "Metadata rows that a task has read.",
         label,
-        each(ScheduledTask::rowsRead));
+        out -> reads.forEach((name, read) -> out.add((double) read.rows(), name)));
     metrics.gauges(
         "task_blocked_items", "Items that a task skips.", label, each(ScheduledTask::blockedItems));
     metrics.gauges(
@@ -142,6 +147,11 @@ public final class TaskRunner implements Cancellation {
         "Unix time of a task's last successful step; 0 before the first.",
         label,
         each(task -> task.succeededMillis() / 1000.0));
+  }
+
+  /** Exports the rows read by background work, which may run outside the lanes. */
+  public void exportReads(String name, BackgroundReads read) {
+    reads.put(name, read);
   }
 
   private Metrics.Source each(ToDoubleFunction<ScheduledTask> figure) {

@@ -35,7 +35,7 @@ public final class ManualTask {
 
   /** From a store on disk. */
   public long rowsRead() {
-    return task.rowsRead();
+    return task.reads().rows();
   }
 
   /** The findings of an otherwise healthy cluster. */
