@@ -12,8 +12,8 @@ public final class TaskRounds {
   private static final int POLLED_ROWS_MAX = 500;
   private static final int PAUSE_SECONDS = 4;
 
-  /** Without a first round for this long, none is expected to begin. */
-  private static final int QUIET_SECONDS = 15;
+  /** All tasks count as done after a pause of this length. */
+  private static final int QUIET_SECONDS = 20;
 
   private final Map<String, Reads> tasks = new TreeMap<>();
   private int seconds;
@@ -23,12 +23,16 @@ public final class TaskRounds {
     long rows;
     long firstRoundRows;
     int firstRoundEnd;
+    int lastBusy;
 
     void sample(long total) {
-      if (total - rows > POLLED_ROWS_MAX && (firstRoundEnd == 0 || isInFirstRound())) {
-        firstRoundRows = total;
-        firstRoundEnd = seconds;
+      if (total - rows > POLLED_ROWS_MAX) {
         lastBusySecond = seconds;
+        lastBusy = seconds;
+        if (firstRoundEnd == 0 || isInFirstRound()) {
+          firstRoundRows = total;
+          firstRoundEnd = seconds;
+        }
       }
       rows = total;
     }
@@ -38,19 +42,20 @@ public final class TaskRounds {
     }
 
     String describe() {
-      return firstRoundEnd == 0
-          ? ""
-          : isInFirstRound()
-              ? "; its first round is unfinished"
-              : "; %,d in its first round, which ended after %d s"
-                  .formatted(firstRoundRows, firstRoundEnd);
+      if (firstRoundEnd == 0) {
+        return "";
+      }
+      return (isInFirstRound()
+              ? ""
+              : "; %,d until it first paused, after %d s".formatted(firstRoundRows, firstRoundEnd))
+          + (seconds - lastBusy <= PAUSE_SECONDS ? "; still reading" : "");
     }
   }
 
   private TaskRounds() {}
 
   /**
-   * Waits for the end of the first rounds, and returns a line for each task that has read.
+   * Waits until all tasks pause, and returns a line for each task that has read.
    *
    * @param before rows read that do not count
    */

@@ -1,24 +1,24 @@
 package io.distfs.benchmark.apply;
 
+import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Dentry;
-import io.distfs.rules.row.DentryCodec;
-import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;
-import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.SnapshotTable;
-import io.distfs.rules.row.Table;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -163,7 +163,7 @@ public final class AgedFiles {
   }
 
   private void change(InodeId directory) {
-    List<Dentry> entries = entries(directory);
+    List<DirectoryEntry> entries = entries(directory);
     Collections.shuffle(entries, random);
     List<Mutation> batch = new ArrayList<>();
     long block = log.blocks(REMOVALS_PER_DIRECTORY);
@@ -176,15 +176,10 @@ public final class AgedFiles {
     log.writeBehind(batch);
   }
 
-  private List<Dentry> entries(InodeId directory) {
-    List<Dentry> entries = new ArrayList<>();
-    try (MetaReader.Cursor rows =
-        store.scan(Table.DENTRY, Keys.of(directory), Keys.after(directory))) {
-      while (rows.next()) {
-        entries.add(DentryCodec.decodeDentry(FileName.of(Keys.tail(rows.key())), rows.value()));
-      }
-    }
-    return entries;
+  private List<DirectoryEntry> entries(InodeId directory) {
+    Query all = new Query.ReadDirectory(directory, 0, FILES_PER_DIRECTORY, false);
+    Answer listing = new NamespaceReader(store).answer(all, new Space(0, 0));
+    return new ArrayList<>(((Answer.Listing) listing).entries());
   }
 
   /** Does the leader's background work. */
