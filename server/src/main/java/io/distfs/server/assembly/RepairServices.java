@@ -171,9 +171,11 @@ final class RepairServices {
             .dormantUnless(core.tasks()::isLeading),
         monitor::run);
     // Each looks at every block, which takes long.
-    closing
-        .add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()))
-        .repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
+    TaskLane sweeps = closing.add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()));
+    sweeps.repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
+    sweeps.repeat(
+        TaskSpec.onEveryServer("block-lists", AUDIT_PERIOD).dormantWhenIdle(),
+        store::listIdleFiles);
     TaskLane inventories =
         closing.add("inventories", core.tasks().lane("distfs-inventory", store.opened()));
     inventories.repeat(

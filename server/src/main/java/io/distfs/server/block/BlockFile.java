@@ -1,8 +1,7 @@
 package io.distfs.server.block;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.block.format.Bitmap;
-import io.distfs.server.block.format.Crc;
+import io.distfs.server.block.format.BlockList;
 import io.distfs.server.block.format.FileState;
 import io.distfs.server.block.format.FileStateCodec;
 import io.distfs.server.block.format.Geometry;
@@ -21,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,6 +69,8 @@ final class BlockFile {
   private final SlotCodec codec;
 
   private final GroupCommit group;
+  private final CleanFlag clean;
+  private final ListKeeper list;
   private final Pins pins = new Pins();
   private final AtomicReference<@Nullable String> sealedWhy = new AtomicReference<>();
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -102,13 +102,15 @@ final class BlockFile {
     allocator = new UnitAllocator(geometry.unitCount());
     longestRun = geometry.unitCount();
     group = new GroupCommit(medium, context.forces(), context.counters(), this::seal);
+    clean = new CleanFlag(this);
+    list = new ListKeeper(context, this, clean);
   }
 
   /** Takes the space of the blocks that recovery found, in ascending order of units. */
-  void restore(List<SlotHeader> blocks) {
+  void restore(BlockList blocks) {
     lock.lock();
     try {
-      for (SlotHeader block : blocks) {
+      for (BlockList.Entry block : blocks.entries()) {
         allocator.restore(block.unit(), geometry.units(block.length()));
       }
       longestRun = allocator.longestRun();
@@ -176,6 +178,14 @@ final class BlockFile {
     evacuating = now;
   }
 
+  CleanFlag clean() {
+    return clean;
+  }
+
+  ListKeeper list() {
+    return list;
+  }
+
   Pins pins() {
     return pins;
   }
@@ -199,7 +209,7 @@ final class BlockFile {
    * one moment, so that space on its way from deleted to free is not missed.
    */
   int reserve(int units) {
-    if (isSealed() || evacuating) {
+    if (isSealed() || evacuating || list.missesBlocks()) {
       return UnitAllocator.NONE;
     }
     int unit;
@@ -232,7 +242,7 @@ final class BlockFile {
 
   /** Takes all units, if no block has any: then nobody uses the file's memory any more. */
   boolean reserveAll() {
-    if (isSealed()) {
+    if (isSealed() || list.missesBlocks()) {
       return false;
     }
     lock.lock();
@@ -252,6 +262,7 @@ final class BlockFile {
 
   /** Closes a file that nobody uses, without writing to it. */
   void end() {
+    list.end();
     group.end();
   }
 
@@ -314,6 +325,7 @@ final class BlockFile {
   void commit(
       SlotHeader header, int[] checksums, ForceRequest request, @Nullable FsyncBatch batch) {
     requireWritable();
+    clean.clear();
     storeChecksums(header.unit(), checksums);
     byte[] slot = new byte[SlotCodec.SLOT_BYTES];
     codec.encode(MemorySegment.ofArray(slot), 0, header);
@@ -334,7 +346,7 @@ final class BlockFile {
   }
 
   /** ENOSPC passes, and is no reason to seal the file. */
-  private void writeTable(long offset, byte[] bytes) {
+  void writeTable(long offset, byte[] bytes) {
     try {
       medium.write(offset, ByteBuffer.wrap(bytes));
     } catch (IOException e) {
@@ -356,12 +368,30 @@ final class BlockFile {
    * @throws FsException ENOSPC when the device has no room even for that: the block is still there
    */
   void delete(int unit, int length) {
-    if (isSealed()) {
+    if (isSealed() || !clearsFlag()) {
       return; // it is back after a restart, whole, to be deleted again
     }
     writeTable(geometry.slotOffset(unit), new byte[SlotCodec.SLOT_BYTES]);
     long _ = cleared.incrementAndGet();
     pins.whenFree(unit, () -> release(unit, geometry.units(length)));
+  }
+
+  /** False if the attempt has sealed the file. */
+  private boolean clearsFlag() {
+    try {
+      clean.clear();
+      return true;
+    } catch (FsException e) {
+      if (!isSealed()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Whether an fsync would free units. */
+  boolean hasDeletedUnits() {
+    return addDeleted(0) > 0;
   }
 
   private void release(int unit, int units) {
@@ -390,6 +420,11 @@ final class BlockFile {
     group.add(new Sync(done), false);
     group.run();
     return done;
+  }
+
+  /** Waits for a {@link #sync}. */
+  void awaitSync() {
+    BlockFiles.await(sync(), name() + ": fsync");
   }
 
   /** A mark for {@link #deletesForced} after a force; -1 if all deletes are durable already. */
@@ -442,21 +477,7 @@ final class BlockFile {
     }
   }
 
-  /** Leaves the file in order: the bitmap durable first, then the word that it is right. */
-  void close(long nextSequence) throws IOException {
-    if (!isSealed()) {
-      byte[] bitmap = Bitmap.encode(takenUnits(), geometry);
-      medium.write(geometry.bitmapOffset(), ByteBuffer.wrap(bitmap));
-      medium.force();
-      writeState(
-          new FileState(
-              true, Crc.of(MemorySegment.ofArray(bitmap), 0, bitmap.length), nextSequence));
-      medium.force();
-    }
-    medium.close();
-  }
-
-  private BitSet takenUnits() {
+  BitSet takenUnits() {
     lock.lock();
     try {
       return allocator.taken();

@@ -3,7 +3,6 @@ package io.distfs.server.block;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves block files in order, many at a time: each is forced three times, and one after the other
- * a thousand of them took a hard disk longer than whoever stops a server waits. Used once; its
- * threads end with {@link #run}.
+ * Leaves block files in order, many at a time: each changed one takes up to three fsyncs, and one
+ * after the other a thousand of them took a hard disk longer than whoever stops a server waits.
+ * Used once; its threads end with {@link #run}.
  */
 final class BlockFileClosing {
   private static final Logger LOG = LoggerFactory.getLogger(BlockFileClosing.class);
@@ -24,16 +23,16 @@ final class BlockFileClosing {
   static final int THREADS = 32;
 
   private final Queue<BlockFile> files;
-  private final long nextSequence;
+  private final long reserveBytes;
   private final long deadline;
 
   /**
-   * @param nextSequence to be noted in each file
+   * @param reserveBytes see {@link StoredList#write}
    * @param nanosMax how long to wait for blocks in use, all together
    */
-  BlockFileClosing(Collection<BlockFile> files, long nextSequence, long nanosMax) {
+  BlockFileClosing(Collection<BlockFile> files, long reserveBytes, long nanosMax) {
     this.files = new ConcurrentLinkedQueue<>(files);
-    this.nextSequence = nextSequence;
+    this.reserveBytes = reserveBytes;
     this.deadline = Scheduler.current().nanos() + nanosMax;
   }
 
@@ -67,13 +66,14 @@ final class BlockFileClosing {
       if (!file.pins().awaitEmpty(deadline - Scheduler.current().nanos())) {
         LOG.warn("{}: blocks still in use; left as after a crash", file.name());
       } else {
-        if (!file.isSealed()) {
-          BlockFiles.await(file.sync(), file.name() + ": force");
+        if (!file.isSealed() && file.hasDeletedUnits()) {
+          file.awaitSync();
         }
-        file.close(nextSequence);
+        file.list().write(reserveBytes);
+        file.end();
       }
-    } catch (FsException | IOException e) {
-      LOG.error("{}: not closed cleanly", file.name(), e);
+    } catch (FsException e) {
+      LOG.warn("{}: not closed cleanly; the next start scans it: {}", file.name(), e.detail());
       file.end(); // or its disk could not be unmounted
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

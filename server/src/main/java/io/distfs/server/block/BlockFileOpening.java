@@ -1,6 +1,7 @@
 package io.distfs.server.block;
 
 import io.distfs.server.block.format.Bitmap;
+import io.distfs.server.block.format.BlockList;
 import io.distfs.server.block.format.FileState;
 import io.distfs.server.block.format.FileStateCodec;
 import io.distfs.server.block.format.Geometry;
@@ -16,7 +17,6 @@ import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class BlockFileOpening {
       BlockFile file = new BlockFile(context, number, geometry, medium);
       zeroTables(medium, geometry);
       writeSuperblock(medium, superblock);
-      file.writeState(FileState.IN_USE);
+      file.clean().initialize();
       medium.force();
       context.directory().publish(number);
       return file;
@@ -87,12 +87,8 @@ final class BlockFileOpening {
     return cause;
   }
 
-  /**
-   * A file as recovered, its blocks not yet in the index.
-   *
-   * @param blocks ascending by unit
-   */
-  record Recovered(BlockFile file, List<SlotHeader> blocks) {}
+  /** A file as recovered, its blocks not yet in the index. */
+  record Recovered(BlockFile file, BlockList blocks) {}
 
   /**
    * An existing file, recovered; null when it or its tables cannot be read: a bad sector there
@@ -150,20 +146,27 @@ final class BlockFileOpening {
     Superblock superblock = checked(SuperblockCodec.decode(memory, medium.name()), number, medium);
     Geometry geometry = superblock.geometry();
     FileState state = FileStateCodec.decode(memory);
-    SlotScan.Found found =
-        SlotScan.scan(medium, geometry, new SlotCodec(context.store(), number), state);
-    report(medium, state, found);
     BlockFile file = new BlockFile(context, number, geometry, medium);
-    file.restore(found.blocks());
     if (context.directory().isSealed(number)) {
       file.sealedUntilRestart("sealed in an earlier run");
-    } else {
+    }
+    context.nextSequence().accumulateAndGet(state.nextSequence(), Math::max);
+    BlockList listed = SuperblockCodec.needsRepair(memory) ? null : file.list().load(state);
+    BlockList blocks = listed == null ? scan(file, superblock, state) : listed;
+    file.restore(blocks);
+    return new Recovered(file, blocks);
+  }
+
+  private BlockList scan(BlockFile file, Superblock superblock, FileState state)
+      throws IOException {
+    SlotCodec codec = new SlotCodec(context.store(), file.number());
+    SlotScan.Found found = SlotScan.scan(file.medium(), file.geometry(), codec, state);
+    report(file.medium(), state, found);
+    if (!file.isSealed()) {
       repairOrSeal(file, superblock, state, found);
     }
-    context
-        .nextSequence()
-        .accumulateAndGet(Math.max(state.nextSequence(), found.sequenceMax() + 1), Math::max);
-    return new Recovered(file, found.blocks());
+    context.nextSequence().accumulateAndGet(found.sequenceMax() + 1, Math::max);
+    return BlockList.of(found.blocks());
   }
 
   private Superblock checked(Superblock superblock, int number, BlockFileMedium medium) {
@@ -243,30 +246,49 @@ final class BlockFileOpening {
   void index(Recovered recovered, IntFunction<BlockFile> files) {
     indexing.lock();
     try {
-      for (SlotHeader header : recovered.blocks()) {
-        index(recovered.file(), header, files);
+      for (BlockList.Entry entry : recovered.blocks().entries()) {
+        index(recovered.file(), entry, files);
       }
     } finally {
       indexing.unlock();
     }
   }
 
-  private void index(BlockFile file, SlotHeader header, IntFunction<BlockFile> files) {
-    long location = BlockLocation.of(file.number(), header.unit(), header.length());
-    long other = context.index().putIfAbsent(header.block(), location);
+  private void index(BlockFile file, BlockList.Entry entry, IntFunction<BlockFile> files) {
+    long location = BlockLocation.of(file.number(), entry.unit(), entry.length());
+    long other = context.index().putIfAbsent(entry.block(), location);
     if (other == BlockLocation.NONE) {
       return;
     }
     BlockFile otherFile = files.apply(BlockLocation.file(other));
-    SlotHeader otherHeader = otherFile.header(BlockLocation.unit(other));
+    SlotHeader header = slot(file, entry.unit());
+    SlotHeader otherHeader = slot(otherFile, BlockLocation.unit(other));
     LOG.warn(
-        "block {} found twice: {} and {}; the newer stays", header.block(), header, otherHeader);
-    if (otherHeader != null && otherHeader.sequence() > header.sequence()) {
-      file.delete(header.unit(), header.length());
+        "block {} found twice: {} and {}; the newer stays", entry.block(), header, otherHeader);
+    if (otherHeader != null && (header == null || otherHeader.sequence() > header.sequence())) {
+      drop(file, entry.unit(), entry.length());
       return;
     }
-    context.index().remove(header.block());
-    context.index().putIfAbsent(header.block(), location);
-    otherFile.delete(BlockLocation.unit(other), BlockLocation.length(other));
+    context.index().remove(entry.block());
+    context.index().putIfAbsent(entry.block(), location);
+    drop(otherFile, BlockLocation.unit(other), BlockLocation.length(other));
+  }
+
+  /** Null if it is damaged: a start from a list has not read it yet. */
+  private static @Nullable SlotHeader slot(BlockFile file, int unit) {
+    try {
+      return file.header(unit);
+    } catch (FsException e) {
+      LOG.warn("slot of unit {} is unreadable: {}", unit, e.detail());
+      return null;
+    }
+  }
+
+  private static void drop(BlockFile file, int unit, int length) {
+    try {
+      file.delete(unit, length);
+    } catch (FsException e) {
+      LOG.warn("a duplicate keeps its space until the next start: {}", e.detail());
+    }
   }
 }

@@ -8,12 +8,14 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.runtime.Futures;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +41,9 @@ final class BlockFiles {
    * Searches of all files before there is no space: others free in one what they take in another.
    */
   private static final int SEARCHES_MAX = 4;
+
+  /** Of each second, so that lists take about a tenth of a busy disk's time. */
+  private static final long LISTING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int NEARLY_EMPTY_PART = 8;
 
@@ -164,7 +169,7 @@ final class BlockFiles {
   /** Forces a file; false when it cannot be, and is sealed: others may have space. */
   private static boolean syncs(BlockFile file) {
     try {
-      await(file.sync(), file.name() + ": force");
+      file.awaitSync();
       return true;
     } catch (FsException e) {
       if (e.errno() != Errno.EIO) {
@@ -334,12 +339,43 @@ final class BlockFiles {
     return new BlockUsage(total + more, used, free + more, context.index().size());
   }
 
+  /** See {@link BlockStore#listIdleFiles}. */
+  void listIdle(LongSupplier nanoClock) {
+    long began = nanoClock.getAsLong();
+    // New blocks go to the first files, so the lists of the last ones stay valid longest.
+    for (BlockFile file : files.descendingMap().values()) {
+      if (file.list().takeTurn(began)) {
+        try {
+          file.list().write(settings.reserveBytes());
+        } catch (FsException e) { // an I/O error has sealed the file, which is logged
+          LOG.debug("{}: no block list for now: {}", file.name(), e.detail());
+        }
+        if (nanoClock.getAsLong() - began > LISTING_NANOS_MAX) {
+          return;
+        }
+      }
+    }
+  }
+
+  /** See {@link BlockStorage#verifyList}. */
+  int verifyList(int number) {
+    BlockFile file = files.get(number);
+    if (file != null) {
+      try {
+        file.list().verify();
+      } catch (FsException e) {
+        LOG.warn("{}: its block list is not verified: {}", file.name(), e.detail());
+      }
+    }
+    return Objects.requireNonNullElse(files.higherKey(number), BlockStorage.NO_FILE);
+  }
+
   /** Makes every delete so far durable. */
   void sync() {
     for (BlockFile file : files.values()) {
       long deletes = file.deletesToForce();
       if (deletes >= 0 && !file.isSealed()) {
-        await(file.sync(), file.name() + ": force");
+        file.awaitSync();
         file.deletesForced(deletes);
       }
     }
@@ -349,7 +385,7 @@ final class BlockFiles {
    * Leaves every file in order that nobody uses within the time; others stay mapped as they are.
    */
   void close(long nanosMax) {
-    new BlockFileClosing(files.values(), context.nextSequence().get(), nanosMax).run();
+    new BlockFileClosing(files.values(), settings.reserveBytes(), nanosMax).run();
   }
 
   /** What a future brings, within {@link #WAIT_SECONDS_MAX}. */

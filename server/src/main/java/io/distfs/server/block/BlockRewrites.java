@@ -61,7 +61,7 @@ final class BlockRewrites {
     try {
       file.store(file.geometry().dataOffset(run.unit()), data);
       file.storeChecksums(run.unit(), checksums);
-      BlockFiles.await(file.sync(), file.name() + ": fsync");
+      file.awaitSync();
       file.commit(header, checksums, commit, null);
     } catch (RuntimeException | Error e) {
       file.abandon(run.unit(), run.units());
@@ -118,7 +118,8 @@ final class BlockRewrites {
 
   /** A writer stays pinned until its block is indexed; a reader pins only what is indexed. */
   private boolean isUnused(BlockFile file) {
-    return file.pins().isEmpty()
+    return !file.list().missesBlocks()
+        && file.pins().isEmpty()
         && blocksOf(file, StoredBlock.startOf(file.number())).isEmpty()
         && file.pins().isEmpty();
   }

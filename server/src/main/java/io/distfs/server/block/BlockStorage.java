@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * block.
  */
 public interface BlockStorage {
+  /** Greater than the number of any block file. */
+  int NO_FILE = Integer.MAX_VALUE;
+
   /** Whether the block is here and durable. */
   boolean contains(BlockId block);
 
@@ -32,6 +35,12 @@ public interface BlockStorage {
    * The first blocks from a position on, in disk order, and all that share the last one's position.
    */
   List<StoredBlock> blocksFrom(long position, int countMax);
+
+  /**
+   * Compares the block list of the file with this number to its slots. Returns the next number in
+   * use, or {@link #NO_FILE}.
+   */
+  int verifyList(int file);
 
   /** Verifies a replica on the device; null if it is intact. ENOENT if it is not here. */
   @Nullable FsException damageOnDisk(BlockInfo row);

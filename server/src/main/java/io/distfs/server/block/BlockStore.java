@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -382,7 +383,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     rewrites.evacuate(keptBytes, isStopped);
   }
 
-  /** The first blocks from a position on, in disk order. Scans the whole index. */
+  /** The first blocks from a position on, in disk order. */
   @Override
   public List<StoredBlock> blocksFrom(long position, int countMax) {
     requireOpen();
@@ -478,7 +479,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     try {
       files.delete(location);
     } catch (FsException e) {
-      if (e.errno() == Errno.ENOSPC) {
+      if (e.errno() != Errno.EIO) {
         context.index().putIfAbsent(block.value(), location); // to be deleted another time
       }
       throw e;
@@ -502,6 +503,18 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   public void giveBackEmptyFiles(long keptBytes) {
     requireOpen();
     files.giveBackEmpty(keptBytes);
+  }
+
+  /** Writes the block lists of some files that have been idle. For one thread, once a second. */
+  public void listIdleFiles(LongSupplier nanoClock) {
+    requireOpen();
+    files.listIdle(nanoClock);
+  }
+
+  @Override
+  public int verifyList(int file) {
+    requireOpen();
+    return files.verifyList(file);
   }
 
   /** Removes all block files that hold no block. */

@@ -1,11 +1,11 @@
 package io.distfs.server.block;
 
+import io.distfs.server.block.format.BlockList;
 import io.distfs.server.block.space.BlockIndex;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.id.BlockId;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 
 /**
  * A block and its place in the store.
@@ -18,7 +18,8 @@ public record StoredBlock(BlockId block, long position) {
     return BlockLocation.length(position);
   }
 
-  int file() {
+  /** The number of its block file. */
+  public int file() {
     return BlockLocation.file(position);
   }
 
@@ -29,21 +30,17 @@ public record StoredBlock(BlockId block, long position) {
 
   /** The first blocks from a position on. From the index, which also knows damaged slots. */
   static List<StoredBlock> from(BlockIndex index, long position, int countMax) {
-    Comparator<StoredBlock> order = Comparator.comparingLong(StoredBlock::position);
-    PriorityQueue<StoredBlock> first = new PriorityQueue<>(order.reversed());
-    index.forEach(
-        block -> {
-          long location = index.get(block);
-          long at = location & Long.MAX_VALUE;
-          if (location != BlockLocation.NONE
-              && at >= position
-              && (first.size() < countMax || at < first.element().position())) {
-            first.add(new StoredBlock(new BlockId(block), at));
-            if (first.size() > countMax) {
-              first.remove();
-            }
-          }
-        });
-    return first.stream().sorted(order).toList();
+    List<StoredBlock> first = new ArrayList<>();
+    for (Integer file = BlockLocation.file(position);
+        file != null && first.size() < countMax;
+        file = index.order().fileAfter(file)) {
+      for (BlockList.Entry entry : index.order().inFile(file).entries()) {
+        long at = BlockLocation.of(file, entry.unit(), entry.length()) & Long.MAX_VALUE;
+        if (at >= position && first.size() < countMax) {
+          first.add(new StoredBlock(new BlockId(entry.block()), at));
+        }
+      }
+    }
+    return first;
   }
 }

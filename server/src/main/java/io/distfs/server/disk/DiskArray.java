@@ -340,6 +340,23 @@ public final class DiskArray implements BlockStorage {
         Math.max(blocks, before == moves.get() ? 0 : 1));
   }
 
+  /** See {@link BlockStore#listIdleFiles}. */
+  public void listIdleFiles() {
+    for (OpenDisk disk : inService()) {
+      if (!disk.isStalled()) {
+        whileInService(disk, store -> store.listIdleFiles(Scheduler.current()::nanos));
+      }
+    }
+  }
+
+  @Override
+  public int verifyList(int file) {
+    return inService().stream()
+        .mapToInt(disk -> disk.call(store -> store.verifyList(file)))
+        .min()
+        .orElse(NO_FILE);
+  }
+
   /** See {@link BlockStore#giveBackEmptyFiles}. */
   public void giveBackEmptyFiles(long keptBytes) {
     keeping(keptBytes, BlockStore::giveBackEmptyFiles);

@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class DiskMover {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMover.class);
 
-  /** Each page costs a scan of the disk's index. */
   private static final int PAGE = 65_536;
 
   /** Moved at once, so that they share fsyncs. */

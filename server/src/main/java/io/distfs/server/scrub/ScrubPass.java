@@ -2,6 +2,7 @@ package io.distfs.server.scrub;
 
 import io.distfs.server.block.BlockStorage;
 import io.distfs.server.block.StoredBlock;
+import io.distfs.server.block.space.BlockLocation;
 import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -19,13 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass over a server's replicas: those in the store in disk order, then those that the block
- * table lists and the store lacks. Last, the metadata. Confined to one thread.
+ * One pass over a server's replicas: those in the store in disk order, each file's block list
+ * first, then those that the block table lists and the store lacks. Last, the metadata. Confined to
+ * one thread.
  */
 final class ScrubPass {
   private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
 
-  /** Each page costs a scan of the store's index, and 3 MiB of the heap. */
+  /** A page takes 3 MiB of the heap. */
   private static final int PAGE = 65_536;
 
   /** A repair order may be writing the same replica, which takes a moment. */
@@ -39,6 +41,7 @@ final class ScrubPass {
   private final List<BlockId> lost = new ArrayList<>();
   private ScrubPosition position;
   private boolean lastPage;
+  private int nextList;
   private BlockId lastRow = new BlockId(0);
   private long damaged;
   private long repaired;
@@ -48,6 +51,7 @@ final class ScrubPass {
     this.parts = parts;
     this.store = parts.store();
     this.position = position;
+    this.nextList = BlockLocation.file(position.position());
   }
 
   ScrubPosition position() {
@@ -77,6 +81,10 @@ final class ScrubPass {
       lastPage = ahead.size() < PAGE; // or writers could keep the pass going for ever
     }
     StoredBlock next = ahead.peek();
+    if (nextList != BlockStorage.NO_FILE && (next == null || nextList <= next.file())) {
+      nextList = store.verifyList(nextList);
+      return;
+    }
     if (next != null) {
       boolean read = check(next.block());
       ahead.remove();

@@ -86,6 +86,7 @@ class BlockStoreCrashTest {
     private FaultyDirectory directory = new FaultyDirectory(Long.MAX_VALUE);
     private BlockStore store;
     private long nextBlock = 1;
+    private long nanos;
 
     Life(long seed) {
       this.seed = seed;
@@ -106,7 +107,7 @@ class BlockStoreCrashTest {
     }
 
     private void step() {
-      switch (random.nextInt(24)) {
+      switch (random.nextInt(27)) {
         case 0, 1, 2, 3, 4, 5 -> orNoSpace(this::commitWhole);
         case 6, 7 -> orNoSpace(this::beginPartly);
         case 8 -> abandonOne();
@@ -118,6 +119,8 @@ class BlockStoreCrashTest {
         case 20 -> syncDeletes();
         case 21 -> maybe(3, this::crash);
         case 22 -> maybe(3, this::crashAtAForce);
+        case 23, 24 -> listIdleFiles();
+        case 25 -> maybe(4, this::crashWhileListing);
         default -> maybe(4, this::restart);
       }
     }
@@ -231,6 +234,19 @@ class BlockStoreCrashTest {
       acknowledge();
     }
 
+    private void listIdleFiles() {
+      store.listIdleFiles(() -> nanos);
+      nanos += ListKeeper.IDLE_NANOS;
+      store.listIdleFiles(() -> nanos);
+      acknowledge();
+    }
+
+    private void crashWhileListing() {
+      directory.media().forEach(medium -> medium.failAfter(random.nextInt(3)));
+      listIdleFiles();
+      crash();
+    }
+
     private void restart() {
       while (!pins.isEmpty()) {
         unpinOne();
@@ -278,6 +294,14 @@ class BlockStoreCrashTest {
       List<BlockId> found = new ArrayList<>();
       store.forEach(found::add);
       found.sort(null);
+      assertThat(found)
+          .as("the blocks of the slots")
+          .isEqualTo(
+              directory.numbers().stream()
+                  .flatMap(number -> scanned(number).blocks().stream())
+                  .map(slot -> new BlockId(slot.block()))
+                  .sorted()
+                  .toList());
       found.forEach(this::checkFound);
       checkBitmapsAndSpace();
       assertThat(store.statistics().overlapsResolved()).isZero();

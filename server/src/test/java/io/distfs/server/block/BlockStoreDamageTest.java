@@ -2,6 +2,7 @@ package io.distfs.server.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.block.format.BlockListCodec;
 import io.distfs.server.block.format.Crc;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.format.LittleEndian;
@@ -12,6 +13,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,7 +103,8 @@ class BlockStoreDamageTest {
     SampleBlocks.write(store, FIRST, LENGTH);
     SampleBlocks.write(store, SECOND, LENGTH);
     flip(GEOMETRY.slotOffset(0) + 20);
-    reopen();
+    directory = directory.reopened();
+    store = open(STORE);
     assertThat(store.contains(FIRST)).isFalse();
     SampleBlocks.requireWhole(store, SECOND, LENGTH);
     assertThat(store.statistics().slotsDamaged()).isEqualTo(1);
@@ -174,6 +177,7 @@ class BlockStoreDamageTest {
         new long[] {0, 9_000, GEOMETRY.bitmapOffset(), GEOMETRY.slotOffset(0) + 100}) {
       store.close();
       directory = directory.reopened();
+      directory.medium(1).write(BlockListCodec.PAGE_OFFSET, ByteBuffer.allocate(1)); // no list
       directory.medium(1).badSector(place);
       store = open(STORE);
       SampleBlocks.requireWhole(store, FIRST, length);

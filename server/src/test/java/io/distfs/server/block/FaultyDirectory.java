@@ -7,6 +7,7 @@ import io.distfs.shared.error.FsException;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ public final class FaultyDirectory implements BlockFileDirectory {
   private long usableBytes;
   private Consumer<FaultyMedium> onUse = _ -> {};
 
+  /** The block lists beside the files, by number. */
+  final Map<Integer, byte[]> lists = new ConcurrentHashMap<>();
+
   /** What opening a file ends with, by its number. */
   final Map<Integer, Errno> unopenable = new HashMap<>();
 
@@ -37,6 +42,7 @@ public final class FaultyDirectory implements BlockFileDirectory {
   public FaultyDirectory crash(RandomGenerator random) {
     FaultyDirectory after = new FaultyDirectory(usableBytes);
     published.forEach((number, medium) -> after.published.put(number, medium.crash(random)));
+    after.lists.putAll(lists);
     return after;
   }
 
@@ -49,6 +55,7 @@ public final class FaultyDirectory implements BlockFileDirectory {
                 number,
                 new FaultyMedium(medium.name(), medium.memory().toArray(ValueLayout.JAVA_BYTE))));
     after.sealed.addAll(sealed);
+    after.lists.putAll(lists);
     return after;
   }
 
@@ -111,6 +118,7 @@ public final class FaultyDirectory implements BlockFileDirectory {
   public void remove(int number) {
     usableBytes += medium(number).memory().byteSize();
     published.remove(number);
+    removeList(number);
   }
 
   @Override
@@ -126,6 +134,22 @@ public final class FaultyDirectory implements BlockFileDirectory {
   @Override
   public @Nullable Path path(int number) {
     return null;
+  }
+
+  @Override
+  public byte[] readList(int number, int bytesMax) {
+    byte[] list = lists.getOrDefault(number, new byte[0]);
+    return Arrays.copyOf(list, Math.min(list.length, bytesMax));
+  }
+
+  @Override
+  public void writeList(int number, byte[] list) {
+    lists.put(number, list);
+  }
+
+  @Override
+  public void removeList(int number) {
+    lists.remove(number);
   }
 
   @Override

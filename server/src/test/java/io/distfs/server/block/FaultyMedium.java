@@ -25,6 +25,7 @@ public final class FaultyMedium implements BlockFileMedium {
   private final byte[] durable;
   private int forcesUntilFailure = Integer.MAX_VALUE;
   private boolean full;
+  private long bytesLoaded;
   private long badSector = -1;
   private Runnable forceBegins = () -> {};
 
@@ -37,6 +38,10 @@ public final class FaultyMedium implements BlockFileMedium {
   /** Lets that many more forces succeed; then the device is dead. */
   public void failAfter(int forces) {
     forcesUntilFailure = forces;
+  }
+
+  long bytesLoaded() {
+    return bytesLoaded;
   }
 
   /** Cannot read one place any more; -1 for none. */
@@ -94,6 +99,7 @@ public final class FaultyMedium implements BlockFileMedium {
 
   @Override
   public void load(long offset, int bytes) throws IOException {
+    bytesLoaded += bytes;
     if (offset <= badSector && badSector < offset + bytes) {
       throw new IOException("the sector at " + badSector + " cannot be read");
     }

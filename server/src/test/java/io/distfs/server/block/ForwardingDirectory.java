@@ -50,6 +50,21 @@ class ForwardingDirectory implements BlockFileDirectory {
   }
 
   @Override
+  public byte[] readList(int number, int bytesMax) {
+    return directory.readList(number, bytesMax);
+  }
+
+  @Override
+  public void writeList(int number, byte[] list) {
+    directory.writeList(number, list);
+  }
+
+  @Override
+  public void removeList(int number) {
+    directory.removeList(number);
+  }
+
+  @Override
   public boolean isSealed(int number) {
     return directory.isSealed(number);
   }

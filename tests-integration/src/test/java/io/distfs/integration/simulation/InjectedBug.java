@@ -266,6 +266,11 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "batch.add(group, request);",
                     "request.forced();"))),
         inSource(
+            "A_STALE_BLOCK_LIST_IS_TRUSTED",
+            List.of(
+                new SourceEdit(
+                    "server", "server/block/CleanFlag", "write(FileState.IN_USE);", ""))),
+        inSource(
             "A_MODE_PRECEDES_THE_CONTENT",
             List.of(
                 new SourceEdit(

@@ -8,7 +8,7 @@ import java.util.BitSet;
 
 /**
  * The persisted allocation bitmap: a set bit is a unit of a forced block. It is written when the
- * file is recovered or closed. Confined to one thread.
+ * file is recovered, idle or closed. Confined to one thread.
  *
  * <p>One 64-bit word speaks of the 64 units whose slots fill one page of the slot table: after an
  * orderly close a zero word lets the scan skip that page.

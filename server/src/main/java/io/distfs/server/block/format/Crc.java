@@ -9,6 +9,11 @@ import java.util.zip.CRC32C;
 public final class Crc {
   private Crc() {}
 
+  /** Of an array. */
+  public static int of(byte[] bytes) {
+    return of(MemorySegment.ofArray(bytes), 0, bytes.length);
+  }
+
   /** Of a range of memory. */
   public static int of(MemorySegment memory, long offset, long bytes) {
     CRC32C crc = new CRC32C();

@@ -29,6 +29,8 @@ public final class FileStateCodec {
     page.set(INT, 8, state.clean() ? CLEAN : 0);
     page.set(INT, 12, state.bitmapChecksum());
     page.set(LONG, 16, state.nextSequence());
+    page.set(INT, 24, state.listBytes());
+    page.set(INT, 28, state.listChecksum());
     page.set(INT, CRC_OFFSET, Crc.of(page, 0, CRC_OFFSET));
   }
 
@@ -39,6 +41,9 @@ public final class FileStateCodec {
         page.get(LONG, 0) == MAGIC
             && page.get(INT, CRC_OFFSET) == Crc.of(page, 0, CRC_OFFSET)
             && page.get(INT, 8) == CLEAN;
-    return sound ? new FileState(true, page.get(INT, 12), page.get(LONG, 16)) : FileState.IN_USE;
+    return sound
+        ? new FileState(
+            true, page.get(INT, 12), page.get(LONG, 16), page.get(INT, 24), page.get(INT, 28))
+        : FileState.IN_USE;
   }
 }

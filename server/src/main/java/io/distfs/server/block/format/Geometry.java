@@ -1,11 +1,12 @@
 package io.distfs.server.block.format;
 
+
 /**
  * Where the parts of one block file lie; a function of its size and its unit. Immutable.
  *
  * <pre>
  *  0          4 KiB      8 KiB    12 KiB    16 KiB
- * | superblock | its copy | state | reserved | bitmap | slot table | checksum table | data ... |
+ * | superblock | its copy | state |   list   | bitmap | slot table | checksum table | data ... |
  * </pre>
  *
  * All tables are positional: bit, slot and checksums number {@code n} speak of unit {@code n}. A
@@ -47,7 +48,7 @@ public record Geometry(
   /** What the page cache holds as one at most: a huge page. */
   private static final long FOLIO_BYTES_MAX = 2 << 20;
 
-  /** Superblock, its copy, the state page and a reserved one. */
+  /** Superblock, its copy, the state page and the page for a short block list. */
   public static final int HEAD_BYTES = 4 * PAGE_BYTES;
 
   /** The largest layout that fits a file of that size; throws when not one unit does. */

@@ -39,6 +39,15 @@ public interface BlockFileDirectory extends AutoCloseable {
   /** Absolute path of a published file; null when it is no file of a filesystem. */
   @Nullable Path path(int number);
 
+  /** Up to so many bytes of the block list beside a file; none if it is missing. */
+  byte[] readList(int number, int bytesMax);
+
+  /** Writes the block list beside a file. A failure or a crash may leave any bytes there. */
+  void writeList(int number, byte[] list);
+
+  /** Removes the block list beside a file, if there is one. */
+  void removeList(int number);
+
   /** Whether the file was sealed in this or an earlier life. */
   boolean isSealed(int number);
 

@@ -2,8 +2,10 @@ package io.distfs.server.block.medium;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,13 +15,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -35,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * LOCK            locked by the process that has the store open
  * 00000007.blk    a block file
  * 00000007.draft  one that was not finished: removed at open
+ * 00000007.list   its block list, if that is too long for its header
  * 00000007.sealed why that block file must not be written any more
  * </pre>
  *
@@ -43,12 +49,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class MappedDirectory implements BlockFileDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(MappedDirectory.class);
-  private static final Pattern FILE = Pattern.compile("(\\d{8})\\.(blk|draft|sealed)");
+  private static final Pattern FILE = Pattern.compile("(\\d{8})\\.(blk|draft|list|sealed)");
 
   private final Path directory;
   private final FileRecord record;
   private final FileChannel lockChannel;
   private final FileLock lock;
+  private final @Nullable Object identity;
 
   /** Kept, because finding it reads the table of mounts. */
   private final FileStore filesystem;
@@ -62,12 +69,19 @@ public final class MappedDirectory implements BlockFileDirectory {
       FileRecord record,
       FileChannel lockChannel,
       FileLock lock,
-      FileStore filesystem) {
+      FileStore filesystem)
+      throws IOException {
     this.directory = directory;
     this.record = record;
     this.lockChannel = lockChannel;
     this.lock = lock;
     this.filesystem = filesystem;
+    this.identity = identityOf(directory);
+  }
+
+  /** Device and inode of the lock file, which no other file can get while it is open. */
+  private static @Nullable Object identityOf(Path directory) throws IOException {
+    return Files.readAttributes(directory.resolve("LOCK"), BasicFileAttributes.class).fileKey();
   }
 
   /**
@@ -84,6 +98,11 @@ public final class MappedDirectory implements BlockFileDirectory {
       for (Path draft : taken.list("draft")) {
         LOG.info("{}: incomplete file removed", draft);
         Files.delete(draft);
+      }
+      for (Path list : taken.list("list")) {
+        if (Files.notExists(taken.path(number(list)))) { // removed by an older version, or lost
+          taken.removeList(number(list));
+        }
       }
       for (Path marker : taken.list("sealed")) {
         taken.sealed.add(number(marker));
@@ -235,6 +254,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     try {
       record.remove(number); // first: a crash after it leaves a file more than there must be
       Files.delete(file);
+      removeList(number);
       boolean _ = Files.deleteIfExists(path(number, "sealed"));
     } catch (IOException e) {
       throw failure(file, "cannot be removed", e);
@@ -261,6 +281,43 @@ public final class MappedDirectory implements BlockFileDirectory {
   @Override
   public Path path(int number) {
     return path(number, "blk").toAbsolutePath();
+  }
+
+  @Override
+  public byte[] readList(int number, int bytesMax) {
+    Path file = path(number, "list");
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.readNBytes(bytesMax);
+    } catch (NoSuchFileException _) {
+      return new byte[0];
+    } catch (IOException e) {
+      throw failure(file, "cannot be read", e);
+    }
+  }
+
+  @Override
+  public void writeList(int number, byte[] list) {
+    Path file = path(number, "list");
+    try {
+      if (!Objects.equals(identity, identityOf(directory))) {
+        throw new FsException(Errno.ENXIO, directory + ": replaced while it was open");
+      }
+      Files.write(file, list);
+      DurableFile.force(file);
+      DurableFile.force(directory);
+    } catch (IOException e) {
+      throw failure(file, "cannot be written", e);
+    }
+  }
+
+  @Override
+  public void removeList(int number) {
+    Path file = path(number, "list");
+    try {
+      boolean _ = Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn("{}: unused, but cannot be removed: {}", file, Reasons.of(e));
+    }
   }
 
   @Override

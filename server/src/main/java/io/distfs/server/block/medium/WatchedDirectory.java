@@ -76,6 +76,24 @@ public final class WatchedDirectory implements BlockFileDirectory {
   }
 
   @Override
+  public byte[] readList(int number, int bytesMax) {
+    return watch.get(() -> directory.readList(number, bytesMax));
+  }
+
+  @Override
+  public void writeList(int number, byte[] list) {
+    // Not fenced, because a stop writes lists. The directory checks its own identity for this.
+    watch.run(() -> directory.writeList(number, list));
+  }
+
+  @Override
+  public void removeList(int number) {
+    if (!fenced) {
+      watch.run(() -> directory.removeList(number));
+    }
+  }
+
+  @Override
   public boolean isSealed(int number) {
     return directory.isSealed(number);
   }

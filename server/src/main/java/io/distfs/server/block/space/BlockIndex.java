@@ -13,6 +13,7 @@ public final class BlockIndex {
   private static final int SHARDS = 64;
 
   private final Shard[] shards = new Shard[SHARDS];
+  private final BlockOrder order = new BlockOrder(this::get);
 
   /** An empty index. */
   public BlockIndex() {
@@ -30,17 +31,35 @@ public final class BlockIndex {
    * Adds a block unless it is there; the location it already had, or {@link BlockLocation#NONE}.
    */
   public long putIfAbsent(long block, long location) {
-    return shard(block).putIfAbsent(block, location);
+    long other = shard(block).putIfAbsent(block, location);
+    if (other == BlockLocation.NONE) {
+      order.added(block, location);
+    }
+    return other;
   }
 
   /** Sets a block's location in one step; the previous one, or {@link BlockLocation#NONE}. */
   public long put(long block, long location) {
-    return shard(block).put(block, location);
+    long previous = shard(block).put(block, location);
+    order.added(block, location);
+    if (previous != BlockLocation.NONE) {
+      order.removed(block, previous);
+    }
+    return previous;
   }
 
   /** Removes a block; the location it had, or {@link BlockLocation#NONE}. */
   public long remove(long block) {
-    return shard(block).remove(block);
+    long location = shard(block).remove(block);
+    if (location != BlockLocation.NONE) {
+      order.removed(block, location);
+    }
+    return location;
+  }
+
+  /** The same blocks by file and by ID. */
+  public BlockOrder order() {
+    return order;
   }
 
   /** Number of blocks. */
@@ -72,6 +91,7 @@ public final class BlockIndex {
     for (Shard shard : shards) {
       shard.clear();
     }
+    order.clear();
   }
 
   private Shard shard(long block) {
